@@ -36,6 +36,23 @@ test.concurrent.for([
   },
 )
 
+test.concurrent.for(['--to end', '--to end --group NEW', '--tail 3'])(
+  'consume %s --timeout-ms takes back the only replica of a partition',
+  async (selection, { expect, onTestFinished }) => {
+    const topic = await site.createScratch()
+    const proxy = await startBrokerProxy(site.addresses, { broken: { index: 1, how: 'silent' } })
+    onTestFinished(proxy.close)
+    const consumer = session.start(
+      `exec jackdaw consume ${topic} ${selection.replace('NEW', topic)} --timeout-ms 60000 -b ${proxy.addresses[0]}`,
+    )
+    await until(() => expect(String(consumer.stderr())).toContain('still trying'))
+    proxy.repair()
+    const { code, stdout, stderr } = await consumer.finished
+    const last = String(stdout).match(/p.-r2/g)?.sort()
+    expect([code, last], String(stderr)).toEqual([0, ['p0-r2', 'p1-r2', 'p2-r2']])
+  },
+)
+
 test.concurrent('--tail --follow skips nothing in a partition that comes back', async ({
   expect,
   onTestFinished,

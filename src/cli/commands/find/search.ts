@@ -18,11 +18,54 @@ export async function searchEverywhere(
   query: MessageQuery,
   events: Events,
 ): Promise<SearchResult> {
-  const quick = await searchToLimit(cluster, query, events)
+  const quick = await searchWithLate(cluster, query, events)
   const hasShortcut = quick.partitionOfKey !== null || query.until !== undefined
   if (quick.progress.found > 0 || quick.why === 'stopped' || !hasShortcut) return quick
   const filter = { ...query.filter, isInAnyPartition: true }
-  return searchToLimit(cluster, { ...query, filter, allowsUnorderedTimes: true }, events)
+  return searchWithLate(cluster, { ...query, filter, allowsUnorderedTimes: true }, events)
+}
+
+/**
+ * Ends with the skipped partitions whose leaders are back by then. One that has had a match stays
+ * skipped, because the match would be repeated.
+ */
+async function searchWithLate(
+  cluster: Cluster,
+  query: MessageQuery,
+  events: Events,
+): Promise<SearchResult> {
+  const matched = new Set<number>()
+  const first = await searchToLimit(cluster, query, {
+    ...events,
+    onMatches(matches) {
+      for (const { partition } of matches) matched.add(partition)
+      return events.onMatches(matches)
+    },
+  })
+  const { outages = [], found, tested, unreadable } = first.progress
+  const isBack = (partition: number) =>
+    cluster.outages.isResponsive(cluster.leaderOf(query.topic, partition)?.id ?? -1)
+  const partitions = outages
+    .map((at) => at.partition)
+    .filter((at) => isBack(at) && !matched.has(at))
+  const limit = (query.limit ?? Number.POSITIVE_INFINITY) - found
+  if (first.why !== 'end' || partitions.length === 0 || limit <= 0) return first
+  const { why, progress } = await searchToLimit(cluster, { ...query, partitions, limit }, events)
+  const left = outages
+    .filter((at) => !partitions.includes(at.partition))
+    .concat(progress.outages ?? [])
+  return {
+    ...first,
+    why,
+    progress: {
+      ...first.progress,
+      found: found + progress.found,
+      tested: tested + progress.tested,
+      unreadable: unreadable + progress.unreadable,
+      withoutLeader: left.map((at) => at.partition),
+      outages: left,
+    },
+  }
 }
 
 /** Continues the search for as long as matches that don't count use up its limit. */

@@ -1,30 +1,43 @@
 /** Tells a consumer that reads ranges of offsets when it has finished. */
 import type { RebalanceListener } from '../../../../client/consumer/subscription.ts'
 import type { Consumer } from '../../../../client/consumer.ts'
-import type { TopicPartition } from '../../../../client/topic-partition.ts'
+import { keyOf, type TopicPartition } from '../../../../client/topic-partition.ts'
+import type { LateRanges } from './late-ranges.ts'
 import type { Range } from './range.ts'
 
 export class Bounds {
+  /** Set if some partitions have no range yet. */
+  late: LateRanges | null = null
   readonly #consumer: Consumer
-  readonly #ends: ReadonlyMap<string, bigint | null>
+  readonly #ends = new Map<string, bigint | null>()
   /** Whether an empty assignment means that there is nothing to read. */
   #isSettled = false
-  readonly #topicIds: ReadonlyMap<string, string | undefined>
+  readonly #topicIds = new Map<string, string | undefined>()
   readonly #onLeave: (at: TopicPartition) => void
 
   /** `onLeave` is called for each partition that the group takes away. */
   constructor(consumer: Consumer, ranges: readonly Range[], onLeave: (at: TopicPartition) => void) {
     this.#consumer = consumer
     this.#onLeave = onLeave
-    const { topics } = consumer.cluster.cache
-    this.#topicIds = new Map(ranges.map(({ topic }) => [topic, topics.get(topic)?.topicId]))
-    this.#ends = new Map(ranges.map(({ topic, partition, end }) => [`${topic}:${partition}`, end]))
+    this.add(ranges)
   }
 
-  /** Reads the ranges without joining a group. */
+  add(ranges: readonly Range[]): void {
+    const consumer = this.#consumer
+    for (const { topic, partition, end } of ranges) {
+      const id = this.#topicIds.get(topic) ?? consumer.cluster.cache.topics.get(topic)?.topicId
+      this.#topicIds.set(topic, id)
+      this.#ends.set(`${topic}:${partition}`, end)
+    }
+    // A member of a group has paused the partitions that had no range.
+    const added = new Set(ranges.map(keyOf))
+    consumer.resume(consumer.assignment().filter((at) => added.has(keyOf(at))))
+  }
+
+  /** Also reads these ranges, without joining a group. */
   assign(ranges: readonly Range[], { startsAtCommits }: { startsAtCommits: boolean }): void {
     const unread = ranges.filter(({ start, end }) => startsAtCommits || end === null || start < end)
-    this.#consumer.assign(unread)
+    this.#consumer.assign([...this.#consumer.assignment(), ...unread])
     if (!startsAtCommits) for (const range of unread) this.#consumer.seek(range, range.start)
     this.#isSettled = true
   }
