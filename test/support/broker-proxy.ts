@@ -1,8 +1,10 @@
 /**
  * A proxy for each broker of a plaintext cluster on loopback. It rewrites the advertised ports, so
- * clients stay behind it, and it can delay traffic, break a broker and hide APIs.
+ * clients stay behind it, and it can delay, throttle and limit traffic, break a broker and hide
+ * APIs.
  */
 import net from 'node:net'
+import { setTimeout as delay } from 'node:timers/promises'
 import { apiByKey } from '../../src/protocol/apis/index.ts'
 import { decodeFrom, encodeInto, responseHeaderVersion } from '../../src/protocol/codec.ts'
 import { responseHeader } from '../../src/protocol/headers.ts'
@@ -25,6 +27,17 @@ export interface ProxyOptions {
   readonly hiddenApi?: string
   /** The request with this number reaches its broker, but then its connection is cut. */
   readonly cutAt?: number
+  /** From its first request on, this broker stands still for a while. */
+  readonly paused?: { readonly index: number; readonly durationMs: number }
+  /** The first request of this API takes longer, and delays those behind it. */
+  readonly slow?: { readonly api: string; readonly delayMs: number }
+  /**
+   * Each connection is throttled at its first request and then after every `bytes`. Like Kafka, the
+   * proxy says so in the response and doesn't read the connection meanwhile (KIP-219).
+   */
+  readonly quota?: { readonly bytes: number; readonly throttleMs: number }
+  /** Like `socket.request.max.bytes`. */
+  readonly requestBytesMax?: number
 }
 
 export interface Traffic {
@@ -33,6 +46,7 @@ export interface Traffic {
   /** The longest chain of requests in which each was sent after the response to the last. */
   roundTrips: number
   downloadedBytes: number
+  connections: number
 }
 
 interface Sent {
@@ -40,11 +54,16 @@ interface Sent {
   readonly version: number
   readonly roundTrip: number
   readonly isCut: boolean
+  readonly throttleMs: number
+  readonly onResponse: () => void
 }
 
 export async function startBrokerProxy(addresses: readonly string[], options: ProxyOptions = {}) {
-  const { roundTripMs = 0, broken, hiddenApi, cutAt } = options
-  const traffic: Traffic = { requests: [], roundTrips: 0, downloadedBytes: 0 }
+  const { roundTripMs = 0, broken, hiddenApi, cutAt, paused, slow, quota } = options
+  const isSerial = [paused, slow, quota].some((option) => option !== undefined)
+  let pauseEnd: Promise<void> | undefined
+  let isSlowDue = true
+  const traffic: Traffic = { requests: [], roundTrips: 0, downloadedBytes: 0, connections: 0 }
   const ports = addresses.map((address) => Number(address.split(':').at(-1)))
   let isBroken = broken?.from === undefined
   const proxyPorts = new Map<number, number>()
@@ -55,6 +74,9 @@ export async function startBrokerProxy(addresses: readonly string[], options: Pr
     const [up, down] = [createLink(roundTripMs / 2), createLink(roundTripMs / 2)]
     const [openAt, openTrip] = [performance.now() + roundTripMs, traffic.roundTrips + 1]
     const pending = new Map<number, Sent>()
+    let turn = Promise.resolve()
+    let usedBytes = Number.POSITIVE_INFINITY
+    traffic.connections++
     for (const socket of [client, broker]) sockets.add(socket.setNoDelay().on('error', () => {}))
     client.on('close', () => up(() => broker.end()))
     broker.on('close', () => down(() => client.end()))
@@ -62,16 +84,40 @@ export async function startBrokerProxy(addresses: readonly string[], options: Pr
       const api = apiByKey.get(frame.readInt16BE(0))!
       const isCut = traffic.requests.push(api.name) - 1 === cutAt
       if (api.name === hiddenApi) return void client.destroy()
+      if (frame.length > (options.requestBytesMax ?? frame.length)) return void client.destroy()
       if (index === broken?.index && api.name === broken.from) isBroken = true
       const how = isBroken && broken?.index === index ? broken.how : null
       if (how === 'silent' || (how === 'stalled' && api.name !== 'ApiVersions')) return
       const roundTrip = Math.max(traffic.roundTrips, openTrip) + 1
-      pending.set(frame.readInt32BE(4), { api, version: frame.readInt16BE(2), roundTrip, isCut })
-      up(() => writeFrame(broker, frame), openAt)
+      const forward = (throttleMs = 0) =>
+        new Promise<void>((onResponse) => {
+          const sent = { api, version: frame.readInt16BE(2), roundTrip, isCut }
+          pending.set(frame.readInt32BE(4), { ...sent, throttleMs, onResponse })
+          up(() => writeFrame(broker, frame), openAt)
+        })
+      if (!isSerial) return void forward()
+      // Kafka reads a connection's next request only after it has responded to the last.
+      turn = turn.then(async () => {
+        if (index === paused?.index) {
+          pauseEnd ??= delay(paused.durationMs)
+          await pauseEnd
+        }
+        if (api.name === slow?.api && isSlowDue) {
+          isSlowDue = false
+          await delay(slow.delayMs)
+        }
+        usedBytes += frame.length
+        const isOver = quota !== undefined && usedBytes > quota.bytes && api.name !== 'ApiVersions'
+        if (isOver) usedBytes = 0
+        await forward(isOver ? quota.throttleMs : 0)
+        if (isOver) await delay(quota.throttleMs)
+      })
     })
     readFrames(broker, (frame) => {
       const sent = pending.get(frame.readInt32BE(0))!
       pending.delete(frame.readInt32BE(0))
+      usedBytes += frame.length
+      sent.onResponse()
       down(() => {
         if (sent.isCut) client.destroy()
         if (client.destroyed) return
@@ -82,13 +128,15 @@ export async function startBrokerProxy(addresses: readonly string[], options: Pr
     })
   }
 
-  function rewrite(frame: Buffer, { api, version }: Sent): Uint8Array {
+  function rewrite(frame: Buffer, { api, version, throttleMs }: Sent): Uint8Array {
     const isVersions = api.name === 'ApiVersions'
-    if (isVersions ? hiddenApi === undefined : !apisWithPorts.includes(api.name)) return frame
+    const isChanged = isVersions ? hiddenApi !== undefined : apisWithPorts.includes(api.name)
+    if (!isChanged && throttleMs === 0) return frame
     const reader = new Reader(frame)
     const header = decodeFrom(reader, responseHeader, responseHeaderVersion(api, version))
     // biome-ignore lint/suspicious/noExplicitAny: the response of any of these APIs
     const response: any = decodeFrom(reader, api.response, version)
+    if (throttleMs > 0 && 'throttleTimeMs' in response) response.throttleTimeMs = throttleMs
     if (isVersions) {
       const isShown = ({ apiKey }: { apiKey: number }) => apiByKey.get(apiKey)?.name !== hiddenApi
       response.apiKeys = response.apiKeys.filter(isShown)

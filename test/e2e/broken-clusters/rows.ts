@@ -11,6 +11,10 @@ export interface Row {
   readonly answer: readonly (string | RegExp)[]
   /** The same if broker 2 has stopped, where that changes the truth. */
   readonly offlineAnswer?: readonly (string | RegExp)[]
+  /** The same while leaders are moving, where that changes the truth. */
+  readonly failoverAnswer?: readonly (string | RegExp)[]
+  /** It reports on each broker, so it may name an absent one instead of waiting for it. */
+  readonly isPerBroker?: true
   /** What stdout must contain even if broker 2 is out, because the other brokers have it. */
   readonly rest?: readonly (string | RegExp)[]
   /** After exit code 0, this line prints this on the cluster itself. */
@@ -34,12 +38,13 @@ const readEnds = 'get-offsets --topic $NEW'
 const readCommits = 'consumer-groups --describe --group $NEW'
 const lagOf = (partition: number) => new RegExp(`orders +${partition} +1 +3 +2 `)
 const lags = { answer: [0, 1, 2].map(lagOf), rest: [0, 2].map(lagOf) }
+const perBroker = { isPerBroker: true } as const
 const unaffected = { isUnaffected: true } as const
 
 // biome-ignore format: one row per line
 export const rows: readonly Row[] = [
   { command: 'topics', line: '--list', answer: ['orders', 'letters'], ...unaffected, requestsMax: 1 },
-  { command: 'topics', line: '--describe --topic orders', answer: ['PartitionCount: 3', 'retention.ms=-1', /Partition: 1\sLeader: 2/], offlineAnswer: [/Partition: 1\sLeader: none/], ...unaffected, requestsMax: 5 },
+  { command: 'topics', line: '--describe --topic orders', answer: ['PartitionCount: 3', 'retention.ms=-1', /Partition: 1\sLeader: 2/], offlineAnswer: [/Partition: 1\sLeader: none/], failoverAnswer: ['PartitionCount: 3', /Partition: 1\sLeader: \d/], ...unaffected, requestsMax: 5 },
   { command: 'topics', line: '--describe --topic orders --json', answer: ['"retention.ms":"-1"', '"partition":2'], ...unaffected },
   { command: 'topics', line: '--create --topic $NEW-2 --replica-assignment 1', answer: ['Created'], effect: ['topics --describe --topic $NEW-2', /Leader: 1/], ...unaffected },
   { command: 'topics', line: '--alter --topic $NEW --partitions 4', answer: [], effect: ['topics --describe --topic $NEW', /PartitionCount: 4/], ...unaffected },
@@ -73,9 +78,9 @@ export const rows: readonly Row[] = [
   { command: 'lag', line: '$NEAR', ...lags, requestsMax: 17 },
   { command: 'lag', line: '$NEAR --json', answer: ['"totalLag":6'], rest: ['"missing"'] },
   { command: 'lag', line: 'orders', answer: [/\$NEAR +orders +1 +1 +3 +2 /, /\$FAR +orders +1 +1 +3 +2 /] },
-  { command: 'why', line: '$NEAR', answer: ['has no active members'], code: 1 },
-  { command: 'top', line: '', answer: [/\$NEAR\s.*\b6\b/, /\$FAR\s.*\b6\b/], rest: ['$NEAR'] },
-  { command: 'doctor', line: '', answer: ['ok ', /^(?!.*NO )/s], offlineAnswer: ['unreachable by construction'] },
+  { command: 'why', line: '$NEAR', answer: ['has no active members'], code: 1, ...perBroker },
+  { command: 'top', line: '', answer: [/\$NEAR\s.*\b6\b/, /\$FAR\s.*\b6\b/], rest: ['$NEAR'], ...perBroker },
+  { command: 'doctor', line: '', answer: ['ok ', /^(?!.*NO )/s], offlineAnswer: ['unreachable by construction'], ...perBroker },
   { command: 'clusters', line: 'jackdaw clusters', answer: ['remote'] },
   { command: 'export', line: '', answer: [/orders:\s+partitions: 3/, 'retention.ms'], ...unaffected },
   { command: 'apply', line: 'same.yaml --plan', answer: [/no changes|nothing to/i], ...unaffected, requestsMax: 5 },
@@ -87,19 +92,34 @@ export const rows: readonly Row[] = [
   { command: 'transactions', line: 'describe-producers --topic orders --partition 1', answer: [/ProducerId.*\n\d+/] },
   { command: 'transactions', line: 'find-hanging --topic orders', answer: ['ProducerId'] },
   { command: 'configs', line: '--describe --topic orders', answer: ['retention.ms=-1'], ...unaffected },
-  { command: 'configs', line: '--describe --entity-type brokers --all', answer: ['node.id=1', 'node.id=2', 'node.id=3'], offlineAnswer: ['node.id=1', 'node.id=3'], rest: ['node.id=1', 'node.id=3'] },
+  { command: 'configs', line: '--describe --entity-type brokers --all', answer: ['node.id=1', 'node.id=2', 'node.id=3'], offlineAnswer: ['node.id=1', 'node.id=3'], rest: ['node.id=1', 'node.id=3'], ...perBroker },
   { command: 'configs', line: '--alter --topic $NEW --add-config retention.ms=123456789', answer: ['Completed'], effect: ['topics --describe --topic $NEW', /retention.ms=123456789/], ...unaffected },
   { command: 'client-metrics', line: '--list', answer: [], ...unaffected },
   { command: 'acls', line: '--list', answer: ['User:ANONYMOUS'], ...unaffected },
   { command: 'acls', line: '--add --allow-principal User:a --operation Read --topic $NEW', answer: [], effect: ['acls --list --topic $NEW', /User:a/], ...unaffected },
   { command: 'cluster', line: 'list-endpoints', answer: [/^1 /m, /^3 /m], ...unaffected },
-  { command: 'broker-api-versions', line: '', answer: [1, 2, 3].map((id) => new RegExp(`id: ${id} .*-> \\(\\n`)), offlineAnswer: ['id: 1', 'id: 3'], rest: ['id: 1', 'id: 3'] },
-  { command: 'log-dirs', line: '--describe --topic-list orders', answer: ['orders-0', 'orders-1', 'orders-2'], offlineAnswer: ['orders-0', 'orders-2'], rest: ['orders-0', 'orders-2'] },
+  { command: 'broker-api-versions', line: '', answer: [1, 2, 3].map((id) => new RegExp(`id: ${id} .*-> \\(\\n`)), offlineAnswer: ['id: 1', 'id: 3'], rest: ['id: 1', 'id: 3'], ...perBroker },
+  { command: 'log-dirs', line: '--describe --topic-list orders', answer: ['orders-0', 'orders-1', 'orders-2'], offlineAnswer: ['orders-0', 'orders-2'], rest: ['orders-0', 'orders-2'], ...perBroker },
   { command: 'leader-election', line: '--election-type preferred --topic orders --partition 0', answer: ['Valid replica already elected'], ...unaffected },
   { command: 'reassign-partitions', line: '--list', answer: ['No partition reassignments'], ...unaffected },
   { command: 'reassign-partitions', line: '--verify --preserve-throttles --reassignment-json-file layout.json', answer: ['orders-1 is completed'], ...unaffected },
   { command: 'metadata-quorum', line: 'describe --status', answer: ['LeaderId'], ...unaffected },
   { command: 'features', line: 'describe', answer: ['metadata.version'], ...unaffected },
+]
+
+const bulk = 'seq -f %0199g 15000 | jackdaw'
+/** The number of different records, and of repeated ones. */
+const countBulk = [
+  "consume $NEW-target --to end --output plain | awk '{ n[seen[$0]++ > 0]++ } END { print n[0], n[1] + 0 }'",
+  /^15000 0$/m,
+] as const
+
+/** Three megabytes, so that batches grow and quotas apply. */
+// biome-ignore format: one row per line
+export const bulkRows: readonly Row[] = [
+  { command: 'produce', line: `${bulk} produce $NEW-target --cluster remote`, answer: [], effect: countBulk },
+  { command: 'console-producer', line: `${bulk} console-producer --topic $NEW-target --cluster remote`, answer: [], effect: countBulk },
+  { command: 'consume', line: `${bulk} produce $NEW --cluster remote && jackdaw consume $NEW --to end --cluster remote | wc -l`, answer: [/^\s*15009$/m] },
 ]
 
 const exempt = (reason: string, ...commands: string[]) => commands.map((name) => [name, reason])

@@ -1,8 +1,10 @@
 /**
  * Three brokers with known contents. Partition n of `orders` has its only replica on broker n + 1,
  * and the records `pn-r0` to `pn-r2`. The groups `NEAR` and `FAR` have committed offset 1 in each
- * partition. Broker 2 coordinates `FAR`, and no other group that a row names.
+ * partition. Broker 2 coordinates `FAR`, and no other group that a row names. On a replicated
+ * site, the other brokers follow each partition.
  */
+import { electLeaders } from '../../../src/client/admin/elect-leaders.ts'
 import { alterGroupOffsets } from '../../../src/client/admin/group-offsets.ts'
 import { alterShareGroupOffsets } from '../../../src/client/admin/share-groups.ts'
 import { createTopics } from '../../../src/client/admin/topics.ts'
@@ -32,13 +34,18 @@ const config = {
 
 export type Site = Awaited<ReturnType<typeof openSite>>
 
-export async function openSite({ isApache }: { isApache: boolean }) {
+/** Kafka's defaults, so that a dead or silent leader is replaced after 9 s. */
+const failoverConfig = { 'broker.session.timeout.ms': 9000, 'broker.heartbeat.interval.ms': 2000 }
+
+export async function openSite({ isApache = false, isReplicated = false }) {
+  const listReplicas = (partition: number) =>
+    (isReplicated ? partitions : [0]).map((step) => ((partition + step) % 3) + 1)
   // Kafka's controllers can't elect a leader otherwise. The denials only run on our brokers.
   const kafka = isApache
     ? await startApacheKafka({ nodes: 3, config: { ...config, 'super.users': 'User:ANONYMOUS' } })
-    : await startJackdaw({ brokers: 3, config })
+    : await startJackdaw({ brokers: 3, config: { ...config, ...(isReplicated && failoverConfig) } })
   // ACLs don't apply to the socket.
-  const direct = 'socket' in kafka ? kafka.socket : kafka.bootstrap
+  const direct = 'socket' in kafka && !isReplicated ? kafka.socket : kafka.bootstrap
   const admin = new Cluster({ bootstrap: parseBootstrap(direct) })
   const findCoordinator = (group: string) =>
     admin.retrying(
@@ -55,7 +62,7 @@ export async function openSite({ isApache }: { isApache: boolean }) {
     }
   }
 
-  async function createTopic(name: string, assignments = [[1], [2], [3]]) {
+  async function createTopic(name: string, assignments = partitions.map(listReplicas)) {
     const topic = { name, assignments, configs: { 'retention.ms': '-1' } }
     orThrow((await createTopics(admin, [topic])).get(name)!)
   }
@@ -86,7 +93,7 @@ export async function openSite({ isApache }: { isApache: boolean }) {
   await Promise.all([
     fillTopic('orders', 3),
     fillTopic('letters', 1),
-    createTopic('retries', [[1]]),
+    createTopic('retries', [listReplicas(0)]),
   ])
   const names = {
     NEAR: await findName('near', (id) => id !== 2),
@@ -97,11 +104,30 @@ export async function openSite({ isApache }: { isApache: boolean }) {
     names,
     direct,
     addresses: kafka.bootstrap.split(','),
-    stopBroker: () => kafka.stopBroker(2),
+    listReplicas,
+    stopBroker: (id = 2) => kafka.stopBroker(id),
+    startBroker: (id = 2) => kafka.startBroker(id),
+    killBroker: () => ('socket' in kafka ? kafka.kill(2) : kafka.killBroker(2)),
+    async suspendBroker(isSuspended: boolean) {
+      if ('socket' in kafka) await (isSuspended ? kafka.pause(2) : kafka.resume(2))
+      else process.kill(kafka.brokers[1]!.pid()!, isSuspended ? 'SIGSTOP' : 'SIGCONT')
+    },
+    /** Waits until every replica is in sync, and if `isPreferred`, until the first ones lead. */
+    async awaitHealth({ isPreferred }: { isPreferred: boolean }) {
+      await until(async () => {
+        const { topics } = await admin.metadata(null)
+        const all = topics.flatMap(({ partitions }) => partitions)
+        if (all.some((at) => at.isrNodes.length < at.replicaNodes.length))
+          throw new Error('out of sync')
+        if (!isPreferred || all.every((at) => at.leaderId === at.replicaNodes[0])) return
+        await electLeaders(admin, 'PREFERRED', null)
+        throw new Error('the preferred replicas are not leading')
+      })
+    },
     /** Returns a name for `$NEW`. */
     async createScratch(): Promise<string> {
       const name = await findName('new', (id) => id !== 2)
-      await Promise.all([fillTopic(name, 3), createTopic(`${name}-target`, [[1]])])
+      await Promise.all([fillTopic(name, 3), createTopic(`${name}-target`, [listReplicas(0)])])
       await commit(name, name)
       return name
     },
