@@ -56,7 +56,9 @@ export class Brokers {
       try {
         return await request(connection)
       } catch (error) {
-        if (retries === 0 || !(error instanceof KafkaError && isUnreachable(error))) throw error
+        // A broker that is restarting says nothing about the others, so that gets one more attempt.
+        const isLast = retries <= (connection.isLost ? -1 : 0)
+        if (isLast || !(error instanceof KafkaError && isUnreachable(error))) throw error
       }
     }
   }
