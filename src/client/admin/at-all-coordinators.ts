@@ -1,5 +1,6 @@
 /** Requests for lists of groups or transactions, of which each broker has those it coordinates. */
 import { KafkaError } from '../../protocol/errors.ts'
+import { offsetsTopic } from '../../protocol/names.ts'
 import type { Connection } from '../../wire/connection.ts'
 import type { Call, Cluster } from '../cluster.ts'
 import type { BrokerMetadata } from '../metadata-cache.ts'
@@ -21,8 +22,11 @@ export async function requestAtAllCoordinators<T>(
 ): Promise<Map<BrokerMetadata, Result<T>>> {
   const { cache, outages } = cluster
   const follows = !cluster.settings.hasJavaTimeouts
-  // A broker that is down isn't listed, so only the topic reveals what has no coordinator.
-  const readTopic = (on: Connection) => cluster.metadata(follows ? [topic] : [], { on })
+  const readTopic = (on: Connection) => cluster.metadata([topic], { on })
+  // A broker that is down isn't listed, so only the offsets topic reveals groups without a
+  // coordinator. Another topic is only looked up after a failure.
+  const readBrokers = (on: Connection) =>
+    cluster.metadata(follows && topic === offsetsTopic ? [topic] : [], { on })
   /** Null if the topic's metadata is unavailable. Without the topic, nothing is coordinated yet. */
   const listLed = (id: number) => {
     const { error, partitions = [] } = cache.topics.get(topic) ?? {}
@@ -69,7 +73,7 @@ export async function requestAtAllCoordinators<T>(
   }
 
   for (let round = 1; ; round++) {
-    await cluster.withConnection(call, () => cluster.any(), readTopic)
+    await cluster.withConnection(call, () => cluster.any(), readBrokers)
     const brokers = [...cache.brokers.values()]
     isRepeatNeeded = false
     const results = await Promise.all(brokers.map((at) => ask(at, follows && round < roundsMax)))
