@@ -126,10 +126,15 @@ export interface GroupView {
   /** Set if some partition's figure is unknown, so that the true one may be higher. */
   readonly isLagLowerBound?: boolean
   readonly isTimeLagLowerBound?: boolean
+  /** Set if a partition counts from the start of its log, so that the true figure may be lower. */
+  readonly isLagUpperBound?: boolean
+  readonly isTimeLagUpperBound?: boolean
+  /** Set if an open transaction holds back some of the lag. */
+  readonly isHeld?: boolean
   /** A sentence about each gap in the figures, and about skipped records that they don't count. */
   readonly notes?: readonly string[]
   readonly trend: Trend | null
-  /** Null unless the lag shrinks. */
+  /** Null unless every part of the lag is being worked off. */
   readonly drainedInMs: number | null
   /** The lag in the last minutes, oldest first. Null where nothing was measured. */
   readonly lags: readonly (number | null)[]

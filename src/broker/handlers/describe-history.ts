@@ -28,20 +28,18 @@ export default handler(describeHistory, (broker, { groupId, since, topics }) => 
 
 /** Until a group commits, nothing else shows whether its member has skipped to the end. */
 const listFetchStarts = (timeline: ClientTimeline, wanted: Map<string, Set<number>>) =>
-  timeline.connections
-    .filter(({ closedAt }) => wanted.size > 0 && closedAt < 0)
-    .flatMap(({ activities, clientId, origin }) =>
-      activities
-        .filter(({ key }) => key.kind === 'fetch' && wanted.get(key.topic)?.has(key.partition))
-        .map(({ key: { topic, partition }, firstAt, lowest }) => ({
-          topic,
-          partition,
-          clientId: clientId ?? '',
-          clientHost: origin.host,
-          timestamp: BigInt(firstAt),
-          offset: BigInt(lowest),
-        })),
-    )
+  (wanted.size === 0 ? [] : timeline.connections).flatMap(({ activities, clientId, origin }) =>
+    activities
+      .filter(({ key }) => key.kind === 'fetch' && wanted.get(key.topic)?.has(key.partition))
+      .map(({ key: { topic, partition }, firstAt, lowest }) => ({
+        topic,
+        partition,
+        clientId: clientId ?? '',
+        clientHost: origin.host,
+        timestamp: BigInt(firstAt),
+        offset: BigInt(lowest),
+      })),
+  )
 
 /** The fields of all kinds of notes. */
 type Parts = {

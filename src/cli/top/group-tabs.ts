@@ -7,7 +7,7 @@ import {
   memberColumns,
   sharePartitionColumns,
 } from '../../inspect/watch/columns.ts'
-import { oldGroup } from '../../inspect/watch/problems.ts'
+import { listNotesOfGroup, oldGroup } from '../../inspect/watch/problems.ts'
 import { whyLag } from '../../inspect/why/why-lag.ts'
 import { folded } from '../output/characters.ts'
 import { dayTime } from './clock-time.ts'
@@ -94,7 +94,7 @@ abstract class GroupListView<Row> extends ListView<Row> {
     const detail = watch.group(this.title)
     if (group === undefined || detail === null) return area
     const { texts } = this.#findings
-    const { notes = [] } = group
+    const notes = listNotesOfGroup(group)
     const tone = group.lag === 0n && texts.length + notes.length === 0 ? 'good' : 'warning'
     const old = oldGroup(watch.view, detail) ?? []
     const lines = [

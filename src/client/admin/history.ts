@@ -119,11 +119,15 @@ export async function groupEvents(
 const eventsFrom = (brokerId: number, { events }: HistoryResponse): HistoryEvent[] =>
   events.map((event) => ({ ...event, brokerId }))
 
-/** The log end offsets, from the leader of each partition, by `keyOf`. */
+/** The log end offsets, from the leader of each partition, by `keyOf`, unless it fails. */
 export async function endOffsetHistories(
   cluster: Cluster,
   partitions: readonly TopicPartition[],
-  { since, timeoutMs }: SinceOption,
+  {
+    since,
+    timeoutMs,
+    onFailure,
+  }: SinceOption & { onFailure?: (at: TopicPartition, error: KafkaError) => void },
 ): Promise<Map<string, OffsetHistory>> {
   const call = { callName: 'describeHistory', api: 'DESCRIBE_HISTORY', timeoutMs }
   const results = await requestAtLeaders(cluster, call, partitions, async (connection, some) => {
@@ -134,15 +138,16 @@ export async function endOffsetHistories(
     return new Map(some.map((each) => [each, done(found.get(keyOf(each)) ?? null)]))
   })
   const histories = new Map<string, OffsetHistory>()
-  for (const result of results.values()) {
-    if (result.ok && result.value !== null) histories.set(keyOf(result.value), result.value)
+  for (const [at, result] of results) {
+    if (!result.ok) onFailure?.(at, result.error)
+    else if (result.value !== null) histories.set(keyOf(result.value), result.value)
   }
   return histories
 }
 
 export type FetchStart = HistoryResponse['fetchStarts'][number]
 
-/** Where connected consumers started to fetch, from each partition's leader, by `keyOf`. */
+/** Where consumers started to fetch, from each partition's leader, by `keyOf`. */
 export async function fetchStarts(
   cluster: Cluster,
   partitions: readonly TopicPartition[],

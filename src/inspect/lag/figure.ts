@@ -5,6 +5,8 @@ import { timeText } from '../../base/format.ts'
 export type Figure<T extends number | bigint> = {
   readonly value: T
   readonly isLowerBound: boolean
+  /** Never set together with `isLowerBound`. */
+  readonly isUpperBound?: boolean
 }
 
 /** Null stands for an unknown part, which is never negative. */
@@ -32,14 +34,19 @@ export function formatCell<T>(
   return isLowerBound ? `${format(value)}+` : format(value)
 }
 
-/** `81`, `at least 81` or `unknown` */
+/** The words before a figure: `at least `, `up to ` or none. */
+export const formatBound = ({ isLowerBound, isUpperBound }: Figure<number | bigint>): string =>
+  isLowerBound ? 'at least ' : isUpperBound ? 'up to ' : ''
+
+/** `81`, `at least 81`, `up to 81` or `unknown` */
 export function formatLag(lag: Figure<bigint>): string {
   if (getKnown(lag) === null) return 'unknown'
-  return lag.isLowerBound ? `at least ${lag.value}` : String(lag.value)
+  return `${formatBound(lag)}${lag.value}`
 }
 
-/** `2m behind` or `2m behind or more`. Null if unknown. */
+/** `2m behind`, `up to 2m behind` or `2m behind or more`. Null if unknown. */
 export function formatBehind(timeLagMs: Figure<number>): string | null {
   if (getKnown(timeLagMs) === null) return null
-  return `${timeText(timeLagMs.value)} behind${timeLagMs.isLowerBound ? ' or more' : ''}`
+  const text = `${timeText(timeLagMs.value)} behind`
+  return timeLagMs.isLowerBound ? `${text} or more` : `${formatBound(timeLagMs)}${text}`
 }

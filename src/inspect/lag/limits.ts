@@ -1,6 +1,7 @@
 /** The gates of `jackdaw lag`. */
 import { toGap } from '../../client/unavailable.ts'
 import type { KafkaError } from '../../protocol/errors.ts'
+import { formatBound } from './figure.ts'
 import type { GroupLag } from './tracker.ts'
 
 export type Limits = { readonly lag?: bigint | undefined; readonly timeLagMs?: number | undefined }
@@ -17,13 +18,11 @@ export function listExcesses(group: GroupLag, limits: Limits): string[] {
   const leaderless = rows.filter(({ error }) => error !== null && isLeaderless(error)).length
   if (leaderless > 0) found.push(`${name}: ${leaderless} partitions have no leader`)
   if (limits.lag !== undefined && lag.value > limits.lag) {
-    found.push(`${name} has a lag of ${lag.isLowerBound ? 'at least ' : ''}${lag.value}`)
+    found.push(`${name} has a lag of ${formatBound(lag)}${lag.value}`)
   }
   if (limits.timeLagMs === undefined) return found
   if (timeLagMs.value > limits.timeLagMs) {
-    found.push(
-      `${name} is ${timeLagMs.isLowerBound ? 'at least ' : ''}${timeLagMs.value} ms behind`,
-    )
+    found.push(`${name} is ${formatBound(timeLagMs)}${timeLagMs.value} ms behind`)
   } else if (rows.some((row) => row.error === null && row.timeLagMs === null)) {
     found.push(`${name}: the age of its oldest unconsumed record is unknown`)
   }

@@ -23,17 +23,25 @@ type OwnedPartition = TopicPartition &
   }
 
 const needsStart = (row: OwnedPartition): boolean =>
-  row.currentOffset === null &&
-  row.consumerId !== null &&
-  (row.logEndOffset ?? 0n) > (row.logStartOffset ?? 0n)
+  row.currentOffset === null && (row.logEndOffset ?? 0n) > (row.logStartOffset ?? 0n)
+
+/** The starts in partitions without an owner, which only a new member can change. */
+export type PastStarts = Map<string, bigint | null>
 
 /** Only local Jackdaw brokers report where consumers started. */
 export async function readMemberStarts<Row extends OwnedPartition>(
   { cluster, timeoutMs }: LagSource,
   all: readonly Row[],
+  past: PastStarts,
 ): Promise<Map<Row, bigint>> {
   const offsets = new Map<Row, bigint>()
-  const rows = all.filter(needsStart)
+  const rows: Row[] = []
+  for (const row of all.filter(needsStart)) {
+    if (row.consumerId !== null) past.delete(identify(row))
+    const known = past.get(identify(row))
+    if (known === undefined) rows.push(row)
+    else if (known !== null) offsets.set(row, known)
+  }
   if (rows.length === 0) return offsets
   const groups = [...new Set(rows.map(({ group }) => group))]
   const partitions = [...new Map(rows.map((row) => [keyOf(row), row])).values()]
@@ -44,13 +52,17 @@ export async function readMemberStarts<Row extends OwnedPartition>(
   const now = cluster.settings.host.clock.now()
   for (const row of rows) {
     const history = histories?.get(row.group)
-    if (!history?.ok) continue
-    const fetches = starts?.get(keyOf(row)) ?? []
-    const offset = findMemberStart(row, { events: history.value.events, fetches, now })
+    const events = history?.ok ? history.value.events : []
+    const evidence = { events, fetches: starts?.get(keyOf(row)) ?? [], now }
+    const isOwned = row.consumerId !== null
+    const offset = isOwned ? findMemberStart(row, evidence) : findPastStart(evidence)
+    if (!isOwned) past.set(identify(row), offset)
     if (offset !== null) offsets.set(row, offset)
   }
   return offsets
 }
+
+const identify = (row: OwnedPartition): string => `${keyOf(row)} ${row.group}`
 
 /** Right after an assignment, the member may not have fetched yet. */
 const settleMs = 1000
@@ -58,7 +70,10 @@ const settleMs = 1000
 const firstFetchMs = 10_000
 
 type Evidence = {
-  readonly events: readonly Pick<HistoryEvent, 'kind' | 'memberId' | 'timestamp'>[]
+  readonly events: readonly Pick<
+    HistoryEvent,
+    'kind' | 'memberId' | 'timestamp' | 'clientId' | 'clientHost'
+  >[]
   readonly fetches: readonly FetchStart[]
   readonly now: number
 }
@@ -87,6 +102,23 @@ export function findMemberStart(
     assignedAt.some((at) => timestamp >= at && timestamp <= at + firstFetchMs)
   if (!candidates.some(followsAssignment)) return null
   return candidates.map(({ offset }) => offset).reduce((a, b) => (b < a ? b : a))
+}
+
+/** The lowest start of the members that the group has had since it was last empty. */
+export function findPastStart(evidence: Evidence): bigint | null {
+  const { events } = evidence
+  const joined = events.findLastIndex(({ kind }) => kind === 'joined')
+  const emptied = events
+    .slice(0, Math.max(0, joined))
+    .findLastIndex(({ kind }) => kind === 'emptied')
+  const starts = events
+    .slice(emptied + 1)
+    .filter(({ kind }) => kind === 'joined')
+    .flatMap(
+      ({ memberId: consumerId, clientId, clientHost: host }) =>
+        findMemberStart({ consumerId, clientId, host }, evidence) ?? [],
+    )
+  return starts.length === 0 ? null : starts.reduce((a, b) => (b < a ? b : a))
 }
 
 function ignoreKafkaError(error: unknown): null {

@@ -4,7 +4,7 @@ import { groupBy } from '../../base/group-by.ts'
 import { toGap } from '../../client/unavailable.ts'
 import type { KafkaError } from '../../protocol/errors.ts'
 import { namesOf } from '../why/why-lag.ts'
-import { explainLag, hasLostRecords } from './compute.ts'
+import { countHeld, explainLag, hasLostRecords } from './compute.ts'
 import type { LagRow, SampledGroup } from './sampler.ts'
 
 /** What couldn't be measured, and why. Empty if the lag is exact. */
@@ -27,9 +27,17 @@ export const listNotes = (rows: readonly LagRow[]): string[] => formatByReason(r
 export const listWarnings = (rows: readonly LagRow[]): string[] =>
   listNotes(rows.filter((row) => hasLostRecords(row) || isPastEnd(row)))
 
-export function explainRow(row: LagRow): string | null {
-  return row.error === null ? explainLag(row) : null
+const explainRow = (row: LagRow): string | null => (row.error === null ? explainLag(row) : null)
+
+/** Empty unless an open transaction holds back some of the lag. */
+export function listHeld(rows: readonly LagRow[]): string[] {
+  const held = rows.reduce((sum, row) => sum + countHeld(row), 0n)
+  return held > 0n ? [`up to ${held} records are waiting for an open transaction`] : []
 }
+
+/** The `note` of a partition in JSON. */
+export const formatRowNote = (row: LagRow): string | null =>
+  [explainRow(row) ?? [], listHeld([row])].flat().join('; ') || null
 
 /** Why the time lag is unknown in partitions whose lag is known. */
 export const listUnknownAges = (rows: readonly LagRow[]): string[] =>

@@ -10,6 +10,8 @@ export type PastPoint = {
   readonly at: number
   /** Null for times before the first recorded offsets. */
   readonly lag: bigint | null
+  /** Set if the log end of some partition is unknown for this time. */
+  readonly isLagLowerBound?: true
   readonly producedPerSecond: number | null
   readonly consumedPerSecond: number | null
 }
@@ -26,17 +28,25 @@ export function pastLag(
     return totalAt(at, committed, ends)
   })
   return totals.map((total, i) => {
-    const { at, lag } = total
+    const { at, lag, isLowerBound } = total
     return {
       at,
       lag,
+      ...(isLowerBound && { isLagLowerBound: true }),
       producedPerSecond: rate(totals[i - 1], total, ({ end }) => end),
       consumedPerSecond: rate(totals[i - 1], total, ({ current }) => current),
     }
   })
 }
 
-type Total = { at: number; lag: bigint | null; end: bigint; current: bigint; partitions: number }
+type Total = {
+  at: number
+  lag: bigint | null
+  isLowerBound?: true
+  end: bigint
+  current: bigint
+  partitions: number
+}
 
 function totalAt(
   at: number,
@@ -47,13 +57,35 @@ function totalAt(
   for (const trail of committed) {
     const current = offsetAt(trail.points, at)
     const end = offsetAt(ends.get(keyOf(trail))?.points ?? [], at)
+    if (current !== null && end === null) total.isLowerBound = true
     if (current === null || end === null) continue
     total.lag = (total.lag ?? 0n) + countOffsets(current, end)
     total.end += end
     total.current += current
     total.partitions++
   }
-  return total
+  // A lower bound of 0 says nothing.
+  return total.isLowerBound && total.lag === 0n ? { ...total, lag: null } : total
+}
+
+/** In a group without members, fewer commits in a row may be resets rather than a consumer's. */
+export const manualCommitsMin = 3
+
+/** Sets the read rate to 0 where a tool has moved the offsets. The oldest event comes first. */
+export function discountResets(
+  points: readonly PastPoint[],
+  events: readonly { readonly at: number; readonly kind: string }[],
+  isEmptyNow: boolean,
+): PastPoint[] {
+  const jumps = points.filter(({ at, consumedPerSecond }, index) => {
+    if (!consumedPerSecond) return false
+    const last = events.findLast((event) => event.at <= at)
+    // A member's last commit may be recorded one step after it has left.
+    const isQuiet = last === undefined || last.at < (points[index - 2] ?? points[0]!).at
+    return isQuiet && (last?.kind === 'emptied' || (isEmptyNow && last === events.at(-1)))
+  })
+  if (jumps.length >= manualCommitsMin) return [...points]
+  return points.map((point) => (jumps.includes(point) ? { ...point, consumedPerSecond: 0 } : point))
 }
 
 export function offsetAt(points: readonly OffsetPoint[], at: number): bigint | null {
@@ -61,8 +93,8 @@ export function offsetAt(points: readonly OffsetPoint[], at: number): bigint | n
 }
 
 /**
- * Null if the number of known partitions changed in between, because the totals then cannot be
- * compared.
+ * Null if a partition is missing, or if the number of known partitions changed in between, because
+ * the totals then cannot be compared.
  */
 function rate(
   before: Total | undefined,
@@ -72,6 +104,7 @@ function rate(
   if (before === undefined || before.lag === null || before.partitions !== after.partitions) {
     return null
   }
+  if (after.isLowerBound) return null
   return (Math.max(0, Number(of(after) - of(before))) / (after.at - before.at)) * 1000
 }
 

@@ -2,6 +2,7 @@
 import { endOffsetHistories, groupHistories } from '../../client/admin/history.ts'
 import { orThrow } from '../../client/result.ts'
 import { keyOf, type TopicPartition } from '../../client/topic-partition.ts'
+import type { KafkaError } from '../../protocol/errors.ts'
 import { type MemberEvent, memberEvents } from '../groups/churn.ts'
 import type { LagSource } from './offsets.ts'
 import { type PastPoint, pastLag } from './past-lag.ts'
@@ -16,6 +17,8 @@ export type PastOfGroup = {
   /** The oldest event comes first. */
   readonly events: readonly MemberEvent[]
   readonly recorded: RecordedOffsets
+  /** The partitions whose leader couldn't be asked. */
+  readonly failures?: readonly (TopicPartition & { readonly error: KafkaError })[]
 }
 
 type PastOptions = {
@@ -45,20 +48,27 @@ export async function readPastOfGroups(
   const partitions = new Map(
     known.flatMap(({ committed }) => committed).map((trail) => [keyOf(trail), trail]),
   )
+  const errors = new Map<string, KafkaError>()
   const ends = await endOffsetHistories(cluster, [...partitions.values()], {
     since: from,
     timeoutMs,
+    onFailure: (at, error) => errors.set(keyOf(at), error),
   })
   return known.map(({ group, committed, events: history }) => {
     const events = memberEvents(history)
     const recorded = { committed, ends }
+    const failures = committed.flatMap(({ topic, partition }) => {
+      const error = errors.get(keyOf({ topic, partition }))
+      return error === undefined ? [] : { topic, partition, error }
+    })
     const starts = committed.flatMap((trail) => {
       const end = ends.get(keyOf(trail))?.points[0]
       return end === undefined ? [] : [Math.max(trail.points[0]!.at, end.at)]
     })
-    if (starts.length === 0) return { group, points: [], events, recorded }
+    if (starts.length === 0) return { group, points: [], events, recorded, failures }
     const first = Math.max(from, Math.min(...starts))
     const steps = Math.max(1, Math.min(pointsMax - 1, Math.floor((to - first) / stepMsMin)))
-    return { group, points: pastLag(committed, ends, { from: first, to, steps }), events, recorded }
+    const points = pastLag(committed, ends, { from: first, to, steps })
+    return { group, points, events, recorded, failures }
   })
 }

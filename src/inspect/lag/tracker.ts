@@ -1,20 +1,24 @@
 /** Turns a series of samples into the totals, rates and trends that all views show. */
+import { groupBy } from '../../base/group-by.ts'
 import type { OffsetHistory } from '../../client/admin/history.ts'
 import { PartitionMap } from '../../client/partition-map.ts'
 import { comparePartitions, keyOf } from '../../client/topic-partition.ts'
 import type { Trend } from '../types.ts'
+import { isStartUnknown } from './compute.ts'
 import { type Figure, maxFigure, sumFigure } from './figure.ts'
+import type { Outlook } from './outlook.ts'
+import { findLongestMs, Reader } from './reader.ts'
 import { isEndangered } from './retention.ts'
 import type { LagRow, LagSample, SampledGroup } from './sampler.ts'
 import { periodMaxMs, Trail } from './trail.ts'
-import { type Course, getGrowth, judgeCourse, sumCourses } from './trend.ts'
+import { judgeCourse, sumCourses } from './trend.ts'
 
 export type Pace = {
   /** Records per second. Null until there are two samples. */
   readonly produced: number | null
   readonly consumed: number | null
   readonly trend: Trend | null
-  /** Null unless the lag shrinks. */
+  /** Null unless every part of the lag is being worked off. */
   readonly drainedInMs: number | null
 }
 
@@ -45,10 +49,11 @@ export type RecordedOffsets = {
 /** A share group acknowledges records as it goes, rather than on a timer. */
 const sharePeriodMs = 1000
 
-type Followed = { readonly trail: Trail; row: LagRow; committed: bigint | null }
+type Followed = { readonly trail: Trail; row: LagRow; committed: bigint | null; reader?: Reader }
 
 export class GroupTracker {
   #partitions = new PartitionMap<Followed>()
+  #readers: Reader[] = []
 
   add(at: number, group: SampledGroup): GroupLag {
     if (group.error !== null) return this.rate(group)
@@ -69,14 +74,29 @@ export class GroupTracker {
       })
     }
     this.#partitions = partitions
+    const measured = group.rows.filter(({ unread }) => unread !== null)
+    // The members of a share group all read the same partitions.
+    const byOwner = groupBy(measured, (row) => (group.type === 'share' ? null : row.consumerId))
+    this.#readers = [...byOwner.values()].map((rows) =>
+      findReader(rows.map((row) => partitions.get(row)!)),
+    )
+    for (const reader of this.#readers) reader.add(at, hasMembers)
     return this.rate(group)
   }
 
   /** Adds what happened between `since` and the first sample. */
   addHistory({ committed, ends }: RecordedOffsets, since: number): void {
-    for (const commits of committed) {
-      const { points = [] } = ends.get(keyOf(commits)) ?? {}
-      this.#partitions.get(commits)?.trail.addHistory(commits.points, points, since)
+    const commitsByKey = new Map(committed.map((commits) => [keyOf(commits), commits.points]))
+    const findHistory = (row: LagRow) => {
+      const commits = commitsByKey.get(keyOf(row))
+      return commits && { commits, ends: ends.get(keyOf(row))?.points ?? [] }
+    }
+    for (const reader of this.#readers) {
+      reader.addHistory(findHistory, since)
+      for (const { row, trail } of reader.parts) {
+        const history = findHistory(row)
+        if (history !== undefined) trail.addHistory(history.commits, history.ends, since)
+      }
     }
   }
 
@@ -85,14 +105,23 @@ export class GroupTracker {
     const trails = group.rows.map((row) => this.#partitions.get(row)!.trail)
     const usualMs = trails.reduce((most, { periodMs }) => Math.max(most, periodMs ?? 0), 0)
     const periodMs = usualMs || (group.type === 'share' ? sharePeriodMs : periodMaxMs)
-    const courses: Course[] = []
+    const outlooks = new Map<Trail, Outlook | null>()
+    const ofReaders = (group.error === null ? this.#readers : []).map((reader) => {
+      const own = reader.parts.map(({ trail }) => trail.measure(periodMs))
+      const { outlook, isParallel } = reader.measure(periodMs, own)
+      for (const [index, { trail }] of reader.parts.entries()) {
+        const part = own[index]!
+        // Nobody knows how long a partition's turn lasts.
+        outlooks.set(trail, isParallel || part === null ? part : { ...part, drainedInMs: null })
+      }
+      return outlook
+    })
     let watchedMs = 0
     const rows = group.rows.map((row, index): RatedRow => {
       const trail = row.unread === null ? null : trails[index]!
-      const [course, rates] = [trail?.measure(periodMs) ?? null, trail?.rates]
-      if (course !== null) courses.push(course)
+      const rates = trail?.rates
       watchedMs = Math.max(watchedMs, rates?.overMs ?? 0)
-      const pace = findPace(row.unread, course, {
+      const pace = findPace(row.unread, (trail && outlooks.get(trail)) ?? null, {
         produced: rates?.written ?? null,
         consumed: rates?.read ?? null,
       })
@@ -101,9 +130,18 @@ export class GroupTracker {
     })
     // A group that couldn't be read has no rows, but it may have partitions.
     const unseen = group.error === null ? [] : [null]
-    const lag = sumFigure([...unseen, ...rows.map(({ unread }) => unread)])
+    const isLowerBound = unseen.length > 0 || rows.some(({ unread }) => unread === null)
+    const isUpperBound = rows.some(isStartUnknown)
+    // A lower bound can't include what may be less.
+    const counted = isLowerBound ? rows.filter((row) => !isStartUnknown(row)) : rows
+    const bound = isUpperBound && !isLowerBound ? { isUpperBound } : {}
+    const lag = { ...sumFigure([...unseen, ...counted.map(({ unread }) => unread)]), ...bound }
+    const timeLagMs = maxFigure([...unseen, ...counted.map((row) => row.timeLagMs)])
+    const isAgeUncertain =
+      !timeLagMs.isLowerBound &&
+      rows.every((row) => isStartUnknown(row) || row.timeLagMs !== timeLagMs.value)
     const isMeasured = !lag.isLowerBound && rows.length > 0
-    const course = isMeasured && courses.length === rows.length ? sumCourses(courses) : null
+    const outlook = isMeasured ? sumOutlooks(ofReaders) : null
     const sumRates = (rate: 'produced' | 'consumed') =>
       isMeasured && rows.some((row) => row[rate] !== null)
         ? rows.reduce((sum, row) => sum + (row[rate] ?? 0), 0)
@@ -111,26 +149,41 @@ export class GroupTracker {
     const rates = { produced: sumRates('produced'), consumed: sumRates('consumed') }
     return {
       ...group,
-      ...findPace(isMeasured ? lag.value : null, course, rates),
+      ...findPace(isMeasured ? lag.value : null, outlook, rates),
       rows: rows.sort(compareByLag),
       lag,
-      timeLagMs: maxFigure([...unseen, ...rows.map(({ timeLagMs }) => timeLagMs)]),
+      timeLagMs: isAgeUncertain ? { ...timeLagMs, ...bound } : timeLagMs,
       watchedMs,
     }
   }
 }
 
+/** A reader lasts as long as it has the same partitions, whichever member has them. */
+function findReader(parts: readonly Followed[]): Reader {
+  const known = parts[0]!.reader
+  const isSame = (part: Followed) => part.reader === known
+  if (known?.parts.length === parts.length && parts.every(isSame)) return known
+  const reader = new Reader(parts)
+  for (const part of parts) part.reader = reader
+  return reader
+}
+
+function sumOutlooks(outlooks: readonly (Outlook | null)[]): Outlook | null {
+  if (outlooks.includes(null)) return null
+  const course = sumCourses(outlooks.map((outlook) => outlook!.course))
+  return { course, drainedInMs: findLongestMs(outlooks) }
+}
+
 /** Once there is a trend, the rates are those that it rests on, so that they agree with it. */
 function findPace(
   lag: bigint | null,
-  course: Course | null,
+  outlook: Outlook | null,
   rates: Pick<Pace, 'produced' | 'consumed'>,
 ): Pace {
   if (lag === 0n) return { ...rates, trend: 'drained', drainedInMs: 0 }
-  const verdict = course === null ? null : judgeCourse(course)
-  if (lag === null || verdict === null) return { ...rates, trend: null, drainedInMs: null }
-  const { trend, flow } = verdict
-  const drainedInMs = trend === 'draining' ? (Number(lag) / -getGrowth(flow)) * 1000 : null
+  if (lag === null || outlook === null) return { ...rates, trend: null, drainedInMs: null }
+  const { trend = null, flow = outlook.course.recent } = judgeCourse(outlook.course) ?? {}
+  const drainedInMs = (trend === 'draining' && outlook.drainedInMs) || null
   return { produced: flow.written, consumed: flow.read, trend, drainedInMs }
 }
 

@@ -1,14 +1,8 @@
-/** Turns the samples of one partition of a group into the marks from which `trend.ts` judges. */
+/** Turns the samples of one partition, or of several as a sum, into marks for `trend.ts`. */
 import type { OffsetPoint } from '../../client/admin/history.ts'
-import { offsetAt } from './past-lag.ts'
-import {
-  buildEvenCourse,
-  type Course,
-  type Mark,
-  measureCourse,
-  recentMs,
-  wholeMs,
-} from './trend.ts'
+import { isBurst, type Outlook, predict } from './outlook.ts'
+import { manualCommitsMin, offsetAt } from './past-lag.ts'
+import { buildEvenCourse, type Course, type Mark, recentMs, wholeMs } from './trend.ts'
 
 export type Observation = {
   readonly at: number
@@ -17,6 +11,8 @@ export type Observation = {
   readonly end: number
   readonly lag: number
   readonly hasMembers: boolean
+  /** Set if an offset has moved back, which a sum of offsets may not show. */
+  readonly isReset?: boolean
 }
 
 /** The longest commit period that is assumed until the group's own is known. */
@@ -38,29 +34,54 @@ export class Trail {
   #committedAt: number | null = null
   /** When the partition was last seen to commit or to have no lag, or else first seen. */
   #progressAt = 0
-  /** Whether the last commit came from a consumer that uses `assign()`, which is no member. */
-  #isManual = false
+  /** The commits in a row without members. A consumer that uses `assign()` is no member. */
+  #manualCommits = 0
   #spreadMs = 0
+  #resetAt: number | null = null
+  /** The last time that records reached a reader without lag, whose position was thus known. */
+  #arrival: Mark | null = null
 
   add(now: Observation): void {
     let before = this.#recent.at(-1)
     // After an offset reset or a truncation, the earlier marks describe another lag.
-    if (before && (now.end < before.end || (now.committed ?? -1) < (before.committed ?? -1))) {
+    if (before && (now.isReset || hasJumped(before, now))) {
       this.#marks = []
       this.#recent = [{ ...before, committed: now.committed, end: Math.min(before.end, now.end) }]
+      this.#resetAt = now.at
       before = undefined
     }
     const { at, end, lag } = now
     if (before === undefined) this.#progressAt = at
     else this.#spreadMs = at - before.at
     if (before !== undefined && now.committed !== before.committed) {
-      this.#isManual = !before.hasMembers && !now.hasMembers
+      this.#classifyCommit(before, now)
       const spreadMs = this.#spreadMs
-      this.#addCommit({ at, spreadMs, offset: end - lag, endMin: before.end, endMax: end })
+      const mark = { at, spreadMs, offset: end - lag, endMin: before.end, endMax: end }
+      const [idle, arrival] = [this.#marks.at(-1), this.#arrival]
+      if (idle && arrival && idle.at < arrival.at && isBurst(idle, arrival, mark))
+        this.#marks.push(arrival)
+      this.#addCommit(mark)
     } else if (lag === 0) {
       this.#addMark({ at, spreadMs: 0, offset: end, endMin: end, endMax: end })
+    } else if (before?.lag === 0) {
+      const offset = before.end
+      this.#arrival = { at, spreadMs: this.#spreadMs, offset, endMin: offset, endMax: end }
     }
     append(this.#recent, now, { keptMs: recentMs, countMin: 2 })
+  }
+
+  /** Drops the past if this commit ends a pause, or may be a reset. */
+  #classifyCommit(before: Observation, now: Observation): void {
+    const endsPause = before.at - this.#progressAt > this.#findStallMs(periodMaxMs)
+    if (endsPause) this.#marks = []
+    if (before.hasMembers || now.hasMembers) {
+      this.#manualCommits = 0
+      return
+    }
+    this.#manualCommits = endsPause ? 1 : this.#manualCommits + 1
+    if (this.#manualCommits === 1) this.#marks = []
+    if (this.#manualCommits >= manualCommitsMin) return
+    this.#recent = this.#recent.map((seen) => ({ ...seen, committed: now.committed }))
   }
 
   /** Begins with the changes that the brokers have recorded before the first sample. */
@@ -94,7 +115,9 @@ export class Trail {
     const at = Math.max(start.at, first.at - recentMs)
     const committed = offsetAt(commits, at)
     if (committed === null || committed > first.committed || start.offset > first.end) return
-    this.#recent.unshift({ ...first, at, committed: Number(committed), end: Number(start.offset) })
+    // Without members, what moved the offset may have been a reset.
+    const position = first.hasMembers ? Number(committed) : first.committed
+    this.#recent.unshift({ ...first, at, committed: position, end: Number(start.offset) })
   }
 
   #addCommit(mark: Mark): void {
@@ -110,7 +133,33 @@ export class Trail {
 
   #addMark(mark: Mark): void {
     this.#progressAt = mark.at
-    append(this.#marks, mark, { keptMs: wholeMs, countMin: marksMin })
+    const [before, last] = [this.#marks.at(-2), this.#marks.at(-1)]
+    const keepsLast = before !== undefined && isBurst(before, last!, mark)
+    append(this.#marks, mark, { keptMs: wholeMs, countMin: marksMin, keepsLast })
+  }
+
+  get last(): Observation | undefined {
+    return this.#recent.at(-1)
+  }
+
+  /** When the position was last seen to jump. */
+  get resetAt(): number | null {
+    return this.#resetAt
+  }
+
+  /** The last times between two commits. */
+  get gapsMs(): readonly number[] {
+    return this.#periodsMs
+  }
+
+  /** The time between the last two samples. */
+  get spreadMs(): number {
+    return this.#spreadMs
+  }
+
+  /** How long records have been waiting for the next commit. */
+  get waitedMs(): number {
+    return (this.last?.at ?? this.#progressAt) - this.#progressAt
   }
 
   /** The usual time between commits. Null before the second one. */
@@ -129,21 +178,34 @@ export class Trail {
     return { written: perSecond(last.end - first.end), read, overMs }
   }
 
+  #findStallMs(groupPeriodMs: number): number {
+    return Math.max(stallMinMs, 2 * ((this.periodMs ?? groupPeriodMs) + this.#spreadMs))
+  }
+
   /** `groupPeriodMs` applies until the partition has a period of its own. */
-  measure(groupPeriodMs: number): Course | null {
-    const [last, rates] = [this.#recent.at(-1), this.rates]
+  measure(groupPeriodMs: number): Outlook | null {
+    const { last, rates } = this
     if (last === undefined || rates === null) return null
-    const limitMs = Math.max(stallMinMs, 2 * ((this.periodMs ?? groupPeriodMs) + this.#spreadMs))
-    const isAbandoned = !last.hasMembers && !this.#isManual
-    if (last.lag > 0 && (isAbandoned || last.at - this.#progressAt > limitMs)) {
-      return buildEvenCourse(rates.written, 0)
+    const isAbandoned = !last.hasMembers && this.#manualCommits < manualCommitsMin
+    if (last.lag > 0 && (isAbandoned || this.waitedMs > this.#findStallMs(groupPeriodMs))) {
+      return { course: buildEvenCourse(rates.written, 0), drainedInMs: null }
     }
-    const course = measureCourse(this.#marks)
-    if (course !== null && last.lag > 0 && isOutdated(course, this.#marks.at(-1)!, last))
-      return null
-    return course ?? (last.lag === 0 ? buildEvenCourse(rates.written, rates.written) : null)
+    const outlook = predict(this.#marks, last.at)
+    if (last.lag === 0) {
+      const course = outlook?.course ?? buildEvenCourse(rates.written, rates.written)
+      return { course, drainedInMs: 0 }
+    }
+    return outlook === null || isOutdated(outlook.course, this.#marks.at(-1)!, last)
+      ? null
+      : outlook
   }
 }
+
+/** Whether an offset has moved back, or the start of a partition without commits has changed. */
+const hasJumped = (before: Observation, now: Observation): boolean =>
+  now.end < before.end ||
+  (now.committed ?? -1) < (before.committed ?? -1) ||
+  (now.committed === null && now.lag < before.lag)
 
 /** Whether records have arrived far faster since the last mark than the marks can explain. */
 function isOutdated({ recent, whole }: Course, mark: Mark, now: Observation): boolean {
@@ -155,9 +217,10 @@ function isOutdated({ recent, whole }: Course, mark: Mark, now: Observation): bo
 function append<T extends { readonly at: number }>(
   points: T[],
   point: T,
-  { keptMs, countMin }: { keptMs: number; countMin: number },
+  { keptMs, countMin, keepsLast }: { keptMs: number; countMin: number; keepsLast?: boolean },
 ): void {
-  if (points.length >= 2 && points.at(-1)!.at - points.at(-2)!.at < spacingMs) points.pop()
+  const isClose = points.length >= 2 && points.at(-1)!.at - points.at(-2)!.at < spacingMs
+  if (isClose && !keepsLast) points.pop()
   points.push(point)
   while (points.length > countMin && points[1]!.at <= point.at - keptMs) points.shift()
 }

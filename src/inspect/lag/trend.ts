@@ -53,7 +53,7 @@ export function measureFlow(from: Mark, to: Mark): Flow {
   return { written, read: Math.max(0, to.offset - from.offset) / seconds, error: error / seconds }
 }
 
-/** The marks of one partition, oldest first. Null if there are too few. */
+/** The marks of one reader, oldest first. Null if there are too few. */
 export function measureCourse(marks: readonly Mark[]): Course | null {
   const [first, last] = [marks[0], marks.at(-1)]
   if (first === undefined || last === undefined) return null
@@ -61,7 +61,10 @@ export function measureCourse(marks: readonly Mark[]): Course | null {
   if (spanMs < spanMinMs) return null
   const recent = measureFlow(marks.findLast(({ at }) => at <= last.at - recentMs) ?? first, last)
   // A consumer that has reached the end of the log reads whatever is written.
-  if (last.endMin <= last.offset) return buildEvenCourse(recent.written, recent.written)
+  if (last.endMin <= last.offset) {
+    const rate = Math.min(recent.written, recent.read)
+    return buildEvenCourse(rate, rate)
+  }
   const middle = marks.findLast(({ at }) => at <= (first.at + last.at) / 2)!
   const whole = measureFlow(first, last)
   const spreads = Math.abs(getGrowth(whole)) > whole.error / 2 ? leaningSpreads : settledSpreads
@@ -98,7 +101,7 @@ export function sumCourses(courses: readonly Course[]): Course {
 
 export const getGrowth = ({ written, read }: Flow): number => written - read
 
-const hasDirection = (flow: Flow): boolean =>
+export const hasDirection = (flow: Flow): boolean =>
   Math.abs(getGrowth(flow)) > Math.max(flow.error, steadyShare * flow.written)
 
 /** Whether the lag has moved the same way throughout. A burst moves it in one half only. */

@@ -127,14 +127,17 @@ const lagTone = ({ lag }: Pick<GroupView, 'lag'>): Tone =>
   lag === null ? 'dim' : lag === 0n ? 'good' : 'warning'
 
 /** A group that has no partitions or wasn't measured yet has no figure, not an unknown one. */
-export const formatGroupLag = ({ lag, isLagLowerBound }: GroupView, format = countText): string =>
-  lag === null && !isLagLowerBound ? unknown : formatCell(lag, isLagLowerBound, format)
+export function formatGroupLag(group: GroupView, format = countText): string {
+  const { lag, isLagLowerBound, isLagUpperBound } = group
+  if (lag === null && !isLagLowerBound) return unknown
+  return `${isLagUpperBound ? '≤' : ''}${formatCell(lag, isLagLowerBound, format)}`
+}
 
-export const formatGroupBehind = ({
-  timeLagMs,
-  isTimeLagLowerBound: isBound,
-}: GroupView): string =>
-  timeLagMs === null && !isBound ? unknown : formatCell(timeLagMs, isBound, timeText)
+export function formatGroupBehind(group: GroupView): string {
+  const { timeLagMs, isTimeLagLowerBound, isTimeLagUpperBound } = group
+  if (timeLagMs === null && !isTimeLagLowerBound) return unknown
+  return `${isTimeLagUpperBound ? '≤' : ''}${formatCell(timeLagMs, isTimeLagLowerBound, timeText)}`
+}
 
 export const groupColumns: readonly Column<GroupView>[] = [
   text('GROUP', ({ id }) => id, {
@@ -142,7 +145,7 @@ export const groupColumns: readonly Column<GroupView>[] = [
     rank: 0,
   }),
   number('LAG', ({ lag }) => lag, {
-    help: "The number of offsets that the group has yet to consume. With +, some partitions couldn't be measured.",
+    help: "The number of offsets that the group has yet to consume. With +, some partitions couldn't be measured. With ≤, some have no committed offset.",
     text: (group) => formatGroupLag(group),
     tone: (group) => (group.notes?.length ? 'bad' : lagTone(group)),
     rank: 0,
@@ -158,7 +161,7 @@ export const groupColumns: readonly Column<GroupView>[] = [
     rank: 1,
   }),
   number('DRAINED IN', ({ drainedInMs }) => drainedInMs, {
-    help: 'The estimated time to catch up at the current rates.',
+    help: 'The estimated time to catch up at the current rates, if every part of the lag is being consumed.',
     text: ({ drainedInMs, trend }) => (trend === 'draining' ? timeText(drainedInMs) : unknown),
     rank: 3,
   }),

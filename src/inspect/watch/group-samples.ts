@@ -6,7 +6,7 @@ import { type GroupListing, isShareGroup } from '../../client/admin/list-groups.
 import { keyOf } from '../../client/topic-partition.ts'
 import type { KafkaError } from '../../protocol/errors.ts'
 import { churnOf, churnWindowMs, eventsBetween, type MemberEvent } from '../groups/churn.ts'
-import { hasLostRecords } from '../lag/compute.ts'
+import { countHeld, hasLostRecords } from '../lag/compute.ts'
 import { getKnown } from '../lag/figure.ts'
 import { listGaps, listWarnings } from '../lag/notes.ts'
 import type { PastOfGroup } from '../lag/past.ts'
@@ -97,7 +97,11 @@ export class GroupSamples {
       row.reverted === undefined &&
       (row.currentOffset === null ? !row.unread : !hasLostRecords(row))
     if (this.rows.every(isComparable)) {
-      this.#lags.begin(points.map(({ lag }) => (lag === null ? null : Number(lag))))
+      this.#lags.begin(
+        points.map(({ lag, isLagLowerBound }) =>
+          lag === null || isLagLowerBound ? null : Number(lag),
+        ),
+      )
     }
     const comparable = new Set(this.rows.filter(isComparable).map(keyOf))
     const committed = recorded.committed.filter((at) => comparable.has(keyOf(at)))
@@ -119,6 +123,9 @@ export class GroupSamples {
       timeLagMs: isEmpty ? null : getKnown(measured.timeLagMs),
       isLagLowerBound: measured?.lag.isLowerBound ?? false,
       isTimeLagLowerBound: measured?.timeLagMs.isLowerBound ?? false,
+      ...(measured?.lag.isUpperBound && { isLagUpperBound: true }),
+      ...(measured?.timeLagMs.isUpperBound && { isTimeLagUpperBound: true }),
+      ...(measured?.rows.some((row) => countHeld(row) > 0n) && { isHeld: true }),
       notes: this.#notes,
       trend: measured?.trend ?? null,
       drainedInMs: measured?.drainedInMs ?? null,

@@ -46,11 +46,20 @@ export function oldGroup(
   return `${reason}. The data shown here is stale.`
 }
 
+/** The sentences that every view shows with a group's figures. */
+export const listNotesOfGroup = ({ notes = [], isHeld }: GroupView): readonly string[] =>
+  isHeld ? [...notes, 'some records are waiting for an open transaction'] : notes
+
 /** The groups' notes, each with the groups that it concerns. */
 export function listGroupNotes(groups: readonly GroupView[]): string[] {
-  const notes = groups.flatMap(({ id, notes = [] }) => notes.map((text) => ({ id, text })))
+  const notes = groups.flatMap((group) =>
+    listNotesOfGroup(group).map((text) => ({ id: group.id, text })),
+  )
   return formatGroupNotes(notes)
 }
+
+/** Whether this sentence of `problemsOf` means that clients can't use some partitions. */
+export const isOutage = (problem: string): boolean => problem.endsWith(' are offline')
 
 /** Describes the problems of a cluster, with a sentence for each. The worst comes first. */
 export function problemsOf({

@@ -158,7 +158,10 @@ function paceReasons(group: GroupView, detail: GroupDetail): LagReason[] {
   } else if (trend === 'draining') {
     const rates = isReadKnown ? `: ${rateText(read)} consumed, ${rateText(written)} produced` : ''
     // Nobody can tell how long it takes while the members change.
-    const rest = churn === null ? ` Estimated time remaining: ${timeText(drainedInMs)}.` : ''
+    const rest =
+      churn === null && drainedInMs !== null
+        ? ` Estimated time remaining: ${timeText(drainedInMs)}.`
+        : ''
     add('catches-up', `It is catching up${rates}.${rest}`)
   } else if (trend === 'steady' && read > 0) {
     add(

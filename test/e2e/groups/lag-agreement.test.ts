@@ -235,12 +235,13 @@ test.each(situations)('$group has a lag of $lag everywhere', async (situation) =
     run(`consumer-groups --describe --group ${group}`),
   ])
   expect(JSON.parse(json.stdout)).toMatchObject([{ totalLag: lag }])
-  expect(table.stdout).toContain(`${group}  lag ${lag}\n`)
+  const bound = note?.endsWith('from the start of the log') ? 'up to ' : ''
+  expect(table.stdout).toContain(`${group}  lag ${bound}${lag}\n`)
   expect(table.stdout).toContain(note ?? '')
   expect(within.code).toBe(0)
   expect(JSON.parse(within.stdout).groups).toMatchObject([{ lag }])
   expect(until.code).toBe(lag === 0 ? 0 : 1)
-  if (lag > 0) expect(until.stderr).toContain(`group ${group} has a lag of ${lag}\n`)
+  if (lag > 0) expect(until.stderr).toContain(`group ${group} has a lag of ${bound}${lag}\n`)
   expect(parseLagColumn(kafkas.stdout)).toEqual(kafkaLags)
 })
 

@@ -224,7 +224,7 @@ describe.each(servers)('with %s', (name, isThere, startServer) => {
       expect(await ask(`--group ${group} --max-lag ${total}`)).toMatchObject({ code: 0 })
       expect(await ask(`--group ${group} --max-lag ${total - 1}`)).toMatchObject({
         code: 1,
-        stderr: `group g has a lag of ${total}\n`,
+        stderr: `group g has a lag of up to ${total}\n`,
       })
       expect(await ask(`--group ${group} --max-time-lag 1h`)).toMatchObject({ code: 0 })
       const late = await ask(`--group ${group} --max-time-lag 0ms`)
@@ -232,7 +232,7 @@ describe.each(servers)('with %s', (name, isThere, startServer) => {
       expect(late.stderr).toMatch(/^group g is \d+ ms behind\n$/)
       expect(await ask(`--group ${group} --until-lag ${total - 1} --timeout 2000`)).toMatchObject({
         code: 1,
-        stderr: `group g has a lag of ${total}\nnot reached within 2000 ms (--timeout)\n`,
+        stderr: `group g has a lag of up to ${total}\nnot reached within 2000 ms (--timeout)\n`,
       })
       const nobody = await session.sh(
         'consumer-groups --bootstrap-server 127.0.0.1:1 --describe --group g --max-lag 1 --timeout 500',
@@ -314,7 +314,7 @@ describe.each(servers)('with %s', (name, isThere, startServer) => {
         expect(lines.pop()).toBe('')
         expect(lines.length).toBeLessThan(rows)
         for (const line of lines) expect(line.length).toBeLessThanOrEqual(columns)
-        expect(lines[0]).toMatch(/^g {2}lag \d+/)
+        expect(lines[0]).toMatch(/^g {2}lag up to \d+/)
         expect(lines.at(-1)).toMatch(/^and \d more partitions with equal or lower lag$/)
       }
     })

@@ -168,7 +168,7 @@ test('a gate counts a topic that a member subscribes to but has not been assigne
   await run('seq 7 | jackdaw produce unnoticed')
   expect(await session.sh('jackdaw lag early --max-lag 0')).toMatchObject({
     code: 1,
-    stderr: 'group early has a lag of 7\n',
+    stderr: 'group early has a lag of up to 7\n',
   })
 })
 

@@ -1,10 +1,11 @@
 import { expect, test } from 'vitest'
-import { findMemberStart } from '../../../src/inspect/lag/member-starts.ts'
+import { findMemberStart, findPastStart } from '../../../src/inspect/lag/member-starts.ts'
 
 const member = { consumerId: 'm', clientId: 'app', host: '/127.0.0.1' }
+const client = { clientId: 'app', clientHost: '/127.0.0.1' }
 const events = [
-  { kind: 'joined', memberId: 'm', timestamp: 1000n },
-  { kind: 'assigned', memberId: null, timestamp: 2000n },
+  { kind: 'joined', memberId: 'm', timestamp: 1000n, ...client },
+  { kind: 'assigned', memberId: null, timestamp: 2000n, ...client },
 ]
 const fetch = (timestamp: number, offset: number, clientId = 'app') => ({
   topic: 't',
@@ -13,6 +14,13 @@ const fetch = (timestamp: number, offset: number, clientId = 'app') => ({
   clientHost: '127.0.0.1',
   timestamp: BigInt(timestamp),
   offset: BigInt(offset),
+})
+
+test("a member's start stays known after it has left", () => {
+  const gone = ['left', 'emptied'].map((kind) => ({ ...events[0]!, kind, timestamp: 9000n }))
+  const evidence = { events: [...events, ...gone], now: 60_000 }
+  expect(findPastStart({ ...evidence, fetches: [fetch(2100, 50)] })).toBe(50n)
+  expect(findPastStart({ ...evidence, fetches: [fetch(2100, 50, 'other')] })).toBeNull()
 })
 
 test.each([

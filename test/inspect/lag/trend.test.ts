@@ -122,7 +122,7 @@ test.each<[string, Script, string[]]>([
   [
     'commits without joining',
     { committed: (second) => 40 * every(5, second), end, hasMembers: false },
-    ['1 growing', '5 null', '10 draining'],
+    ['1 growing', '15 draining'],
   ],
   ['has members, but never commits', { committed: () => 0, end }, ['123 growing']],
   [
@@ -143,7 +143,7 @@ test.each<[string, Script, string[]]>([
   [
     'keeps a backlog from one burst',
     { committed: (second) => 20 * every(5, second), end: (at) => end(at) + (at < 32 ? 0 : 500) },
-    ['15 steady', '32 null', '35 growing', '50 steady'],
+    ['15 steady', '32 null', '35 growing', '40 null', '45 steady'],
   ],
   [
     'was idle, and gets records that it never commits',

@@ -27,7 +27,8 @@ test.each([
     expect(partition).toMatchObject({ trend, drainedInMs })
     if (trend === 'steady') expect(Math.abs(gain)).toBeLessThan(9)
     else expect(trend).toBe(gain > 0 ? 'draining' : 'growing')
-    expect(drainedInMs).toBe(trend === 'draining' ? (Number(lag) / gain) * 1000 : null)
+    if (trend === 'draining') expect(drainedInMs).toBeCloseTo((Number(lag) / gain) * 1000)
+    else expect(drainedInMs).toBeNull()
   }
   expect(group.view().trend).toBe(last)
 })

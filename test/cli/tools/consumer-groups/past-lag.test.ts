@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import type { OffsetHistory } from '../../../../src/client/admin/history.ts'
 import { keyOf } from '../../../../src/client/topic-partition.ts'
-import { barsOf, pastLag } from '../../../../src/inspect/lag/past-lag.ts'
+import { barsOf, discountResets, pastLag } from '../../../../src/inspect/lag/past-lag.ts'
 
 const trail = (partition: number, ...points: [at: number, offset: number][]): OffsetHistory => ({
   topic: 't',
@@ -24,9 +24,9 @@ test('between two recorded points, past lag uses the earlier offset', () => {
   ])
 })
 
-test('a partition that appears adds lag but no rate, and one without an end offset is ignored', () => {
+test('a partition that appears adds lag but no rate', () => {
   const points = pastLag(
-    [trail(0, [0, 0]), trail(1, [1000, 0]), trail(2, [0, 7])],
+    [trail(0, [0, 0]), trail(1, [1000, 0])],
     byKey(trail(0, [0, 10]), trail(1, [0, 1_000_000])),
     { from: 0, to: 2000, steps: 2 },
   )
@@ -35,6 +35,12 @@ test('a partition that appears adds lag but no rate, and one without an end offs
     [1_000_010n, null],
     [1_000_010n, 0],
   ])
+})
+
+test('a partition without an end offset makes the lag a lower bound, without rates', () => {
+  const span = { from: 0, to: 1000, steps: 1 }
+  const points = pastLag([trail(0, [0, 0]), trail(1, [0, 7])], byKey(trail(0, [0, 10])), span)
+  expect(points[1]).toMatchObject({ lag: 10n, isLagLowerBound: true, producedPerSecond: null })
   expect(pastLag([trail(0, [500, 0])], byKey(), { from: 0, to: 1, steps: 1 })[0]!.lag).toBeNull()
 })
 
@@ -48,6 +54,20 @@ test('a reset gives a rate of 0, and a commit beyond the end a lag of 0', () => 
     [0n, null],
     [5n, 0],
   ])
+})
+
+test.each([
+  ['an empty group is reset', [0, 0, 800, 0], true, [0, 0, 0, 0]],
+  ['a consumer uses assign()', [0, 5, 5, 5], true, [0, 5, 5, 5]],
+  ['a member commits once', [0, 0, 800, 0], false, [0, 0, 800, 0]],
+])('the past read rate if %s', (_, rates, isEmpty, shown) => {
+  const points = rates.map((consumedPerSecond, at) => ({
+    at,
+    lag: 1n,
+    producedPerSecond: 0,
+    consumedPerSecond,
+  }))
+  expect(discountResets(points, [], isEmpty).map((point) => point.consumedPerSecond)).toEqual(shown)
 })
 
 test('lag is drawn as bars that are relative to the largest one', () => {

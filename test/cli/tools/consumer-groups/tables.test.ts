@@ -54,7 +54,7 @@ test('the lag of a group counts the partitions without a committed offset', asyn
   printLag([buildGroup(rows)], { verbose: false, form: 'table', machine })
   const lines = machine.out().trimEnd().split('\n')
   expect([lines[0], lines.at(-1)]).toEqual([
-    'billing  lag 1002, 2m 10s behind',
+    'billing  lag up to 1002, 2m 10s behind',
     'orders 1: no committed offset, so the lag counts from the start of the log',
   ])
 })
@@ -155,4 +155,11 @@ test.each([
   const columns = { type: false, state: true }
   await show(shownList(groups, columns), { form: 'plain', machine: plain })
   expect(plain.out()).toBe(plainList(groups, columns))
+})
+
+test.each(['table', 'json'] as const)('a lag report as %s mentions an open transaction', (form) => {
+  const machine = at(120)
+  const row = buildRow({ ...orders, lastStableOffset: 0n, logEndOffset: 20n })
+  printLag([buildGroup([row])], { verbose: false, form, machine })
+  expect(machine.out()).toContain('up to 20 records are waiting for an open transaction')
 })

@@ -6,7 +6,12 @@ import { describeGroups } from '../../../../client/admin/describe-groups.ts'
 import { refused } from '../../../../compat/tool-error.ts'
 import { countsText } from '../../../../inspect/groups/deliveries.ts'
 import { formatBehind } from '../../../../inspect/lag/figure.ts'
-import { explainRow, listNotes, listUnknownAges } from '../../../../inspect/lag/notes.ts'
+import {
+  formatRowNote,
+  listHeld,
+  listNotes,
+  listUnknownAges,
+} from '../../../../inspect/lag/notes.ts'
 import { failureOf } from '../../../../inspect/lag/offsets.ts'
 import { type LagRow, LagSampler, type SampledGroup } from '../../../../inspect/lag/sampler.ts'
 import { type GroupLag, GroupTracker } from '../../../../inspect/lag/tracker.ts'
@@ -59,9 +64,7 @@ export function printLag(groups: readonly SampledGroup[], { verbose, form, machi
   for (const [index, { description, rows, state }] of groups.entries()) {
     if (description !== null) remark(viewOf(description), machine)
     if (rows.length === 0 || state === 'Dead') continue
-    const notes = listNotes(rows)
-      .map((note) => `${note}\n`)
-      .join('')
+    const notes = [...listNotes(rows), ...listHeld(rows)].map((note) => `${note}\n`).join('')
     if (form === 'table') stdout.write(offsetsTable(rows, totals[index]!, machine) + notes)
     else {
       const offsets = rows.map((row) => ({ ...row, lag: row.unread }))
@@ -104,7 +107,7 @@ function jsonOffsets(group: GroupLag, rows: readonly LagRow[]) {
       consumerId: row.consumerId,
       host: row.host,
       clientId: row.clientId,
-      note: explainRow(row),
+      note: formatRowNote(row),
     })),
   }
 }

@@ -4,13 +4,17 @@
  */
 import { durationText } from '../../../../base/duration.ts'
 import { describeAnyGroups } from '../../../../client/admin/any-groups.ts'
+import { formatCell } from '../../../../inspect/lag/figure.ts'
 import { type PastOfGroup, readPastOfGroups } from '../../../../inspect/lag/past.ts'
-import { barsOf } from '../../../../inspect/lag/past-lag.ts'
+import { barsOf, discountResets } from '../../../../inspect/lag/past-lag.ts'
 import type { Run } from '../../../groups/requests.ts'
 import { sheetOf } from '../../../output/declared-columns.ts'
 import { chosenForm } from '../../../output/form.ts'
+import { type Missing, reportMissing, toMissing } from '../../../output/gaps.ts'
 import { jsonLine } from '../../../output/json.ts'
 import { colours, sheetText } from '../../../output/table.ts'
+import { commandName } from '../../../run/machine.ts'
+import { buildMissingField } from '../lag/missing.ts'
 import { formatNoGroups, selectScope } from '../lag/scope.ts'
 import { rateText } from '../lag/text.ts'
 import { type HistoryRequest, historyRequest, timeText } from './request.ts'
@@ -18,6 +22,7 @@ import { type HistoryRequest, historyRequest, timeText } from './request.ts'
 const rowsMax = 20
 const jsonPointsMax = 240
 
+/** Returns the exit code, which is 1 if a partition's leader couldn't be asked. */
 export async function lagSince(run: Run): Promise<number> {
   const scope = await selectScope(run)
   const request = await historyRequest(run, scope.groupIds)
@@ -33,15 +38,22 @@ export async function lagSince(run: Run): Promise<number> {
     each.ok && each.value.type === 'share' ? [id] : [],
   )
   const span = { from: to - sinceMs, to, pointsMax }
-  const groups = await readPastOfGroups(admin, groupIds, {
+  const recorded = await readPastOfGroups(admin, groupIds, {
     ...span,
     shareGroupIds,
     includes: scope.includes,
   })
+  const groups = recorded.map((past) => {
+    const found = described.get(past.group)
+    const isEmpty = found?.ok === true && found.value.members.length === 0
+    return { ...past, points: discountResets(past.points, past.events, isEmpty) }
+  })
+  const missing = [...scope.unlisted, ...groups.flatMap(listMissing)]
   const text =
     form === 'json'
       ? jsonLine({
           version: 1,
+          ...buildMissingField(missing),
           groups: groups.map(({ group, points }) => ({
             group,
             points: points.map((each) => ({ ...each, at: new Date(each.at).toISOString() })),
@@ -49,10 +61,17 @@ export async function lagSince(run: Run): Promise<number> {
         })
       : groups.map((each) => sectionOf(each, request)).join('\n')
   machine.stdout.write(text)
-  return 0
+  return reportMissing(machine, commandName('consumer-groups', machine), missing)
 }
 
-function sectionOf({ group, points }: PastOfGroup, { sinceMs, machine }: HistoryRequest): string {
+const listMissing = ({ group, failures = [] }: PastOfGroup): Missing[] =>
+  failures.map(({ error, ...partition }) => toMissing({ group, ...partition }, error))
+
+function sectionOf(
+  { group, points, failures }: PastOfGroup,
+  { sinceMs, machine }: HistoryRequest,
+): string {
+  if (points.length === 0 && failures?.length) return `${group}  lag unknown\n`
   if (points.length === 0) {
     return `${group}  no lag samples in the last ${durationText(sinceMs)}; brokers sample committed offsets every 5 seconds\n`
   }
@@ -60,7 +79,12 @@ function sectionOf({ group, points }: PastOfGroup, { sinceMs, machine }: History
   const rate = (perSecond: number | null) => (perSecond === null ? '-' : rateText(perSecond))
   const sheet = sheetOf(points, [
     ['TIME', 'left', ({ at }) => timeText(at)],
-    ['LAG', 'right', ({ lag }) => lag ?? '-'],
+    [
+      'LAG',
+      'right',
+      ({ lag, isLagLowerBound }) =>
+        lag === null && !isLagLowerBound ? '-' : formatCell(lag, isLagLowerBound, String),
+    ],
     ['WRITTEN', 'right', ({ producedPerSecond }) => rate(producedPerSecond)],
     ['READ', 'right', ({ consumedPerSecond }) => rate(consumedPerSecond)],
   ])

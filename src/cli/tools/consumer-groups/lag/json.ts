@@ -4,7 +4,7 @@
  */
 import { deliveryCounts } from '../../../../inspect/groups/deliveries.ts'
 import { getKnown } from '../../../../inspect/lag/figure.ts'
-import { explainRow } from '../../../../inspect/lag/notes.ts'
+import { formatRowNote } from '../../../../inspect/lag/notes.ts'
 import type { GroupLag, LagReport } from '../../../../inspect/lag/tracker.ts'
 import type { Missing } from '../../../output/gaps.ts'
 import { buildMissingField, listMissing } from './missing.ts'
@@ -14,6 +14,8 @@ export const buildTotals = (group: GroupLag) => ({
   timeLagMs: getKnown(group.timeLagMs),
   isLagLowerBound: group.lag.isLowerBound,
   isTimeLagLowerBound: group.timeLagMs.isLowerBound,
+  ...(group.lag.isUpperBound && { isLagUpperBound: true }),
+  ...(group.timeLagMs.isUpperBound && { isTimeLagUpperBound: true }),
   ...buildMissingField(listMissing(group)),
   ...(group.deliveries && { deliveries: deliveryCounts(group.deliveries) }),
 })
@@ -51,7 +53,7 @@ export function lagJson({ at, groups }: LagReport, unlisted: readonly Missing[] 
         consumerId: row.consumerId,
         host: row.host,
         clientId: row.clientId,
-        note: explainRow(row),
+        note: formatRowNote(row),
       })),
     })),
   }

@@ -8,7 +8,7 @@ import { terminalText } from '../../../../base/terminal-text.ts'
 import { countsText } from '../../../../inspect/groups/deliveries.ts'
 import { hasLostRecords } from '../../../../inspect/lag/compute.ts'
 import { formatBehind, formatLag } from '../../../../inspect/lag/figure.ts'
-import { formatGroupNotes, listWarnings } from '../../../../inspect/lag/notes.ts'
+import { formatGroupNotes, listHeld, listWarnings } from '../../../../inspect/lag/notes.ts'
 import { compareByLag, type GroupLag, type RatedRow } from '../../../../inspect/lag/tracker.ts'
 import { sheetOf } from '../../../output/declared-columns.ts'
 import { shows } from '../../../output/display.ts'
@@ -55,9 +55,9 @@ export function lagText(measured: readonly GroupLag[], what: Shown): string {
           `retention will delete records in ${endangered} partitions before they are read\n`,
         )
       : ''
-  const held = rows.reduce((sum, row) => sum + heldBack(row), 0n)
-  const waiting =
-    held > 0n ? colour.yellow(`up to ${held} records are waiting for an open transaction\n`) : ''
+  const waiting = listHeld(rows)
+    .map((text) => colour.yellow(`${text}\n`))
+    .join('')
   const untold = [...new Set(groups.flatMap(({ deliveries }) => deliveries?.missing ?? []))]
   const notes = untold.map((text) => colour.dim(`${text}\n`)).join('')
   return `${summaries.join('')}${explanations.join('')}${notes}${warning}${waiting}${table(shown, machine)}${rest}`
@@ -86,13 +86,6 @@ export function lagTextWithin(linesMax: number, groups: readonly GroupLag[], sho
   }
 }
 
-/** The number of unread records that open transactions hide from a `read_committed` consumer. */
-function heldBack({ unread, logEndOffset, lastStableOffset }: RatedRow): bigint {
-  if (unread === null || logEndOffset === null || lastStableOffset === null) return 0n
-  const held = logEndOffset - lastStableOffset
-  return held < unread ? held : unread
-}
-
 /** `lag at least 81`, coloured by whether there is any. */
 export function formatTotal({ lag }: GroupLag, machine: Machine): string {
   const colour = colours(machine)
@@ -112,7 +105,9 @@ function summary(measured: GroupLag, machine: Machine): string {
     ...(behind === null ? [] : [behind]),
     ...(produced === null ? [] : [`written ${rateText(produced)}`]),
     ...(consumed === null ? [] : [`read ${rateText(consumed)}`]),
-    ...(trend === 'draining' ? [`drained in ${durationText(drainedInMs!)}`] : []),
+    ...(trend === 'draining' && drainedInMs !== null
+      ? [`drained in ${durationText(drainedInMs)}`]
+      : []),
     ...(deliveries?.isKnown ? [countsText(deliveries)] : []),
     `${own.length} ${own.length === 1 ? 'partition' : 'partitions'}`,
     state,

@@ -1,0 +1,150 @@
+/**
+ * The partitions that one member reads. It may take them in turn, so only their sum has a rate.
+ * It can't help another member, so only their sum has a time to drain.
+ */
+import type { OffsetPoint } from '../../client/admin/history.ts'
+import type { Outlook } from './outlook.ts'
+import { offsetAt } from './past-lag.ts'
+import type { LagRow } from './sampler.ts'
+import { type Observation, Trail } from './trail.ts'
+import { sumCourses } from './trend.ts'
+
+/** A partition with its last sample. */
+export type Part = { readonly trail: Trail; readonly row: LagRow }
+export type PartHistory = {
+  readonly commits: readonly OffsetPoint[]
+  readonly ends: readonly OffsetPoint[]
+}
+
+export type ReaderOutlook = {
+  readonly outlook: Outlook | null
+  /** Whether each partition is read all the time, so that its own rate predicts something. */
+  readonly isParallel: boolean
+}
+
+export class Reader {
+  readonly parts: readonly Part[]
+  /** A single partition's own trail serves as the sum. */
+  readonly #sum: Trail | null
+
+  constructor(parts: readonly Part[]) {
+    this.parts = parts
+    this.#sum = parts.length > 1 ? new Trail() : null
+  }
+
+  /** Call it after the partitions' trails have got the sample. */
+  add(at: number, hasMembers: boolean): void {
+    if (this.#sum === null) return
+    const sum = { at, committed: 0, end: 0, lag: 0, hasMembers, isReset: false }
+    for (const { trail } of this.parts) {
+      const { committed, end, lag }: Observation = trail.last!
+      sum.committed += committed ?? end - lag
+      sum.end += end
+      sum.lag += lag
+      sum.isReset ||= trail.resetAt === at
+    }
+    this.#sum.add(sum)
+  }
+
+  addHistory(findHistory: (row: LagRow) => PartHistory | undefined, since: number): void {
+    if (this.#sum === null) return
+    const histories = this.parts.map(({ row, trail }) => {
+      const { committed, end, lag } = trail.last!
+      const { commits = [], ends = [] } = findHistory(row) ?? {}
+      return { commits, ends, position: committed ?? end - lag, end }
+    })
+    // Without the past of a partition that has lag, the sum would show changes that never were.
+    if (histories.some(({ ends, position, end }) => ends.length === 0 && position < end)) return
+    this.#sum.addHistory(
+      sumPoints(histories.map(({ commits, position }) => [commits, position])),
+      sumPoints(histories.map(({ ends, end }) => [ends, end])),
+      since,
+    )
+  }
+
+  /** `outlooks` are those of the partitions, in their order. */
+  measure(periodMs: number, outlooks: readonly (Outlook | null)[]): ReaderOutlook {
+    if (this.#sum === null) return { outlook: outlooks[0] ?? null, isParallel: true }
+    const { consumerId, position } = this.parts[0]!.row
+    const isMember = consumerId !== null || position !== undefined
+    const sum = this.#sum.measure(periodMs)
+    if (this.#isParallel()) {
+      if (outlooks.includes(null)) return { outlook: null, isParallel: true }
+      const course = sumCourses(outlooks.map((outlook) => outlook!.course))
+      const slowestMs = findLongestMs(outlooks)
+      // A member spends the time that one partition no longer needs on the others.
+      const drainedInMs = isMember && slowestMs ? (sum?.drainedInMs ?? slowestMs) : slowestMs
+      return { outlook: { course, drainedInMs }, isParallel: true }
+    }
+    // Partitions without a member may have several readers, which only a few commits reveal.
+    const isEarly =
+      !isMember &&
+      outlooks.some((outlook) => outlook?.course.recent.read !== 0) &&
+      this.parts.every(({ trail }) => trail.gapsMs.length < 2)
+    if (sum === null || isEarly) return { outlook: null, isParallel: false }
+    const drainedInMs = isMember
+      ? this.#passesOver(outlooks)
+        ? null
+        : sum.drainedInMs
+      : findLongestMs(outlooks)
+    return { outlook: { course: sum.course, drainedInMs }, isParallel: false }
+  }
+
+  /** Whether all partitions that have lag are committed at one steady interval. */
+  #isParallel(): boolean {
+    const trails = this.parts.map(({ trail }) => trail).filter(({ last }) => last!.lag > 0)
+    if (trails.some(({ gapsMs }) => gapsMs.length === 0)) return false
+    let [shortestMs, longestMs] = [Number.POSITIVE_INFINITY, 0]
+    for (const { gapsMs, waitedMs, spreadMs } of trails) {
+      shortestMs = Math.min(shortestMs, Math.min(...gapsMs) + spreadMs)
+      longestMs = Math.max(longestMs, Math.max(waitedMs, ...gapsMs) - spreadMs)
+    }
+    return longestMs <= 1.25 * shortestMs
+  }
+
+  /** Whether a partition that stands still waits for more than its turn. */
+  #passesOver(outlooks: readonly (Outlook | null)[]): boolean {
+    const standing = this.parts.filter(
+      ({ row }, index) => row.unread !== 0n && outlooks[index]?.course.recent.read === 0,
+    )
+    const isHeld = ({ row }: Part) =>
+      row.lastStableOffset !== null && row.logEndOffset! - row.unread! >= row.lastStableOffset
+    const hasTimeToSpare = outlooks.some(
+      (outlook, index) =>
+        outlook?.drainedInMs === 0 &&
+        outlook.course.recent.written > 0 &&
+        this.parts[index]!.trail.gapsMs.length > 1,
+    )
+    return standing.some(isHeld) || (standing.length > 0 && hasTimeToSpare)
+  }
+}
+
+/** The time until all of them have drained. Null if one of them won't. */
+export function findLongestMs(outlooks: readonly (Outlook | null)[]): number | null {
+  let longestMs = 0
+  for (const outlook of outlooks) {
+    if (outlook?.drainedInMs == null) return null
+    longestMs = Math.max(longestMs, outlook.drainedInMs)
+  }
+  return longestMs
+}
+
+/** Brokers record the partitions of one moment at slightly different times. */
+const momentMs = 1000
+
+/** Adds offsets over time. One without points has had its current value all along. */
+function sumPoints(series: readonly [readonly OffsetPoint[], number][]): OffsetPoint[] {
+  const from = series.reduce((latest, [points]) => Math.max(latest, points[0]?.at ?? 0), 0)
+  const times = [...new Set(series.flatMap(([points]) => points.map(({ at }) => at)))]
+    .filter((at) => at >= from)
+    .sort((a, b) => a - b)
+  return times
+    .filter((at, index) => (times[index + 1] ?? Number.POSITIVE_INFINITY) - at > momentMs)
+    .map((at) => ({
+      at,
+      offset: series.reduce(
+        (sum, [points, now]) => sum + (offsetAt(points, at) ?? BigInt(now)),
+        0n,
+      ),
+    }))
+}
