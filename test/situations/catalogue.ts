@@ -16,8 +16,8 @@ export interface Situation {
    * timeline, they count as false, because the cause must suppress them.
    */
   readonly symptoms?: readonly Kind[]
-  /** Whether it needs ACLs, a listener with a login, or an advertised address where nothing is. */
-  readonly needs?: 'acls' | 'login' | 'closed-port' | 'container-address'
+  /** Whether it needs ACLs, a login, an advertised address where nothing is, or a timeline. */
+  readonly needs?: 'acls' | 'login' | 'closed-port' | 'container-address' | 'timeline'
   build(stage: Stage): Promise<unknown>
 }
 
@@ -58,6 +58,11 @@ const transact =
     await stage.consume({ ...readCommitted, ...eachRecord, ...consumer })
     await stage.wait(seconds)
   }
+
+function countUp(work: (count: number) => Promise<unknown>) {
+  let count = 0
+  return () => work(++count)
+}
 
 /** Allows everything else on the resource, because a resource with any ACL is closed by default. */
 async function deny(stage: Stage, operation: string, resource: string): Promise<void> {
@@ -211,6 +216,63 @@ const healthy: readonly Omit<Situation, 'cause'>[] = [
     },
   },
   {
+    name: 'never-commits',
+    library: 'librdkafka',
+    says: /never commits/,
+    build: consumeStream(4, { commit: 'never' }, 85),
+  },
+  {
+    name: 'never-commits-java',
+    library: 'java',
+    says: /calling poll[\s\S]*reasons:\n- .*never commits/,
+    build: consumeOld(30, { commit: 'never' }, 90),
+  },
+  {
+    name: 'spare-member',
+    library: 'franz-go',
+    says: /No partitions are assigned/,
+    async build(stage) {
+      await consumeStream(4, {}, 5)(stage)
+      await stage.consume()
+      await stage.wait(12)
+    },
+  },
+  {
+    name: 'long-batch',
+    library: 'kafkajs',
+    needs: 'timeline',
+    says: /reasons:\n- It's still working through one large batch/,
+    build: consumeOld(3000, { workMs: 100 }, 85),
+  },
+  {
+    name: 'pauses-and-resumes',
+    library: 'librdkafka',
+    needs: 'timeline',
+    build: consumeOld(2000, { pauses: 1, workMs: 20 }, 25),
+  },
+  {
+    name: 'reads-aborted',
+    library: 'librdkafka',
+    needs: 'timeline',
+    says: /isolation\.level/,
+    build: transact(
+      { transactions: 'ca'.repeat(50) },
+      { 'isolation.level': 'read_uncommitted' },
+      12,
+    ),
+  },
+  {
+    name: 'commits-without-fetching',
+    library: 'librdkafka',
+    needs: 'timeline',
+    async build(stage) {
+      await stage.create()
+      await stage.write(500)
+      stage.repeat(countUp((offset) => stage.setOffset(offset).then(() => stage.wait(1))))
+      await stage.wait(20)
+    },
+  },
+  {
     name: 'container-address',
     library: 'librdkafka',
     asks: 'cluster',
@@ -296,20 +358,6 @@ const broken: readonly Situation[] = [
     },
   },
   {
-    name: 'never-commits',
-    library: 'librdkafka',
-    cause: 'no-commits',
-    says: /never commits/,
-    build: consumeStream(4, { commit: 'never' }, 85),
-  },
-  {
-    name: 'never-commits-java',
-    library: 'java',
-    cause: 'no-commits',
-    says: /calling poll[\s\S]*reasons:\n- .*never commits/,
-    build: consumeOld(30, { commit: 'never' }, 90),
-  },
-  {
     name: 'commits-the-last-offset',
     library: 'librdkafka',
     cause: 'stuck',
@@ -385,6 +433,71 @@ const broken: readonly Situation[] = [
         await stage.stop(member)
       }
     },
+  },
+  {
+    name: 'replays',
+    library: 'librdkafka',
+    needs: 'timeline',
+    cause: 'read-twice',
+    says: /fetch position .* has moved back/,
+    async build(stage) {
+      await consumeStream(4, { ...eachRecord, rewind: 1 }, 10, 2)(stage)
+      const second = await stage.consume({ ...eachRecord, rewind: 1 })
+      await stage.wait(12)
+      await stage.stop(second)
+      await stage.wait(8)
+    },
+  },
+  {
+    name: 'assign-twice',
+    library: 'librdkafka',
+    needs: 'timeline',
+    cause: 'read-twice',
+    says: /^Two clients/,
+    async build(stage) {
+      await consumeStream(4, { assign: 1 }, 2)(stage)
+      await stage.consume({ assign: 1 })
+      await stage.wait(15)
+    },
+  },
+  {
+    name: 'new-groups',
+    library: 'librdkafka',
+    needs: 'timeline',
+    asks: 'topic',
+    cause: 'read-twice',
+    says: /keeps coming back under new group IDs/,
+    async build(stage) {
+      await stage.create()
+      stage.stream(4)
+      for (const group of ['svc-4f1c', 'svc-90ab', 'svc-27de']) {
+        const member = await stage.consume({ group })
+        await stage.wait(9)
+        await stage.stop(member)
+      }
+    },
+  },
+  {
+    name: 'assigns-the-wrong-partition',
+    library: 'librdkafka',
+    needs: 'timeline',
+    asks: 'cluster',
+    cause: 'no-partition',
+    says: /orders 1, but nobody fetches/,
+    async build(stage) {
+      await stage.create({ partitions: 3 })
+      stage.stream(4, { partition: 1 })
+      await stage.consume({ assign: 1 })
+      await stage.wait(12)
+    },
+  },
+  {
+    name: 'leaves-before-fetching',
+    library: 'librdkafka',
+    needs: 'timeline',
+    cause: 'rebalances',
+    says: /keep leaving before they fetch/,
+    build: crashLoop({ leavesAtOnce: 1 }, 30),
   },
   {
     name: 'too-slow',
@@ -521,16 +634,6 @@ const broken: readonly Situation[] = [
       await stage.wait(10)
       await stage.stop(member)
       await stage.write(5)
-    },
-  },
-  {
-    name: 'spare-member',
-    library: 'franz-go',
-    cause: 'no-partition',
-    async build(stage) {
-      await consumeStream(4, {}, 5)(stage)
-      await stage.consume()
-      await stage.wait(12)
     },
   },
   {

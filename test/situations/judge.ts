@@ -69,4 +69,4 @@ export function loadRecording(name: string, broker: BrokerKind): Facts | null {
 
 /** A listener for another network takes a setting of Jackdaw's, and is never seen from outside. */
 export const runsOn = ({ needs }: Situation, broker: BrokerKind): boolean =>
-  broker === 'jackdaw' || needs !== 'container-address'
+  broker === 'jackdaw' || (needs !== 'container-address' && needs !== 'timeline')

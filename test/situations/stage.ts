@@ -98,7 +98,7 @@ export class Stage {
 
   /** Writes until the situation ends. */
   stream(perSecond: number, options: Parameters<Stage['write']>[1] = {}): void {
-    this.#repeat(() => Promise.all([this.write(perSecond / 2, options), sleep(500)]))
+    this.repeat(() => Promise.all([this.write(perSecond / 2, options), sleep(500)]))
   }
 
   async deleteRecords(offset: number): Promise<void> {
@@ -132,7 +132,7 @@ export class Stage {
 
   /** Restarts the consumer whenever it exits, as a supervisor does. */
   supervise(options: ActorOptions): void {
-    this.#repeat(async () => {
+    this.repeat(async () => {
       await this.#start(this.#library, {
         group: this.group,
         'auto.offset.reset': 'earliest',
@@ -167,7 +167,8 @@ export class Stage {
     return running
   }
 
-  #repeat(work: () => Promise<unknown>): void {
+  /** Runs until the situation ends. */
+  repeat(work: () => Promise<unknown>): void {
     const loop = (async () => {
       while (!this.#isOver) await work()
     })()

@@ -53,7 +53,11 @@ export class WhyView implements View {
     this.#pages.draw(grid, area, [
       ...text(`${about}, ${age} ago`, { tone: 'dim' }),
       ...(answer.causes.length === 0 || answer.gaps.length > 0
-        ? [...text(answer.news, { tone: answer.gaps.length === 0 ? 'good' : 'bad' }), []]
+        ? [
+            ...text(answer.news, { tone: answer.gaps.length === 0 ? 'good' : 'bad' }),
+            ...(answer.checked === undefined ? [] : text(answer.checked, { tone: 'dim' })),
+            [],
+          ]
         : []),
       ...[...answer.causes, ...answer.notes].flatMap((finding, index) => [
         ...text(`${index < answer.causes.length ? '' : 'Note: '}${finding.text}`, { isBold: true }),

@@ -25,6 +25,7 @@ export const kinds = [
   'fails-on-record',
   'no-dead-letters',
   'rewound',
+  'read-twice',
   'given-up',
   'started-at-end',
   'rebalances',
@@ -61,6 +62,7 @@ export type Stage =
   | 'not-committed'
   | 'behind'
   | 'keeping-up'
+  | 'read-twice'
 
 /** An explanation that the evidence allows but doesn't prove. */
 export interface Candidate {
@@ -106,6 +108,8 @@ export interface Answer {
   readonly notes: readonly ShownFinding[]
   /** A sentence for the case that there is no cause. */
   readonly news: string
+  /** With an all-clear, a sentence that says what was checked. */
+  readonly checked?: string | undefined
   /** What may hide a cause. If there is any, `news` says that the diagnosis is incomplete. */
   readonly gaps: readonly Gap[]
   /** What couldn't be checked on this cluster. */
@@ -124,6 +128,13 @@ export const recordsText = (count: number | bigint): string =>
 /** Starts a sentence. `isBound`: it's a count of offsets, some of which may have no record. */
 export const waitText = (count: number | bigint, where = '', isBound = false): string =>
   `${isBound && count > 1 ? 'Up to ' : ''}${recordsText(count)}${where} ${Number(count) === 1 ? 'is' : 'are'} waiting`
+
+/** Takes the count out of the sentences that `waitText` starts, for a page that has a newer one. */
+export const omitWaitCount = (text: string): string =>
+  text.replace(
+    /(?:Up to |At least )?[\d,.]+[a-zA-Z]? records?( in [^;]*?)? (is|are|may be) waiting/,
+    (_, where = '', verb) => `Records${where} ${verb === 'is' ? 'are' : verb} waiting`,
+  )
 
 const numberWords = ['three', 'four', 'five', 'six', 'seven', 'eight', 'nine']
 

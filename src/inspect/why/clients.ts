@@ -19,7 +19,7 @@ export type Refusal = BrokerTimeline['refusals'][number] & {
 export type Fetcher = Activity & { readonly isCertain: boolean }
 
 /** A consumer fetches within this time after it has looked up its committed offset. */
-const firstFetchMs = 10_000
+export const firstFetchMs = 10_000
 
 export class Clients {
   /** Nothing is known of the time before. */
@@ -219,7 +219,7 @@ export const isOwnTool = ({ library, clientId }: Connection): boolean =>
   library === 'jackdaw' && /^(jackdaw(-test)?)?$/.test(clientId)
 
 /** Unrelated applications share the ID that their library chooses. */
-const isDefaultId = (clientId: string): boolean =>
+export const isDefaultId = (clientId: string): boolean =>
   /^(|jackdaw|(console-)?producer(-\d+)?)$/.test(clientId) ||
   findFamily([{ clientId, library: '', libraryVersion: '' }]) !== 'other'
 

@@ -12,6 +12,7 @@ import { type Finding, type Kind, kinds } from './cause.ts'
 import { Clients, describeClient, isOpen, type Refusal } from './clients.ts'
 import { findExpiry } from './expiry-causes.ts'
 import type { Facts, Gap } from './facts.ts'
+import { findFetchCauses } from './fetch-causes.ts'
 import { describeGaps, listGaps, listNames } from './gaps.ts'
 import { buildGroupCase } from './group-case.ts'
 import { diagnoseGroup, type GroupDiagnosis } from './group-causes.ts'
@@ -25,6 +26,7 @@ import {
   isMembershipError,
   isProducerRefusal,
 } from './refusals.ts'
+import { findRepeats } from './repeat-causes.ts'
 import {
   findFullDisks,
   findReplicaCauses,
@@ -39,6 +41,8 @@ export interface Diagnosis {
   readonly notes: readonly Finding[]
   /** A sentence for the case that there is no cause. */
   readonly news: string
+  /** With an all-clear, a sentence that says what was checked. */
+  readonly checked?: string
   readonly gaps: readonly Gap[]
   readonly limits: readonly string[]
 }
@@ -59,7 +63,11 @@ export function diagnose(facts: Facts): Diagnosis {
   const cases = facts.groups.map((group) => buildGroupCase(group, facts, clients))
   // A program that has a new group ID for each run leaves empty groups behind.
   const abandoned = new Set(cases.flatMap(listEarlierGroups))
+  const repeats = findRepeats(facts, clients, cases)
   const groups = cases
+    .filter(
+      ({ id, group }) => !repeats.former.includes(id) || group.members > 0 || id === facts.asked,
+    )
     .filter(
       ({ id, group }) =>
         !abandoned.has(id) || group.members > 0 || id === facts.asked || (group.lag ?? 0n) > 0n,
@@ -80,6 +88,8 @@ export function diagnose(facts: Facts): Diagnosis {
     ...refusals,
     ...findNoCoordinator(facts.silentGroups, facts),
     ...groups.flatMap(({ findings }) => findings),
+    ...repeats.findings,
+    ...findFetchCauses(facts, clients, cases),
     ...findSilence(facts, clients),
     ...findReaderCauses(facts, clients, cases),
   ]
@@ -97,10 +107,13 @@ export function diagnose(facts: Facts): Diagnosis {
   const notes = findings.filter(
     (finding) => finding.isNote && (!isIdle(finding) || findings.every(isIdle)),
   )
+  const news = isComplete ? summarize(facts, findings, groups, clients) : headline
+  const isAllClear = isComplete && news !== unproven
   return {
     causes: findings.filter(({ isNote }) => !isNote),
     notes,
-    news: isComplete ? summarize(facts, findings, groups, clients) : headline,
+    news,
+    ...(isAllClear && { checked: describeChecks(clients) }),
     gaps,
     limits: [
       ...missing,
@@ -186,9 +199,9 @@ function explains(cause: Finding, symptom: Finding, clients: Clients | null): bo
     symptom.topic !== null && (cause.topics ?? [cause.topic]).includes(symptom.topic)
   const error = findRefusal(symptom)
   if (error !== undefined && findRefusal(cause) === undefined) {
-    const isSameGroup = cause.group !== null && cause.group === error.group
+    const isOfGroup = cause.group !== null && cause.group === error.group
     if (isMembershipError(error))
-      return isSameGroup && ['poll-timeout', 'rebalances', 'fails-on-record'].includes(cause.kind)
+      return isOfGroup && ['poll-timeout', 'rebalances', 'fails-on-record'].includes(cause.kind)
     if (error.error === 'OFFSET_OUT_OF_RANGE')
       return cause.kind === 'deleted' || cause.kind === 'offset-out-of-range'
   }
@@ -209,6 +222,7 @@ function explains(cause: Finding, symptom: Finding, clients: Clients | null): bo
         (isSameTopic || clients!.hasWritten(refusal.connection, symptom.topic))
       )
     }
+    if (kind === 'read-twice') return symptom.group === refusal.group
     if (kind === 'no-group') return !isProducerRefusal(refusal)
     const isOfGroup =
       symptom.group !== null &&
@@ -221,6 +235,7 @@ function explains(cause: Finding, symptom: Finding, clients: Clients | null): bo
         : kind === 'no-member' && symptom.group === refusal.group && !isMembershipError(refusal))
     )
   }
+  const isSameGroup = cause.group !== null && cause.group === symptom.group
   switch (cause.kind) {
     case 'advertised-address':
       return (
@@ -243,6 +258,15 @@ function explains(cause: Finding, symptom: Finding, clients: Clients | null): bo
         (isNotProduced(kind) ||
           /^NOT_(ENOUGH|LEADER)|^LEADER_NOT/.test(findRefusal(symptom)?.error ?? ''))
       )
+    case 'read-twice':
+      return (
+        isSameGroup && (kind === 'too-slow' || (symptom.isNote === true && kind !== 'rebalances'))
+      )
+    case 'poll-timeout':
+    case 'fails-on-record':
+    case 'rewound':
+    case 'offset-out-of-range':
+      return isSameGroup && kind === 'read-twice'
     case 'expired':
       return isAskedMissing(symptom)
     case 'disk-full':
@@ -406,6 +430,13 @@ const harmless: readonly Kind[] = [
   'open-transaction',
 ]
 
+const unproven = 'No definite problem found.'
+
+const describeChecks = (clients: Clients | null): string =>
+  clients === null
+    ? 'Checked: leaders, transactions, members, commits and lag.'
+    : 'Checked: leaders, errors, transactions, members, fetches, commits, lag and repeated reads.'
+
 /** "No problems found" needs proof for every group, and each of its clauses has its own. */
 function summarize(
   facts: Facts,
@@ -426,7 +457,7 @@ function summarize(
       ({ kind, stage, leavesDoubt }) =>
         harmless.includes(kind) && stage !== 'not-fetched' && !leavesDoubt,
     )
-  if (!isProven) return 'No definite problem found.'
+  if (!isProven) return unproven
   const shown = topics.filter(({ isInternal }) => !isInternal)
   if (asked === null) {
     return `No problems found in ${plural(shown.length, 'topic')} and ${plural(groups.length, 'group')}.`
@@ -455,7 +486,7 @@ function summarize(
 function listLimits({ timelines }: Facts): string[] {
   if (timelines === null) {
     return [
-      "This cluster has no client timeline, so these can't be checked: failed logins, rejected and throttled requests, what consumers fetch, and why members leave. Only local Jackdaw brokers serve one, on their unix socket.",
+      "This cluster has no client timeline, so these can't be checked: failed logins, rejected and throttled requests, what consumers fetch, whether records are read twice, and why members leave. Only local Jackdaw brokers serve one, on their unix socket.",
     ]
   }
   return timelines.some(({ connections }) => connections.some(({ isComplete }) => !isComplete))

@@ -16,7 +16,7 @@ export async function explain(
 ): Promise<Answer> {
   const facts = await readFacts(cluster, asked, { patienceMs: options.patienceMs ?? patienceMs })
   const topic = facts.topics.find(({ isInternal }) => !isInternal)?.name ?? null
-  const { causes, notes, news, gaps, limits } = diagnose(facts)
+  const { causes, notes, news, checked, gaps, limits } = diagnose(facts)
   const show = ({
     kind,
     topic,
@@ -38,6 +38,7 @@ export async function explain(
     causes: causes.map(show),
     notes: notes.map(show),
     news,
+    checked,
     gaps,
     limits,
     possible: asked === null ? [] : possibilities(topic, options),

@@ -1,4 +1,4 @@
-import type { Answer, ShownFinding } from './cause.ts'
+import { type Answer, omitWaitCount, type ShownFinding } from './cause.ts'
 
 /** The lines between a finding's sentence and its command, without indentation. */
 export function listDetailLines({ evidence, candidates }: ShownFinding): string[] {
@@ -10,10 +10,17 @@ export function listDetailLines({ evidence, candidates }: ShownFinding): string[
   ]
 }
 
+/** The page shows the current lag, which an older count would contradict. */
+const omitCounts = (finding: ShownFinding): ShownFinding => ({
+  ...finding,
+  text: omitWaitCount(finding.text),
+  evidence: finding.evidence.map(omitWaitCount),
+})
+
 /** What a group's page shows of `jackdaw why GROUP`: every cause, and the notes on the group. */
 export const selectForGroup = ({ causes, notes }: Answer): Pick<Answer, 'causes' | 'notes'> => ({
-  causes,
-  notes: notes.filter(({ group }) => group !== null),
+  causes: causes.map(omitCounts),
+  notes: notes.filter(({ group }) => group !== null).map(omitCounts),
 })
 
 /** How long a group's page waits before it asks again. A remote cluster is asked less often. */

@@ -5,7 +5,7 @@ import { lastDeparture } from '../groups/churn.ts'
 import { countOffsets } from '../lag/compute.ts'
 import { countReverted } from '../lag/reverted.ts'
 import type { GroupPartitionView } from '../types.ts'
-import { type Clients, type Fetcher, isOpen } from './clients.ts'
+import { type Clients, type Fetcher, isOpen, isOwnTool } from './clients.ts'
 import type { Facts, GroupFacts, Point, WatchedPartition } from './facts.ts'
 import { traceMoves } from './positions.ts'
 
@@ -57,7 +57,10 @@ export function buildGroupCase(
       reverted,
     } = watched.get(keyOf(view)) ?? {}
     const fetchers = clients?.listFetchers(id, view) ?? []
-    const manualClient = view.memberId === null ? findManualClient(id, view, clients) : null
+    const manualClient =
+      view.memberId === null
+        ? (findManualClient(id, view, clients) ?? findCommitter(group, view, facts, clients))
+        : null
     if (manualClient !== null) manualClients.add(manualClient)
     const isReadUncommitted =
       fetchers.length > 0 && fetchers.every(({ connection }) => !connection.isReadCommitted)
@@ -191,6 +194,31 @@ function findManualClient(
         ),
   )
   return found?.connection.clientId ?? null
+}
+
+/** Fewer rising commits may be resets. */
+const risingCommitsMin = 3
+const commitGraceMs = 10_000
+
+/** An offset that keeps rising without a member has a reader, whichever connection fetches. */
+function findCommitter(
+  { group: { id }, events }: GroupFacts,
+  at: GroupPartitionView,
+  { now }: Facts,
+  clients: Clients | null,
+): string | null {
+  if (clients === null) return null
+  const since = events.findLast(({ kind }) => kind !== 'taken-over')?.at ?? 0
+  const commits = clients
+    .traceCommits(id, at)
+    .filter((commit) => commit.at > since)
+    .slice(-risingCommitsMin)
+  const isRising = commits.every(({ offset }, index) => offset > (commits[index - 1]?.offset ?? -1))
+  if (commits.length < risingCommitsMin || !isRising) return null
+  const [first, last] = [commits[0]!, commits.at(-1)!]
+  if (now - last.at > Math.max(commitGraceMs, last.at - first.at)) return null
+  const { connection } = clients.listCommits(id, at).reduce((a, b) => (b.lastAt > a.lastAt ? b : a))
+  return isOwnTool(connection) || connection.memberships.length > 0 ? null : connection.clientId
 }
 
 /** Some libraries join on one connection and commit on another. */

@@ -8,6 +8,7 @@ import { isConsoleGroup } from './facts.ts'
 import { type GroupCase, isUnrecorded } from './group-case.ts'
 import {
   findDisconnected,
+  findEarlyExits,
   findIdleMembers,
   findMissedHeartbeats,
   findNoMember,
@@ -76,6 +77,7 @@ const consumerChecks: readonly Check[] = [
   { name: 'disruption', refutedBy: disturbed, find: findMissedHeartbeats },
   { name: 'disruption', refutedBy: disturbed, find: findRetryLoops },
   { name: 'disruption', refutedBy: disturbed, find: findRewinds },
+  { name: 'disruption', refutedBy: disturbed, find: findEarlyExits },
   { name: 'disruption', refutedBy: ['disruption'], find: findNoMember },
   {
     name: 'disruption',

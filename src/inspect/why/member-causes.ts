@@ -178,6 +178,50 @@ export function findMissedHeartbeats(group: GroupCase): Finding[] {
   ]
 }
 
+const visitsMin = 3
+
+/** Members that leave before they have asked for a record, again and again. */
+export function findEarlyExits(group: GroupCase): Finding[] {
+  const { id, about, events, clients, facts } = group
+  const departures = events.filter((event) => isDeparture(event) && event.at > facts.now - recentMs)
+  if (clients === null || !clients.isComplete || departures.length < visitsMin) return []
+  const partitions = new Map(clients.list('fetch').map((fetch) => [keyOf(fetch), fetch]))
+  const fetchedAt = [...partitions.values()]
+    .flatMap((at) => clients.listFetchers(id, at))
+    .reduce((last, { lastAt }) => Math.max(last, lastAt), clients.since)
+  const visits = departures.flatMap(({ at, memberId, name }) => {
+    const joined = events.find((event) => event.kind === 'joined' && event.memberId === memberId)
+    return joined !== undefined && joined.at > fetchedAt ? { at, name, ms: at - joined.at } : []
+  })
+  const last = visits.at(-1)
+  if (last === undefined || visits.length < visitsMin) return []
+  const cycleMs = (last.at - visits[0]!.at) / (visits.length - 1)
+  const isOver = facts.now - last.at > Math.max(2 * rebalanceMs, 3 * cycleMs)
+  if (isOver || findMissingSubscriptions(group).length > 0) return []
+  return [
+    {
+      ...about,
+      kind: 'rebalances',
+      text: `The members of group ${id} keep leaving before they fetch anything.`,
+      evidence: [
+        `A member has joined and left ${timesText(visits.length)} without a fetch, most recently ${last.name}, which stayed for ${secondsText(last.ms)}.`,
+        ...describeErrors(group),
+      ],
+      candidates: [
+        {
+          text: 'The program polls once and closes its consumer. A first poll often ends before the member has partitions.',
+          check: 'Keep one consumer open, and poll it in a loop.',
+        },
+        {
+          text: 'The program fails while it starts.',
+          check: 'Its log ends with the same error each time.',
+        },
+      ],
+      command: group.showHistory,
+    },
+  ]
+}
+
 export const isRebalancing = ({ state }: GroupView): boolean =>
   ['PreparingRebalance', 'CompletingRebalance', 'Assigning'].includes(state)
 
@@ -487,23 +531,20 @@ export function findIdleMembers(groupCase: GroupCase): Finding[] {
   if (facts.asked === null) return []
   const hasEnough = detail.partitions.length >= members.length
   if (hasEnough && (hasJustChanged || clients === null)) return []
-  const { topic } = busy[0]!.assigned[0]!
-  // Kafka Streams fails if its source topics grow, and spare threads are standbys.
-  const needsPartitions =
-    group.type !== 'streams' &&
-    detail.assignor !== 'stream' &&
-    detail.partitions.filter((at) => at.topic === topic).length < members.length
   return [
     {
       ...about,
       kind: 'no-partition',
       text: `No partitions are assigned to ${idle.map(({ clientId }) => clientId).join(', ')}: only other members of group ${id} have any.`,
-      evidence: busy.map(
-        ({ clientId, host, assigned }) => `${clientId} on ${host} owns ${namesOf(assigned)}.`,
-      ),
-      command: needsPartitions
-        ? ['topics', '--alter', '--topic', topic, '--partitions', String(members.length)]
-        : showHistory,
+      evidence: [
+        ...busy.map(
+          ({ clientId, host, assigned }) => `${clientId} on ${host} owns ${namesOf(assigned)}.`,
+        ),
+        'A partition has one owner in a group, and a spare member takes over if that one leaves.',
+      ],
+      command: showHistory,
+      // If the group doesn't keep up, that is a cause of its own.
+      isNote: true,
     },
   ]
 }

@@ -5,6 +5,7 @@
 import { countText, plural, rateText } from '../../base/format.ts'
 import { groupBy } from '../../base/group-by.ts'
 import { findFamily, pickFor, settingNames } from '../../client/libraries.ts'
+import { keyOf } from '../../client/topic-partition.ts'
 import { judgeCourse } from '../lag/trend.ts'
 import { type Finding, secondsText } from './cause.ts'
 import { findAssignmentTime, type GroupCase, type PartitionCase, sumWaiting } from './group-case.ts'
@@ -103,6 +104,7 @@ export function findPace(group: GroupCase, partitions: readonly PartitionCase[])
   if (!paces.some(({ lag, read }) => lag > Math.max(1, read) * backlogMinSeconds)) return []
   const { read, written } = sumRates(paces)
   const rates = `${rateText(read)} consumed, ${rateText(written)} produced`
+  const leftMs = estimateDrainMs(group, paces)
   return [
     {
       ...about,
@@ -110,7 +112,7 @@ export function findPace(group: GroupCase, partitions: readonly PartitionCase[])
       stage: 'behind',
       text:
         read * slowShare > written
-          ? `Group ${id} is catching up: ${rates}. Estimated time remaining: ${secondsText((1000 * waiting) / (read - written))}.`
+          ? `Group ${id} is catching up: ${rates}.${leftMs === null ? '' : ` Estimated time remaining: ${secondsText(leftMs)}.`}`
           : `Group ${id} is working through a backlog: ${rates}.`,
       evidence: [
         `${describeWaiting(group, partitions)}. New records are delivered after the backlog.`,
@@ -119,6 +121,17 @@ export function findPace(group: GroupCase, partitions: readonly PartitionCase[])
       isNote: true,
     },
   ]
+}
+
+/** Members can't help each other. Null unless each of them is working off all of its backlog. */
+function estimateDrainMs({ evidence }: GroupCase, paces: readonly Pace[]): number | null {
+  const measured = new Set(paces.flatMap(({ partitions }) => partitions.map(keyOf)))
+  if (evidence.some((at) => at.lag !== 0n && !measured.has(keyOf(at)))) return null
+  const times = paces.map(({ read, written, lag, partitions }) => {
+    if (read * slowShare > written) return (1000 * sumWaiting(partitions)) / (read - written)
+    return lag <= lagMinSeconds * written ? 0 : Number.POSITIVE_INFINITY
+  })
+  return times.every(Number.isFinite) ? Math.max(...times) : null
 }
 
 /** Unlike the rates, this doesn't need a member to keep its partitions. */

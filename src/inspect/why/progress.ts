@@ -1,4 +1,5 @@
 /** A group's own history of commits, which is the measure of whether it's stuck or too slow. */
+import { groupBy } from '../../base/group-by.ts'
 import {
   buildEvenCourse,
   type Course,
@@ -84,6 +85,25 @@ export type Progress = {
   readonly lagTo: number
 }
 
+/** The partitions of one commit request are recorded within this time. */
+const requestMs = 50
+const marksMax = 120
+
+/** Oldest first. It leaves out each partition's first `skipped` commits. */
+function listCommitTimes(
+  owned: readonly PartitionCase[],
+  since: number,
+  skipped: number,
+): number[] {
+  const times = owned
+    .flatMap(({ commits }) => commits.slice(skipped).flatMap(({ at }) => (at > since ? at : [])))
+    .sort((a, b) => a - b)
+  const stepMs = Math.max(requestMs, ((times.at(-1) ?? 0) - (times[0] ?? 0)) / marksMax)
+  const kept: number[] = []
+  for (const at of times.reverse()) if ((kept.at(-1) ?? Infinity) - at > stepMs) kept.push(at)
+  return kept.reverse()
+}
+
 /** The course of the lag over the commits after `since`. Null if there are too few. */
 export function measureProgress(
   { clients }: GroupCase,
@@ -91,27 +111,35 @@ export function measureProgress(
   since: number,
 ): Progress | null {
   const spreadMs = clients === null ? lookMs : 0
-  const trails = partitions.map((partition) =>
-    partition.commits
-      // The first look of `why` finds an offset, but not the moment of its commit.
-      .filter(({ at }, index) => at > since && (clients !== null || index > 0))
-      .map(({ at, offset }): Mark => {
-        const [endMin, endMax] = [findEnd(partition, at - spreadMs), findEnd(partition, at)]
-        return { at, spreadMs, offset, endMin, endMax }
+  // A member may take its partitions in turn, so only their sum has a rate.
+  const readers = [...groupBy(partitions, ({ owner }) => owner).values()]
+  const sum = (some: readonly PartitionCase[], find: typeof findEnd, time: number) =>
+    some.reduce((total, at) => total + find(at, time), 0)
+  const trails = readers.map((owned) =>
+    // The first look of `why` finds an offset, but not the moment of its commit.
+    listCommitTimes(owned, since, clients === null ? 1 : 0).map(
+      (at): Mark => ({
+        at,
+        spreadMs,
+        offset: sum(owned, findPosition, at),
+        endMin: sum(owned, findEnd, at - spreadMs),
+        endMax: sum(owned, findEnd, at),
       }),
+    ),
   )
   const courses = trails.map(measureCourse)
   const measured = trails.filter((_, index) => courses[index] !== null)
   if (measured.length === 0) return null
   const from = measured.reduce((first, marks) => Math.min(first, marks[0]!.at), Infinity)
   const to = measured.reduce((last, marks) => Math.max(last, marks.at(-1)!.at), 0)
-  const measureRate = (partition: PartitionCase, find: typeof findEnd) =>
-    (1000 * Math.max(0, find(partition, to) - find(partition, from))) / (to - from)
-  // A partition without commits of its own is idle or stuck.
+  const measureRate = (owned: readonly PartitionCase[], find: typeof findEnd) =>
+    (1000 * Math.max(0, sum(owned, find, to) - sum(owned, find, from))) / (to - from)
+  // A member without commits of its own is idle or stuck.
   const course = sumCourses(
-    partitions.map(
-      (at, index) =>
-        courses[index] ?? buildEvenCourse(measureRate(at, findEnd), measureRate(at, findPosition)),
+    readers.map(
+      (owned, index) =>
+        courses[index] ??
+        buildEvenCourse(measureRate(owned, findEnd), measureRate(owned, findPosition)),
     ),
   )
   const sumLag = (time: number) =>

@@ -12,7 +12,7 @@ import {
   sendsPollInterval,
   settingNames,
 } from '../../client/libraries.ts'
-import { type Candidate, type Finding, secondsText } from './cause.ts'
+import { type Candidate, type Finding, recordsText, secondsText } from './cause.ts'
 import { describeClient, exactMs, findAppendTime, isAppendTimeExact, isOpen } from './clients.ts'
 import { selectCandidates } from './explanation.ts'
 import type { Facts } from './facts.ts'
@@ -25,6 +25,7 @@ import {
 } from './group-case.ts'
 import { inFlightMs, measureRhythm, noticeMs, stallMinMs, stallUnknownMs } from './progress.ts'
 import { printRecord } from './retry-causes.ts'
+import { keepsFetching, measureOpenBatch } from './signs-of-work.ts'
 import { type Account, listOwnFetches } from './stages.ts'
 import { describeWaiting } from './start-position.ts'
 import { namesOf } from './why-lag.ts'
@@ -124,11 +125,14 @@ export function findStalls(group: GroupCase, partitions: readonly Account[]): Fi
     rhythm?.limitMs ?? (hasNeverAsked ? stallMinMs : stallUnknownMs),
     client.allowedMs,
   )
+  const hasNoOffsets = group.evidence.every(({ committed }) => committed === null)
+  const batchSize = measureOpenBatch(group, first, family)
+  const isFollowing = hasNoOffsets && !client.signs.isSilent && keepsFetching(group, all)
+  const isWorking = isBatching || batchSize > 0 || isFollowing
   const isCause =
     clients === null
       ? hasWaitedLong(first, facts) && first.committed !== null
-      : first.forMs >= limitMs && !isBatching
-  const hasNoOffsets = group.evidence.every(({ committed }) => committed === null)
+      : first.forMs >= limitMs && !isWorking
   const isOneBehind =
     !isBatching &&
     !isUnfetched &&
@@ -139,6 +143,7 @@ export function findStalls(group: GroupCase, partitions: readonly Account[]): Fi
   const signs = {
     ...client.signs,
     ...{ hasNoOffsets, isOneBehind, isBatching, isUnfetched },
+    hasOpenBatch: batchSize > 0,
     lacksOffset: first.committed === null,
     isRemote: clients === null,
     hasRhythm: rhythm !== null,
@@ -159,6 +164,11 @@ export function findStalls(group: GroupCase, partitions: readonly Account[]): Fi
       evidence: [
         `${describeWaiting(group, stalls, ` in ${namesOf(stalls)}`)}${isUnfetched ? '' : ' for a commit'}.${rhythm === null ? '' : ` Earlier commits came within ${secondsText(rhythm.waitedMs)}.`}`,
         ...client.evidence,
+        ...(batchSize > 0
+          ? [
+              `It has fetched ${recordsText(batchSize)} that it hasn't committed, and keeps sending heartbeats${family === 'kafkajs' ? ', which KafkaJS does between records' : ''}.`,
+            ]
+          : []),
       ],
       candidates: listCandidates(first, family, signs),
       command:
@@ -325,6 +335,7 @@ type Signs = ReturnType<typeof observeClient>['signs'] &
     | 'lacksOffset'
     | 'isOneBehind'
     | 'isBatching'
+    | 'hasOpenBatch'
     | 'isUnfetched'
     | 'isRemote'
     | 'hasRhythm'
@@ -342,6 +353,11 @@ function listCandidates({ nextOffset }: PartitionCase, family: Family, signs: Si
       requires: ['mayBeGone'],
       text: 'The process is suspended, blocked or gone.',
       check: `Check whether it runs. The broker removes it after ${pickFor(family, settingNames.sessionTimeout)}.`,
+    },
+    {
+      requires: ['hasOpenBatch'],
+      text: "It's still working through one large batch, and commits at the end of it.",
+      check: `Its log shows progress. To commit sooner, see ${family === 'java' ? 'max.poll.records' : pickFor(family, settingNames.commitInterval)}.`,
     },
     {
       requires: ['awaitsBytes'],

@@ -60,9 +60,10 @@ export function describeWaiting(
   count: number | bigint = sumWaiting(partitions),
 ): string {
   const isBound = partitions.some((at) => at.lag && mayHaveGaps(group, at, at.nextOffset))
-  return partitions.every((at) => !at.lag || isStartKnown(group, at))
-    ? waitText(count, where, isBound)
-    : `${recordsText(count)}${where} may be waiting`
+  if (partitions.some((at) => at.lag && !isStartKnown(group, at)))
+    return `${recordsText(count)}${where} may be waiting`
+  const isLowerBound = partitions.some(({ lag, end }) => lag === null && end === null)
+  return isLowerBound ? `At least ${waitText(count, where)}` : waitText(count, where, isBound)
 }
 
 /** Says why records only may be waiting. Empty if they certainly are. */

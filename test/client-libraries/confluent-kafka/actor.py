@@ -4,7 +4,7 @@ import signal
 import sys
 import time
 
-from confluent_kafka import Consumer, Producer, TopicPartition
+from confluent_kafka import OFFSET_BEGINNING, Consumer, Producer, TopicPartition
 
 options = dict(word.split("=", 1) for word in sys.argv[2:])
 number = lambda name, default=-1: int(options.get(name, default))
@@ -18,11 +18,16 @@ def consume():
     if "setOffset" in options:
         consumer.commit(offsets=[TopicPartition(topic, 0, number("setOffset"))], asynchronous=False)
         return
+    stopping = []
     if "assign" in options:
         consumer.assign([TopicPartition(topic, 0)])
+    elif "rewind" in options:
+        rewind = lambda _, given: consumer.assign([TopicPartition(topic, at.partition, OFFSET_BEGINNING) for at in given])
+        consumer.subscribe([topic], on_assign=rewind)
+    elif "leavesAtOnce" in options:
+        consumer.subscribe([topic], on_assign=lambda *_: (consumer.assign([]), stopping.append(True)))
     else:
         consumer.subscribe([topic])
-    stopping = []
     signal.signal(signal.SIGTERM, lambda *_: stopping.append(True))
     print("started", flush=True)
     try:
@@ -36,6 +41,10 @@ def consume():
                 os._exit(1)
             if record.offset() == number("crashAt"):
                 raise ValueError("cannot process the record")
+            if "pauses" in options and record.offset() % 20 == 0:
+                consumer.pause(consumer.assignment())
+                time.sleep(1)
+                consumer.resume(consumer.assignment())
             time.sleep(number("workMs", 0) / 1000)
             try:
                 if commit == "each":

@@ -195,7 +195,10 @@ describe('one broker', () => {
     )
     await read('single', 'crowd', { clientId: 'second' })
     await write('single', 1)
-    const { text, evidence } = await firstCause('crowd', 'no-partition')
+    await session.until('jackdaw why crowd --json', (json) => json.includes('"no-partition"'))
+    const { code, stdout } = await session.sh('jackdaw why crowd --json')
+    expect(code).toBe(0)
+    const [{ text, evidence }] = JSON.parse(stdout).notes
     expect(text + evidence.join()).toMatch(
       /No partitions are assigned to (first|second):.*(first|second) on/,
     )

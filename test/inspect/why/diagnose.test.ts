@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import type { Deliveries } from '../../../src/inspect/groups/deliveries.ts'
 import type { GroupPartitionView, MemberView } from '../../../src/inspect/types.ts'
+import { omitWaitCount } from '../../../src/inspect/why/cause.ts'
 import { diagnose } from '../../../src/inspect/why/diagnose.ts'
 import type { Facts, Gap, GroupFacts, TopicFacts } from '../../../src/inspect/why/facts.ts'
 import {
@@ -239,7 +240,7 @@ test('without a name, quiet topics and spare members are no cause', () => {
   const idle = [topic({ writtenAt: 1 }), topic({ end: 0n }, { name: 'empty' })]
   const spare = group({ members: ['worker-1', 'worker-2'] })
   expect(findCauses(facts({ asked: null, topics: idle, groups: [spare] }))).toEqual([])
-  expect(findCauses(facts({ asked: 'billing', groups: [spare] }))).toMatchObject([
+  expect(diagnose(facts({ asked: 'billing', groups: [spare] })).notes).toMatchObject([
     {
       kind: 'no-partition',
       text: expect.stringContaining('No partitions are assigned to worker-2'),
@@ -495,11 +496,28 @@ test('batches that are larger than a segment point to segment.bytes', () => {
   expect(cause!.text).toMatch(/segment\.bytes of orders/)
 })
 
-test('more partitions are suggested for a spare consumer, but not for a Streams thread', () => {
-  const suggest = (type: 'classic' | 'streams') =>
-    findCauses(facts({ groups: [group({ members: ['a', 'b'], view: { type } })] }))[0]!.command
-  expect(suggest('classic').join(' ')).toBe('topics --alter --topic orders --partitions 2')
-  expect(suggest('streams').join(' ')).toBe('why billing --timeline')
+test('a spare member is a note whose command only reads', () => {
+  const { causes, notes } = diagnose(facts({ groups: [group({ members: ['a', 'b'] })] }))
+  expect(causes).toEqual([])
+  expect(notes[0]!.command.join(' ')).toBe('why billing --timeline')
+})
+
+test('the all-clear says what was checked, which without a timeline is no repeated read', () => {
+  expect(diagnose(facts({})).checked).toContain('repeated reads')
+  const { checked, limits } = diagnose(facts({ timelines: null }))
+  expect(checked).toMatch(/commits and lag\.$/)
+  expect(limits.join()).toContain('whether records are read twice')
+})
+
+test('a count of waiting records is a lower bound if a partition is unknown', () => {
+  const known = group({ members: [], partition: behind })
+  const [at] = known.detail.partitions
+  const partitions = [at!, { ...at!, partition: 1, lag: null, end: null }]
+  const [cause] = findCauses(
+    facts({ groups: [{ ...known, detail: { ...known.detail, partitions } }] }),
+  )
+  expect(cause!.evidence[0]).toBe('At least 60 records in orders are waiting.')
+  expect(omitWaitCount(cause!.evidence[0]!)).toBe('Records in orders are waiting.')
 })
 
 test('a member keeps its max.poll.interval.ms when its coordinator moves', () => {
@@ -642,7 +660,7 @@ test.each<[string, Partial<Facts>, string | undefined, RegExp, RegExp?]>([
           worker(
             [
               activity('resume', 'billing', [600, -1, -1]),
-              activity('fetch', '', [599, 0, 100], [1, 100, 100]),
+              activity('fetch', '', [599, 0, 50], [1, 50, 50]),
             ],
             { library: 'sarama' },
           ),

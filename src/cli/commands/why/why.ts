@@ -57,6 +57,7 @@ export async function why(
   if (!isComplete)
     lines.unshift(colour.yellow(terminalText(news)), ...(lines.length > 0 ? [''] : []))
   else if (causes.length === 0) lines.push(colour.green(terminalText(news)))
+  if (causes.length === 0 && answer.checked !== undefined) lines.push(colour.dim(answer.checked))
   for (const note of notes.slice(0, notesMax))
     lines.push('', ...causeLines(note, { mark: 'Note: ', machine }))
   if (notes.length > notesMax) lines.push('', `--json has all ${notes.length} notes.`)

@@ -1,0 +1,219 @@
+/** Finds records that one reader has been sent twice, from the fetches in the timeline. */
+import { groupBy } from '../../base/group-by.ts'
+import type { TopicPartition } from '../../client/topic-partition.ts'
+import {
+  type Activity,
+  type Clients,
+  type Connection,
+  firstFetchMs,
+  identifyClient,
+  isDefaultId,
+  isOpen,
+} from './clients.ts'
+import { isConsoleGroup } from './facts.ts'
+import { findAssignmentTime, type GroupCase, type PartitionCase } from './group-case.ts'
+
+/** A fetch at `from`, although the reader had been sent everything before `reached`. */
+export type Replay = TopicPartition & {
+  readonly at: number
+  readonly from: number
+  readonly reached: number
+  readonly connection: Connection
+  /** Whether this connection itself had been further. */
+  readonly isSeek: boolean
+}
+
+/** Every fetch that goes back, oldest first. The fetches are those of one reader and partition. */
+export function listReplays(fetches: readonly Activity[]): Replay[] {
+  const deliveries = fetches
+    .flatMap((fetch) => fetch.steps.map((step, index) => ({ fetch, step, index })))
+    .sort((a, b) => a.step.firstAt - b.step.firstAt)
+  let reached = -1
+  return deliveries.flatMap(({ fetch, step: { from, to, firstAt: at }, index }) => {
+    const { topic, partition, connection, steps } = fetch
+    const own = steps[index - 1]?.to
+    const before = reached
+    if (to > from) reached = Math.max(reached, to)
+    // A fetch that continues a replay isn't another one.
+    if (to === from || from >= before || from === own) return []
+    const isSeek = own !== undefined && from < own
+    return { topic, partition, at, from, reached: before, connection, isSeek }
+  })
+}
+
+/** The requests that tie a connection to a group in this partition. */
+const listTies = (clients: Clients, at: TopicPartition): Activity[] => [
+  ...clients.list('resume', at),
+  ...clients.list('commit', at),
+  ...clients.list('commit-in-transaction', at),
+]
+
+/** Whether a consumer of the group had just got the partition, or looked up its offset. */
+function followsStart(group: GroupCase, at: TopicPartition, time: number): boolean {
+  const isJustBefore = (start: number) => start <= time && start >= time - firstFetchMs
+  return (
+    isJustBefore(findAssignmentTime(group, time)) ||
+    listTies(group.clients!, at).some(
+      ({ name, kind, steps, connection }) =>
+        name === group.id &&
+        (isJustBefore(connection.openedAt) ||
+          (kind === 'resume' && steps.some(({ firstAt }) => isJustBefore(firstAt)))),
+    )
+  )
+}
+
+/**
+ * Includes the consumers that don't start at the group's offset, if their client has no other group
+ * here. Unrelated programs share a default client ID, so one of those must also fit in time.
+ */
+function listGroupFetches(group: GroupCase, at: PartitionCase): Activity[] {
+  const clients = group.clients!
+  if (clients.list('fetch', at).length === 0) return []
+  const ties = [
+    ...listTies(clients, at),
+    ...clients.memberships.flatMap(({ group: name, topics, connection }) =>
+      topics.includes(at.topic) ? { name, connection } : [],
+    ),
+  ]
+  const byClient = groupBy(ties, ({ connection }) => identifyClient(connection))
+  return clients.list('fetch', at).filter(({ connection, firstAt }) => {
+    if (at.fetchers.some((known) => known.isCertain && known.connection === connection)) return true
+    return (
+      byClient.get(identifyClient(connection))?.every(({ name }) => name === group.id) &&
+      (!isDefaultId(connection.clientId) || followsStart(group, at, firstAt))
+    )
+  })
+}
+
+/** A commit and another member's fetch may cross. */
+const crossingMs = 1000
+
+/**
+ * A client discards what it has fetched ahead after a rebalance or a pause, and fetches it again.
+ * It never goes back behind a commit for that, so only those fetches count.
+ */
+export function listGroupReplays(group: GroupCase, at: PartitionCase): Replay[] {
+  const fetches = listGroupFetches(group, at)
+  const replays = listReplays(fetches).filter(
+    (replay) => replay.isSeek || followsStart(group, at, replay.at),
+  )
+  if (replays.length === 0) return []
+  if (at.committed === null || at.hasOwnOffsets) return selectRestarts(replays, fetches)
+  // A commit in a transaction may have been aborted.
+  const commits = listTies(group.clients!, at)
+    .filter(({ name, kind }) => name === group.id && kind !== 'commit-in-transaction')
+    .flatMap(({ steps }) => steps)
+  return replays.filter(({ at: time, from }) =>
+    commits.some(({ lastAt, to }) => lastAt < time - crossingMs && to > from),
+  )
+}
+
+/** Without commits, only going back to where it has been sent from before proves a replay. */
+export function selectRestarts(replays: readonly Replay[], fetches: readonly Activity[]): Replay[] {
+  let start = Math.min(...fetches.flatMap(({ steps }) => steps[0]?.from ?? []))
+  return replays.filter(({ from }) => {
+    const isRestart = from <= start
+    start = Math.max(start, from)
+    return isRestart
+  })
+}
+
+export type Overlap = TopicPartition & {
+  readonly connections: readonly [Connection, Connection]
+  readonly from: number
+  readonly to: number
+}
+
+/** A partition's former owner stops fetching well within this time. */
+const activeMs = 10_000
+
+/** Two consumers of the group that are both fetching the partition, and got the same offsets. */
+export function findOverlap(group: GroupCase, at: PartitionCase): Overlap | null {
+  const { id, clients, facts } = group
+  if (clients!.list('fetch', at).length < 2) return null
+  const tied = listTies(clients!, at).filter((tie) => tie.name === id && isOpen(tie.connection))
+  if (new Set(tied.map(({ connection }) => connection)).size < 2) return null
+  const assignedAt = findAssignmentTime(group, facts.now)
+  const active = listGroupFetches(group, at).filter(
+    ({ connection, lastAt }) =>
+      isOpen(connection) && lastAt > Math.max(facts.now - activeMs, assignedAt + activeMs),
+  )
+  for (const [index, a] of active.entries()) {
+    for (const b of active.slice(index + 1)) {
+      const isSimultaneous =
+        Math.min(a.lastAt, b.lastAt) - Math.max(a.firstAt, b.firstAt) >= activeMs / 2
+      const from = Math.max(a.steps[0]?.from ?? 0, b.steps[0]?.from ?? 0)
+      const to = Math.min(a.steps.at(-1)?.to ?? 0, b.steps.at(-1)?.to ?? 0)
+      // A client that has moved to a new leader still has its connection to the old one.
+      if (!isSimultaneous || to <= from || a.connection.brokerId !== b.connection.brokerId) continue
+      const { topic, partition } = at
+      return { topic, partition, connections: [a.connection, b.connection], from, to }
+    }
+  }
+  return null
+}
+
+/** The groups that one client has used one after the other, reading the same records in each. */
+export type Series = { readonly groups: readonly string[]; readonly replays: readonly Replay[] }
+
+/** Generated IDs have a common prefix or a fixed length. */
+const looksAlike = (a: string, b: string): boolean =>
+  (a.length === b.length && a.length >= 16) ||
+  (a.slice(0, 3) === b.slice(0, 3) && /\d/.test(a) && /\d/.test(b))
+
+export function listSeries(clients: Clients, topic: string): Series[] {
+  const uses = [
+    ...clients.memberships.flatMap(({ group, topics, connection, joinedAt }) =>
+      topics.includes(topic) ? { group, connection, at: joinedAt } : [],
+    ),
+    ...clients
+      .list('resume')
+      .flatMap((resume) =>
+        resume.topic === topic
+          ? { group: resume.name, connection: resume.connection, at: resume.firstAt }
+          : [],
+      ),
+  ].filter(({ group }) => !isConsoleGroup(group))
+  // The Java client's default ID contains the group's.
+  const identify = ({ group, connection }: (typeof uses)[number]) =>
+    identifyClient({ ...connection, clientId: connection.clientId.replace(`-${group}-`, '') })
+  return [...groupBy(uses, identify).values()].flatMap((own) => {
+    const runs = [...groupBy(own, ({ group }) => group)]
+      .map(([group, all]) => ({
+        group,
+        client: all[0]!.connection,
+        from: Math.min(...all.map(({ at }) => at)),
+        to: Math.max(...all.map(({ connection: c }) => (isOpen(c) ? Infinity : c.closedAt))),
+      }))
+      .sort((a, b) => a.from - b.from)
+    // A group that runs beside others, or comes back after them, is an application of its own.
+    const overlaps = (a: (typeof runs)[number]) =>
+      runs.some((b) => b !== a && a.from < b.from && a.to > Math.min(b.to, b.from + activeMs))
+    const single = runs.filter((run) => !overlaps(run))
+    const last = single.at(-1)
+    const series = single.filter(
+      ({ group, client }) =>
+        group === last!.group ||
+        looksAlike(group, last!.group) ||
+        !(isDefaultId(client.clientId) || client.clientId.includes(group)),
+    )
+    if (series.length < 2) return []
+    const fetches = clients
+      .list('fetch')
+      .filter(
+        ({ topic: name, connection, firstAt }) =>
+          name === topic &&
+          series.some(
+            ({ client, from, to }) =>
+              identifyClient(client) === identifyClient(connection) &&
+              firstAt >= from &&
+              firstAt <= Math.min(to, from + firstFetchMs),
+          ),
+      )
+    const replays = [...groupBy(fetches, ({ partition }) => partition).values()]
+      .flatMap(listReplays)
+      .filter(({ isSeek, at }) => !isSeek && at >= series[1]!.from)
+      .sort((a, b) => a.at - b.at)
+    return replays.length === 0 ? [] : { groups: series.map(({ group }) => group), replays }
+  })
+}
