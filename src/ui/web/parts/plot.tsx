@@ -16,16 +16,26 @@ export interface PlotOptions {
   readonly stepMs: number
   readonly values: readonly (number | null)[]
   readonly format: (value: number) => string
+  /** A newer figure that the page also shows elsewhere. It replaces the last value. */
+  readonly current?: {
+    readonly value: number | null
+    readonly text: string
+    readonly isBound: boolean
+  }
   readonly height?: number
   /** An axis that is shared with another chart, which labels it. In milliseconds. */
   readonly axis?: TimeAxis
 }
 
 const stepsMin = 60
+const labelHalfWidth = 28
 /** For the axis, whose unit is in the title. */
 const short = new Intl.NumberFormat('en', { notation: 'compact' })
 
-export function Plot({ label, at, stepMs, values, format, height = 160, axis }: PlotOptions) {
+export function Plot(options: PlotOptions) {
+  const { label, at, stepMs, format, current, height = 160, axis } = options
+  const values =
+    current === undefined ? options.values : [...options.values.slice(0, -1), current.value]
   const shared = useRef(axis)
   shared.current = axis
   const box = useRef<HTMLDivElement>(null)
@@ -64,10 +74,11 @@ export function Plot({ label, at, stepMs, values, format, height = 160, axis }: 
 
   const known = values.filter((value) => value !== null)
   const last = values.at(-1) ?? null
+  const now = current?.text ?? (last === null ? 'unknown' : format(last))
+  // A bound may be above or below every known value.
+  const peak = known.length === 0 || current?.isBound ? '' : `, peak ${format(Math.max(...known))}`
   const summary =
-    known.length === 0
-      ? 'no data yet'
-      : `currently ${last === null ? 'unknown' : format(last)}, peak ${format(Math.max(...known))}`
+    known.length === 0 && !current?.isBound ? 'no data yet' : `currently ${now}${peak}`
   return (
     <figure class="plot" aria-label={`${label}: ${summary}`}>
       <figcaption>
@@ -92,6 +103,8 @@ function optionsOf(
   return {
     width: element.clientWidth,
     height,
+    // The last time label is centred on its tick, which may be at the very end.
+    padding: [8, labelHalfWidth, 0, 0],
     legend: { show: false },
     cursor: { y: false, points: { size: 6 }, drag: { x: false, y: false } },
     scales: { y: { range: (_, _min, max) => [0, Math.max(10, max * 1.1)] } },

@@ -5,6 +5,7 @@ import { bytesText, countText, plural, rateText } from '../../../base/format.ts'
 import { groupBy } from '../../../base/group-by.ts'
 import type { BrokerView } from '../../../inspect/types.ts'
 import { formatGroupBehind, formatGroupLag } from '../../../inspect/watch/columns.ts'
+import { isOutage } from '../../../inspect/watch/problems.ts'
 import type { Place } from '../../api.ts'
 import { addressOf, changeQuery, query } from '../address.ts'
 import { clockTime, sentence } from '../format.ts'
@@ -71,9 +72,11 @@ export function ClusterPage() {
         ]}
       />
       {!isSilent && problems.length > 0 && (
-        <ul class="problems" aria-label="Problems">
+        <ul class={problems.some(isOutage) ? 'problems urgent' : 'problems'} aria-label="Problems">
           {problems.map((problem) => (
-            <li key={problem}>{plain(sentence(problem))}</li>
+            <li key={problem} class={isOutage(problem) ? 'outage' : undefined}>
+              {plain(sentence(problem))}
+            </li>
           ))}
         </ul>
       )}
@@ -116,6 +119,7 @@ export function ClusterPage() {
         at={at}
         stepMs={stepMs}
         values={written.value}
+        current={{ value: perSecond, text: rateText(perSecond), isBound: false }}
         format={rateText}
       />
     </div>
@@ -157,19 +161,28 @@ function Lagging() {
     )
   }
   return (
-    <ol class="lagging">
-      {lagging.map((group) => (
-        <li key={group.id}>
-          <a href={addressOf(['groups', group.id])}>
-            <bdi>{plain(group.id)}</bdi>
-          </a>
-          <span class="quiet">
-            {group.timeLagMs === null ? (group.trend ?? '') : formatGroupBehind(group)}
-          </span>
-          <span>lag {formatGroupLag(group)}</span>
-        </li>
-      ))}
-    </ol>
+    <table class="lagging" aria-label="Groups with the most lag">
+      <thead>
+        <tr>
+          <th scope="col">Group</th>
+          <th scope="col">Behind</th>
+          <th scope="col">Lag</th>
+        </tr>
+      </thead>
+      <tbody>
+        {lagging.map((group) => (
+          <tr key={group.id}>
+            <td>
+              <a href={addressOf(['groups', group.id])}>
+                <bdi>{plain(group.id)}</bdi>
+              </a>
+            </td>
+            <td class="quiet">{formatGroupBehind(group)}</td>
+            <td>{formatGroupLag(group)}</td>
+          </tr>
+        ))}
+      </tbody>
+    </table>
   )
 }
 
@@ -287,15 +300,16 @@ function Partitions({
 }) {
   return (
     <ul class={isNamed ? 'partitions named' : 'partitions'} aria-hidden={!isNamed}>
-      {list.map(({ topic, partition, isr }) => {
+      {list.map(({ topic, partition, isr, leader }) => {
         const name = `${topic} ${partition}`
         const isBehind = broker !== undefined && !isr.includes(broker)
+        const fault = leader === null ? 'offline' : isBehind ? 'behind' : ''
         return (
           <li
             key={name}
-            class={broker === undefined ? 'leader' : isBehind ? 'copy behind' : 'copy'}
+            class={broker === undefined ? 'leader' : `copy ${fault}`.trim()}
             data-leader={broker === undefined ? name : undefined}
-            title={isBehind ? `${name}, out of sync` : name}
+            title={fault === '' ? name : `${name}, ${leader === null ? 'offline' : 'out of sync'}`}
           >
             {isNamed && (
               <>

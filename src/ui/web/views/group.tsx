@@ -11,7 +11,7 @@ import {
   memberColumns,
   sharePartitionColumns,
 } from '../../../inspect/watch/columns.ts'
-import { oldGroup } from '../../../inspect/watch/problems.ts'
+import { listNotesOfGroup, oldGroup } from '../../../inspect/watch/problems.ts'
 import type { Answer } from '../../../inspect/why/cause.ts'
 import { choosePauseMs, selectForGroup } from '../../../inspect/why/finding-lines.ts'
 import { whyLag } from '../../../inspect/why/why-lag.ts'
@@ -54,8 +54,13 @@ export function GroupPage() {
     )
   }
   const detail = groupDetail.value?.id === id ? groupDetail.value : null
-  const { type, state, members, trend, lags, notes = [] } = group
+  const { type, state, members, trend, lags } = group
   const { at, stepMs } = cluster.value!
+  const current = {
+    value: group.lag === null || group.isLagLowerBound ? null : Number(group.lag),
+    text: formatGroupLag(group, exactText),
+    isBound: Boolean(group.isLagLowerBound || group.isLagUpperBound),
+  }
   const old = detail === null ? null : oldGroup(cluster.value!, detail)
   return (
     <div class="scrolls">
@@ -96,12 +101,12 @@ export function GroupPage() {
         ]}
       />
       {old !== null && <p class="problems">{old}</p>}
-      <Notes notes={notes} />
+      <Notes notes={listNotesOfGroup(group)} />
       <Reasons key={`why ${id}`} group={group} detail={detail} />
       <GroupLanes
         key={`lanes ${id}`}
         group={id}
-        lag={{ label: 'Lag in records', at, stepMs, values: lags, format: exactText }}
+        lag={{ label: 'Lag in records', at, stepMs, values: lags, format: exactText, current }}
       />
       {detail?.deliveries !== undefined && (
         <DeliveryTables group={id} deliveries={detail.deliveries} />

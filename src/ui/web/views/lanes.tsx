@@ -63,7 +63,7 @@ export function GroupLanes({ group, lag }: { group: string; lag: PlotOptions }) 
         <span />
         <div class="axis quiet">
           {axis.ticks.map((at) => (
-            <span key={at} style={{ left: `${(100 * (at - axis.from)) / (axis.to - axis.from)}%` }}>
+            <span key={at} style={placeLabel((at - axis.from) / (axis.to - axis.from))}>
               {clockTime(at)}
             </span>
           ))}
@@ -77,6 +77,11 @@ export function GroupLanes({ group, lag }: { group: string; lag: PlotOptions }) 
     </section>
   )
 }
+
+/** A label is centred on its tick, except where the edge of the axis would cut it off. */
+const placeLabel = (share: number) => ({
+  left: `clamp(4.2ch, ${100 * share}%, 100% - 4.2ch)`,
+})
 
 /** Covers the lanes and the lag within the chosen span, with ticks at round times. */
 function chooseAxis(lanes: Lanes | undefined, lag: PlotOptions, spanMs: number): TimeAxis {

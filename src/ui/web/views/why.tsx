@@ -37,10 +37,15 @@ export function WhyPage() {
   )
 }
 
-function Causes({ answer: { causes, notes, news, limits, possible } }: { answer: Answer }) {
+function Causes({
+  answer: { causes, notes, news, checked, limits, possible },
+}: {
+  answer: Answer
+}) {
   return (
     <>
       {causes.length === 0 && <p class="reasons">{plain(news)}</p>}
+      {checked != null && <p class="quiet">{checked}</p>}
       <Findings causes={causes} notes={notes} hasLinks />
       {limits.map((limit) => (
         <p key={limit} class="quiet">
