@@ -19,7 +19,7 @@ export class PartitionMap<T> {
   }
 }
 
-/** Each partition of the items once. */
+/** Merges the lists without duplicates. */
 export function distinctPartitions(lists: Iterable<readonly TopicPartition[]>): TopicPartition[] {
   const found = new PartitionMap<TopicPartition>()
   for (const list of lists) {

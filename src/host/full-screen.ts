@@ -56,7 +56,7 @@ export function openFullScreen({ input, redraw }: ScreenEvents): FullScreen {
     if (!stdin.destroyed) stdin.setRawMode(false)
   }
   const resume = () => {
-    // The shell has changed the terminal during the stop, also if another process sent the signal.
+    // The shell resets the terminal while we're suspended, whoever sent the signal.
     end()
     begin()
     redraw()

@@ -47,7 +47,8 @@ async function consume(plan: ConsumePlan, invocation: Invocation): Promise<numbe
     read.stop()
   })
   try {
-    // Never abandon this: until it ends, the position may be past what stdout has accepted.
+    // Always wait for the read to end: until then, the position may be past what stdout has
+    // accepted.
     await verdict.judgeEnding(await read.run())
   } finally {
     await read.close()

@@ -119,7 +119,7 @@ export class TailMerge {
     return this.#current!.run.isTransactional
   }
 
-  /** Only a read that commits needs to know how far it has written, and a merge never commits. */
+  /** A placeholder: the position is only needed for commits, and a merge never commits. */
   readonly position = -1n
 
   offset(): bigint {

@@ -36,7 +36,7 @@ export async function findLeftovers(
 
 type Position = TopicPartition & { readonly offset: bigint | null }
 
-/** A member without partitions answers for its whole group. */
+/** The consumer's positions, or the group's committed offsets if it has no partitions. */
 async function findPositions(
   consumer: Consumer,
   topics: ConsumePlan['topics'],
