@@ -164,11 +164,6 @@ export function configsOf(
   return image.configs.get(resourceTypes[type])?.get(name) ?? none
 }
 
-/** Without a record, `metadata.version` is the lowest level that KRaft supports. */
-export function metadataVersionOf(image: MetadataImage): number {
-  return image.features.get('metadata.version') ?? 0
-}
-
 /** Whether eligible leader replicas are recorded (KIP-966). */
 export function elrEnabled(image: MetadataImage): boolean {
   return (image.features.get('eligible.leader.replicas.version') ?? 0) > 0

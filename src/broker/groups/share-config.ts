@@ -4,8 +4,6 @@
  */
 import type { Settings } from '../configs/settings.ts'
 
-export type ShareGroupConfig = ReturnType<typeof shareGroupConfig>
-
 export function shareGroupConfig(settings: Settings, groupId: string) {
   return {
     get sessionTimeoutMs() {

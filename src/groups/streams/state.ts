@@ -107,7 +107,6 @@ export interface StreamsGroup {
 }
 
 const firstEpoch = 1
-export const leaveEpoch = -1
 /** A static member that has left temporarily. It keeps its tasks until its session times out. */
 export const staticLeaveEpoch = -2
 export const joinEpoch = 0
