@@ -10,11 +10,11 @@ const allowed: readonly (readonly [RegExp, string])[] = [
   [/crash.test.ts: .*the chosen seeds/, 'the thorough tests have run all seeds'],
   [/names.test.ts: before the owner is set/, 'the owner is set'],
   [/powershell.test.ts/, 'Debian has no PowerShell'],
-  [/graduate.test.ts: .* > (a move goes on|three brokers|a secured)/, 'set JACKDAW_GRADUATION=all'],
-  [/kafka-4.4.test.ts: .* an upgraded cluster/, 'set JACKDAW_GRADUATION=all'],
-  [/redrive.test.ts: .* a million dead letters/, 'set JACKDAW_REDRIVE=all'],
-  [/production-logins.test.ts: signatures equal/, 'set JACKDAW_LOGINS=all'],
-  [/drill-snapshots.test.ts: .* a total across/, 'set JACKDAW_SNAPSHOTS=all'],
+  [/graduate.test.ts: .* > (a move goes on|three brokers|a secured)/, 'run .ci/run all'],
+  [/kafka-4.4.test.ts: .* an upgraded cluster/, 'run .ci/run all'],
+  [/redrive.test.ts: .* a million dead letters/, 'run .ci/run all'],
+  [/production-logins.test.ts: signatures equal/, 'run .ci/run all'],
+  [/drill-snapshots.test.ts: .* a total across/, 'run .ci/run all'],
   [/the remaining Windows scenarios/, "Wine's own server crashes at random"],
 ]
 

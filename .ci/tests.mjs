@@ -1,4 +1,4 @@
-// Runs a test command of package.json, such as `test:all`, with further arguments for vitest. The
+// Runs a test command of package.json, such as `test:ci`, with further arguments for vitest. The
 // last line of its output is "N passed, N failed".
 import { spawnSync } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'

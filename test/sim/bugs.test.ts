@@ -1,7 +1,9 @@
 /**
  * Checks that the simulations find planted bugs. `npm run simulate -- --bugs` plays all of them.
  */
+
 import { expect, test } from 'vitest'
+import { runsAll } from '../support/level.ts'
 import { bugs } from './bugs.ts'
 import { hunt, planted } from './plant.ts'
 
@@ -20,8 +22,7 @@ const quick = [
   'the parts of a split batch have the same sequence number',
   'a share group is told of an acknowledgement before it is written',
 ]
-const hunted =
-  process.env.JACKDAW_BUGS === 'all' ? bugs : bugs.filter(({ name }) => quick.includes(name))
+const hunted = runsAll ? bugs : bugs.filter(({ name }) => quick.includes(name))
 
 test.each(bugs)('the code has the rule that this bug removes: $name', (bug) => {
   expect(planted(bug)).toContain(bug.to)

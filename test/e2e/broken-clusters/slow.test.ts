@@ -1,26 +1,27 @@
 /**
  * Every command on a replicated cluster that is slow but healthy: it gives its complete answer and
  * its usual exit code, stores each record once, and opens a bounded number of connections. CI runs
- * a sample. JACKDAW_FAULTS=all runs the whole table, and JACKDAW_FAULTS=apache runs it against
+ * a sample. `npm run test:all` runs the whole table, and JACKDAW_BROKER=apache runs it against
  * Apache Kafka.
  */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { SeededRandom } from '../../sim/random.ts'
 import type { ProxyOptions } from '../../support/broker-proxy.ts'
+import { runsAll } from '../../support/level.ts'
 import { bulkRows, type Row, rows } from './rows.ts'
 import { openRunner, type Runner, sampleRows } from './runner.ts'
 
-const { JACKDAW_FAULTS: scope = 'sample', JACKDAW_SEED: seed = '1' } = process.env
+const { JACKDAW_BROKER: broker, JACKDAW_SEED: seed = '1' } = process.env
 const random = new SeededRandom(Number(seed))
 let runner: Runner
 
 const sample = () => [
-  ...sampleRows(rows, scope === 'sample' ? 0.04 : 1, random),
-  ...sampleRows(scope === 'sample' ? [random.pick(bulkRows)] : bulkRows, 1, random),
+  ...sampleRows(rows, runsAll ? 1 : 0.04, random),
+  ...sampleRows(runsAll ? bulkRows : [random.pick(bulkRows)], 1, random),
 ]
 
 beforeAll(async () => {
-  runner = await openRunner({ isApache: scope === 'apache', isReplicated: true })
+  runner = await openRunner({ isApache: broker === 'apache', isReplicated: true })
 })
 afterAll(() => runner?.close())
 
@@ -120,7 +121,7 @@ const failovers: Record<string, Failover> = {
 const waveSize = 11
 const names = Object.keys(failovers)
 
-describe.each(scope === 'sample' ? [random.pick(names)] : names)('%s', (name) => {
+describe.each(runsAll ? names : [random.pick(names)])('%s', (name) => {
   const { begin, meanwhile, end, proxy = {} } = failovers[name]!
   const chosen = sample()
   const waves = Array.from({ length: Math.ceil(chosen.length / waveSize) }, (_, index) =>

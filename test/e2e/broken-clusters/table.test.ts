@@ -1,6 +1,6 @@
 /**
  * Every command under every condition: it gives the known answer, or says what is missing and
- * fails. CI runs a sample. JACKDAW_FAULTS=all runs the whole table, and JACKDAW_FAULTS=apache its
+ * fails. CI runs a sample. `npm run test:all` runs the whole table, and JACKDAW_BROKER=apache its
  * outages against Apache Kafka.
  */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
@@ -8,16 +8,17 @@ import { commands } from '../../../src/cli/program/commands.ts'
 import { toolNames } from '../../../src/cli/tools.ts'
 import { SeededRandom } from '../../sim/random.ts'
 import type { ProxyOptions } from '../../support/broker-proxy.ts'
+import { runsAll } from '../../support/level.ts'
 import { until } from '../../support/until.ts'
 import { exemptions, type Row, rows } from './rows.ts'
 import { openRunner, type Runner, sampleRows } from './runner.ts'
 
-const { JACKDAW_FAULTS: scope = 'sample', JACKDAW_SEED: seed = '1' } = process.env
-const isApache = scope === 'apache'
+const { JACKDAW_BROKER: broker, JACKDAW_SEED: seed = '1' } = process.env
+const isApache = broker === 'apache'
 const random = new SeededRandom(Number(seed))
 let runner: Runner
 
-const sample = () => sampleRows(rows, scope === 'sample' ? 0.06 : 1, random)
+const sample = () => sampleRows(rows, runsAll ? 1 : 0.06, random)
 
 beforeAll(async () => {
   runner = await openRunner({ isApache })
@@ -90,7 +91,7 @@ describe.each(['dead', 'silent', 'stalled'] as const)('with a %s broker', (how) 
 describe.skipIf(isApache)('without one of its APIs', () => {
   test.concurrent.each(sample())('%s', async (_, row, chance) => {
     const used = [...new Set(await judge(row, healthy))].filter((api) => api !== 'Metadata')
-    const hidden = scope === 'all' ? used : used.splice(chance * used.length, 1)
+    const hidden = runsAll && !isApache ? used : used.splice(chance * used.length, 1)
     for (const hiddenApi of hidden) await judge(row, { named: /support/i, proxy: { hiddenApi } })
   })
 })

@@ -1,8 +1,9 @@
 /**
  * Consumers of other client libraries join, leave and die while records flow. The group reads every
- * record, and reads none twice without need. JACKDAW_CHURN=full sends 100,000 records and changes
+ * record, and reads none twice without need. `npm run test:all` sends 100,000 records and changes
  * the members more often, also with three brokers that are killed in turn.
  */
+
 import { afterAll, beforeAll, describe, expect, type TestContext, test } from 'vitest'
 import { describeGroups } from '../../../src/client/admin/describe-groups.ts'
 import { electLeaders } from '../../../src/client/admin/elect-leaders.ts'
@@ -22,12 +23,12 @@ import {
 } from '../../support/group-churn.ts'
 import { type Jackdaw, jackdawCommand, startJackdaw } from '../../support/jackdaw-cluster.ts'
 import { ownMember } from '../../support/jackdaw-member.ts'
+import { runsAll } from '../../support/level.ts'
 import { type Command, run } from '../../support/processes.ts'
 import type { Available } from '../../support/project.ts'
 import { retryUntil } from '../../support/retry-until.ts'
 
-const isFull = process.env.JACKDAW_CHURN === 'full'
-const count = isFull ? 100_000 : 12_000
+const count = runsAll ? 100_000 : 12_000
 
 const protocols: readonly Protocol[] = ['classic', 'consumer']
 type Case = {
@@ -64,7 +65,7 @@ const rolled = cases.filter(({ name, protocol }) => {
 const rollingEnv = { MEMBER_STRATEGY: 'range' }
 
 type Size = { brokers: number; moves: readonly Move[] }
-const clusters: readonly Size[] = isFull
+const clusters: readonly Size[] = runsAll
   ? [
       { brokers: 1, moves: manyMoves },
       { brokers: 3, moves: movesWithKilledBrokers },

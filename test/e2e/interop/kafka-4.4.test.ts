@@ -1,10 +1,12 @@
 /** Jackdaw and Apache Kafka 4.4 take turns on one directory, and on one running cluster. */
+
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { apacheJava, startApacheKafka } from '../../support/apache-cluster.ts'
 import { apacheRelease } from '../../support/apache-releases.ts'
 import { flawless, Load, Scene } from '../../support/graduation.ts'
+import { runsAll } from '../../support/level.ts'
 import { dataOf, settings, startOn } from '../../support/one-broker.ts'
 import { runChecked } from '../../support/processes.ts'
 
@@ -115,22 +117,19 @@ describe.skipIf(!release.ok)(`Kafka 4.4${missing}`, { timeout: 900_000 }, () => 
     )
   })
 
-  test.runIf(process.env.JACKDAW_GRADUATION === 'all')(
-    'an upgraded cluster graduates to it and comes back',
-    async () => {
-      const scene = createScene()
-      const home = await scene.startCluster('')
-      await scene.sh(
-        'jackdaw features upgrade --release-version 4.4 && topics --create --topic orders --partitions 6',
-      )
-      const load = new Load(scene, home, 'orders')
-      await load.flows()
-      expect(await scene.graduate(`${scene.describeNodes([4])} --yes`)).toContain(
-        'This cluster now runs on',
-      )
-      await load.flows()
-      expect(await scene.graduate('--from --yes')).toContain('This cluster now runs on')
-      expect(await load.judge(home)).toEqual(flawless)
-    },
-  )
+  test.runIf(runsAll)('an upgraded cluster graduates to it and comes back', async () => {
+    const scene = createScene()
+    const home = await scene.startCluster('')
+    await scene.sh(
+      'jackdaw features upgrade --release-version 4.4 && topics --create --topic orders --partitions 6',
+    )
+    const load = new Load(scene, home, 'orders')
+    await load.flows()
+    expect(await scene.graduate(`${scene.describeNodes([4])} --yes`)).toContain(
+      'This cluster now runs on',
+    )
+    await load.flows()
+    expect(await scene.graduate('--from --yes')).toContain('This cluster now runs on')
+    expect(await load.judge(home)).toEqual(flawless)
+  })
 })

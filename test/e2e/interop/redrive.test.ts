@@ -1,7 +1,8 @@
 /**
  * `jackdaw redrive` with real frameworks, kills and large topics, judged by the Java client.
- * `JACKDAW_REDRIVE=all` runs every framework and the full sizes, on Apache Kafka too.
+ * `npm run test:all` runs every framework and the full sizes, on Apache Kafka too.
  */
+
 import { readFileSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
@@ -13,20 +14,20 @@ import { startApacheKafka } from '../../support/apache-cluster.ts'
 import { apacheRelease } from '../../support/apache-releases.ts'
 import { mavenClasspath } from '../../support/apache-tools.ts'
 import { createTopic, readCommitted, springHeaders } from '../../support/dead-letters.ts'
+import { runsAll } from '../../support/level.ts'
 import { settings } from '../../support/one-broker.ts'
 import { end, runChecked } from '../../support/processes.ts'
 import { projectRoot, which } from '../../support/project.ts'
 import { newSession, type Session } from '../session.ts'
 
-const isFull = process.env.JACKDAW_REDRIVE === 'all'
-const frameworks = isFull
+const frameworks = runsAll
   ? ['recoverer', 'retryable', 'connect', 'streams', 'share']
   : ['retryable']
-const [recordCount, killCount] = isFull ? [100_000, 20] : [10_000, 4]
+const [recordCount, killCount] = runsAll ? [100_000, 20] : [10_000, 4]
 const program = join(projectRoot, 'test', 'programs', 'dead-letters')
 const jars = which('javac') === null ? null : mavenClasspath(program, 'dead-letters')
 // Kafka 3.9 has the transaction protocol from before KIP-890, and no share groups.
-const kinds = isFull ? (['Jackdaw', '4.4', '3.9'] as const) : (['Jackdaw'] as const)
+const kinds = runsAll ? (['Jackdaw', '4.4', '3.9'] as const) : (['Jackdaw'] as const)
 
 describe.each(kinds)('on %s', (kind) => {
   let session: Session
@@ -81,7 +82,7 @@ describe.each(kinds)('on %s', (kind) => {
       const output = await runJava('DeadLetters', framework, address, jackdaw, session.folder)
       expect(output).toMatch(/database is down|rejected by client/)
       expect(output).toContain('16 records came back twice, unchanged')
-      if (isFull) console.log(output)
+      if (runsAll) console.log(output)
     },
   )
 
@@ -141,8 +142,8 @@ describe.each(kinds)('on %s', (kind) => {
     }
     expect(await redrive('killed')).toMatchObject({ code: 0 })
     await expectEachOnce('killed')
-    expect(kills).toBeGreaterThanOrEqual(isFull ? killCount : 1)
-    if (isFull) console.log(`${kills} kills, ${await countOffsets('killed')} offsets`)
+    expect(kills).toBeGreaterThanOrEqual(runsAll ? killCount : 1)
+    if (runsAll) console.log(`${kills} kills, ${await countOffsets('killed')} offsets`)
   }, 900_000)
 
   test('each record arrives once when two runs start together', async () => {
@@ -166,7 +167,7 @@ describe.each(kinds)('on %s', (kind) => {
     await expectEachOnce('filtered')
   })
 
-  test.skipIf(!isFull || kind !== 'Jackdaw' || process.platform !== 'linux')(
+  test.skipIf(!runsAll || kind !== 'Jackdaw' || process.platform !== 'linux')(
     'a million dead letters need at most twice the memory of 100,000',
     async () => {
       const peaks: number[] = []

@@ -1,7 +1,8 @@
 /**
  * One consumer stays connected through a series of tests, with a revert before each, and must get
- * exactly each test's records. `JACKDAW_REVERTS=all` runs every setup at its full length.
+ * exactly each test's records. `npm run test:all` runs every setup at its full length.
  */
+
 import { join } from 'node:path'
 import { beforeAll, describe, expect, type TestContext, test } from 'vitest'
 import { startKafka } from '../../../src/library/kafka.ts'
@@ -9,6 +10,7 @@ import { SeededRandom } from '../../sim/random.ts'
 import { mavenClasspath } from '../../support/apache-tools.ts'
 import { clients, otherProgram } from '../../support/client-programs.ts'
 import { javaProgram } from '../../support/java-process.ts'
+import { runsAll } from '../../support/level.ts'
 import { type Command, end, type Running, start } from '../../support/processes.ts'
 import { type Available, projectRoot, which } from '../../support/project.ts'
 import { until } from '../../support/until.ts'
@@ -50,9 +52,8 @@ const printers = [
   })),
 ]
 
-const isFull = process.env.JACKDAW_REVERTS === 'all'
 const plain = { brokers: 1, hasSeeds: false, latencyMs: 0, tests: 12 }
-const setups = isFull
+const setups = runsAll
   ? [
       { ...plain, title: 'an empty checkpoint', tests: 50 },
       { ...plain, title: 'seed records', hasSeeds: true },
@@ -60,9 +61,10 @@ const setups = isFull
       { ...plain, title: '400 ms of latency', latencyMs: 400 },
     ]
   : [{ ...plain, title: 'seed records', hasSeeds: true, tests: 4 }]
-const rounds = isFull ? 5 : 2
+const rounds = runsAll ? 5 : 2
 /** All printers, or in CI the named ones. */
-const sample = (...names: string[]) => printers.filter(({ name }) => isFull || names.includes(name))
+const sample = (...names: string[]) =>
+  printers.filter(({ name }) => runsAll || names.includes(name))
 // kafka-go has no transactional producer.
 const copiers = sample().filter(({ name }) => name !== 'kafka-go')
 
@@ -152,7 +154,7 @@ describe.each(setups)('with $title', ({ brokers, hasSeeds, latencyMs, tests }) =
   )
 })
 
-describe.each(isFull ? ['earliest', 'latest'] : ['latest'])(
+describe.each(runsAll ? ['earliest', 'latest'] : ['latest'])(
   'with unread records and %s',
   (mode) => {
     test.concurrent.for(sample('aiokafka', 'confluent-kafka', 'franz-go'))(

@@ -1,8 +1,9 @@
 /**
  * `jackdaw drill --save` and `--compare` with planted changes in a Python service. The inputs that
- * each change affects are computed here, from the input alone. JACKDAW_SNAPSHOTS=all runs all of
+ * each change affects are computed here, from the input alone. `npm run test:all` runs all of
  * them on 2,000 records, and compares the unchanged service 20 times.
  */
+
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
@@ -10,14 +11,14 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import type { SnapshotReport } from '../../../src/drill/snapshot/report.ts'
 import { preparePython, servicesDirectory } from '../../drill/prepare.ts'
 import { jackdawCommand } from '../../support/jackdaw-cluster.ts'
+import { runsAll } from '../../support/level.ts'
 import { run } from '../../support/processes.ts'
 
-const isWhole = process.env.JACKDAW_SNAPSHOTS === 'all'
 const directory = mkdtempSync(join(tmpdir(), 'drill-snapshots-'))
 afterAll(() => rmSync(directory, { recursive: true }))
 const at = (name: string) => resolve(directory, name)
 
-const orders = Array.from({ length: isWhole ? 2000 : 200 }, (_, i) => ({
+const orders = Array.from({ length: runsAll ? 2000 : 200 }, (_, i) => ({
   key: `${i % 11 === 0 ? 'C' : 'c'}ustomer-${i % 37}`,
   id: `ord-${1000 + i}`,
   cents: 100 + ((i * 7919) % 9973),
@@ -77,7 +78,7 @@ describe.skipIf(!python.ok)('a Python service', () => {
     expect(saved).toMatchObject([{ code: 0 }, { code: 0 }])
   }, 240_000)
 
-  test.concurrent.for(isWhole ? Object.keys(planted) : sample)(
+  test.concurrent.for(runsAll ? Object.keys(planted) : sample)(
     'the change "%s" is reported with exactly its inputs',
     async (name, { expect }) => {
       const snapshot = at(name.startsWith('avro') ? 'avro.snap' : 'none.snap')
@@ -98,7 +99,7 @@ describe.skipIf(!python.ok)('a Python service', () => {
     },
   )
 
-  test.concurrent.for(Array.from({ length: isWhole ? 20 : 1 }, (_, i) => i + 1))(
+  test.concurrent.for(Array.from({ length: runsAll ? 20 : 1 }, (_, i) => i + 1))(
     'the unchanged service shows no difference, run %i',
     async (_, { expect }) => {
       const count = orders.length.toLocaleString('en')
@@ -146,7 +147,7 @@ describe.skipIf(!python.ok)('a Python service', () => {
     },
   )
 
-  test.runIf(isWhole)('a total across partitions is compared if the input has one', async () => {
+  test.runIf(runsAll)('a total across partitions is compared if the input has one', async () => {
     const snapshot = at('revenue.snap')
     const { stdout } = await drill(['--save', snapshot], billing('revenue'))
     expect(stdout).toMatch(/\$\.revenue.* varies/)

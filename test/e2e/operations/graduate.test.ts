@@ -1,8 +1,9 @@
 /**
  * `jackdaw graduate` moves a cluster to other nodes and back, while clients go on.
- * The old broker and the new node are each killed once. `JACKDAW_GRADUATION=all` kills them in each
+ * The old broker and the new node are each killed once. `npm run test:all` kills them in each
  * step, and adds three nodes of Apache Kafka.
  */
+
 import { appendFileSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { open } from 'node:fs/promises'
 import { connect, createServer } from 'node:net'
@@ -19,12 +20,12 @@ import {
   smallTopics,
   writeTransactions,
 } from '../../support/graduation.ts'
+import { runsAll } from '../../support/level.ts'
 import { end, type Running } from '../../support/processes.ts'
 import { projectRoot } from '../../support/project.ts'
 
 const had = apache()
 const missing = had.ok ? '' : ` (skipped: ${had.reason})`
-const isAll = process.env.JACKDAW_GRADUATION === 'all'
 const long = { timeout: 900_000 }
 
 function sceneWith(kind: Kind): Scene {
@@ -415,7 +416,7 @@ describe('to nodes of Jackdaw', () => {
     expect(readdirSync(scene.session.folder)).not.toContain('n.ready.properties')
   })
 
-  test.runIf(isAll).each(['broker', 'node'] as const)(
+  test.runIf(runsAll).each(['broker', 'node'] as const)(
     'a move goes on after a kill of the %s in each step',
     long,
     (victim) => withKills('jackdaw', inEachStage(victim)),
@@ -427,11 +428,11 @@ describe.skipIf(!had.ok)(`to Apache Kafka${missing}`, () => {
     thereAndBack('apache', 1),
   )
 
-  test.runIf(isAll)('three brokers move away and back', long, () => thereAndBack('apache', 3))
+  test.runIf(runsAll)('three brokers move away and back', long, () => thereAndBack('apache', 3))
 
-  test.runIf(isAll)('a secured cluster moves without an open door', long, () => secured('apache'))
+  test.runIf(runsAll)('a secured cluster moves without an open door', long, () => secured('apache'))
 
-  test.runIf(isAll).each(['command', 'broker', 'node'] as const)(
+  test.runIf(runsAll).each(['command', 'broker', 'node'] as const)(
     'a move goes on after a kill of the %s in each step',
     long,
     (victim) => withKills('apache', inEachStage(victim)),

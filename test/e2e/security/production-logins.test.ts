@@ -1,7 +1,8 @@
 /**
  * The client files that teams have, against Apache Kafka with plug-ins that verify IAM signatures
- * with AWS's Java SDK. JACKDAW_LOGINS=all also runs each file's reference client, and botocore.
+ * with AWS's Java SDK. `npm run test:all` also runs each file's reference client, and botocore.
  */
+
 import { createPrivateKey } from 'node:crypto'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -15,6 +16,7 @@ import { issue } from '../../support/certificates.ts'
 import { pythonWith } from '../../support/client-programs.ts'
 import { jackdawCommand, noCluster } from '../../support/jackdaw-cluster.ts'
 import { quickStart, scratchFlag } from '../../support/java-process.ts'
+import { runsAll } from '../../support/level.ts'
 import {
   issueToken,
   offlineAws,
@@ -26,7 +28,6 @@ import { type Command, end, run, runChecked, start } from '../../support/process
 import { projectRoot } from '../../support/project.ts'
 import { until } from '../../support/until.ts'
 
-const isFull = process.env.JACKDAW_LOGINS === 'all'
 const sources = join(projectRoot, 'test', 'client-libraries', 'logins')
 const kafkaJars = apache()
 const vendorJars = kafkaJars.ok ? mavenClasspath(sources, 'logins') : kafkaJars
@@ -303,7 +304,7 @@ describe.skipIf(!vendorJars.ok)(`logins to Apache Kafka${missing}`, () => {
       // AWS's Java library sets its own STS endpoint, so it can't be trusted to use the stand-in.
       return expect(ours.request).toMatchObject(asked)
     }
-    if (!isFull) return
+    if (!runsAll) return
     const theirs = await observe(createReference(listener, file, text))
     expect(theirs.code, theirs.output).toBe(0)
     // Java looks up the name of an IP address before it signs.
@@ -490,7 +491,7 @@ describe.skipIf(!vendorJars.ok)(`logins to Apache Kafka${missing}`, () => {
   })
 })
 
-test.runIf(isFull)("signatures equal botocore's for 200 random inputs", async () => {
+test.runIf(runsAll)("signatures equal botocore's for 200 random inputs", async () => {
   const text = fc.oneof(fc.string({ minLength: 1 }), fc.string({ minLength: 1, unit: 'grapheme' }))
   const input = fc.record({
     host: fc.domain(),

@@ -1,4 +1,5 @@
 /** `consume` and `find` match the records that an independent evaluator of the condition picks. */
+
 import fc from 'fast-check'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { runProgram } from '../../../src/cli/program/program.ts'
@@ -8,6 +9,7 @@ import { Cluster } from '../../../src/client/cluster.ts'
 import { Producer } from '../../../src/client/producer.ts'
 import { systemClock } from '../../../src/host/clock.ts'
 import { scriptedMachine } from '../../cli/machine.ts'
+import { runsAll } from '../../support/level.ts'
 import { newSession, type Session } from '../session.ts'
 
 const texts = ['ann', 'bob', 'rock and roll', "it's", 'a or key=bob', ':)', '/pay', 'Köln', 'null']
@@ -152,7 +154,7 @@ async function readOffsets(run: typeof runProgram, words: string[]): Promise<num
 }
 
 test('consume and find match the same records as the evaluator, in every spelling', async () => {
-  const numRuns = Number(process.env.JACKDAW_CONDITIONS ?? 100)
+  const numRuns = runsAll ? 1000 : 100
   let selective = 0
   const property = fc.asyncProperty(generateCondition(2), async ({ text, holds }) => {
     const expected = records.flatMap((record, offset) => (holds(record, offset) ? [offset] : []))

@@ -1,13 +1,15 @@
 /**
  * Generates records, writes them in each format with writers that share no code with `produce`, and
- * compares what the broker has stored. `JACKDAW_INPUT_SEEDS` sets the number of cases per format.
+ * compares what the broker has stored.
  */
+
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
+import { runsAll } from '../../../support/level.ts'
 import { type Stored, useProducer } from './harness.ts'
 
 const { produce, read, writeFile, sh } = useProducer()
-const numRuns = Number(process.env.JACKDAW_INPUT_SEEDS ?? 12)
+const numRuns = runsAll ? 300 : 12
 
 type Case = { words: string[]; text: string; expected: Stored[]; isJson?: boolean }
 
