@@ -133,6 +133,7 @@ async function serve(
     tenancy.writeStatus({ ...node.status(), ...ofProcess, ...starter, directories })
   }
   writeStatus('starting')
+  node.onStatusChange = () => writeStatus(state)
   // Before it has a leader, a broker has no open port, and between two attempts no connection.
   const mayEnd = systemClock.schedule(Number.POSITIVE_INFINITY, () => {}, { keepAlive: true })
   try {

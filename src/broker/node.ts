@@ -66,16 +66,21 @@ import { Listeners } from './network/listeners.ts'
 import { brokerConnections } from './network/node-connections.ts'
 import type { NodeOptions } from './node-options.ts'
 import { loadLogs, openStorage, type Storage } from './open-storage.ts'
+import { kraftVersions } from './quorum/format.ts'
 import { MetadataQuorum } from './quorum/metadata-quorum.ts'
+import { voterEndpoint } from './quorum/node-addresses.ts'
 import type { Authorize } from './quorum/options.ts'
 import { QuorumPeers } from './quorum/peers.ts'
 import { diskFiles } from './quorum/quorum-files.ts'
 import { ClientQuotas } from './quotas/client-quotas.ts'
 import { IncidentLog } from './recovery/incident-log.ts'
 import { incidentsPath } from './recovery/incidents.ts'
+import { LogEndsFile } from './recovery/last-run.ts'
+import { LeaderWatch } from './recovery/leader-watch.ts'
 import { MetadataRecovery } from './recovery/metadata-recovery.ts'
+import { orderPath } from './recovery/quorum-order.ts'
 import { ReplicaRecovery } from './recovery/replica-recovery.ts'
-import { RollbackEpochs } from './recovery/rollback-epochs.ts'
+import { EarlierRollbacks } from './recovery/rollback-epochs.ts'
 import { describeRegistration } from './registration.ts'
 import { HandOver } from './replication/hand-over.ts'
 import { LeaderCatchUp } from './replication/leader-catch-up.ts'
@@ -131,6 +136,10 @@ export class BrokerNode implements Broker {
   readonly #peers: QuorumPeers
   readonly #failure: Deferred<Error> = deferred()
   #quorum: MetadataQuorum | null = null
+  #leaderWatch: LeaderWatch | null = null
+  #closed = false
+  /** Called when `status` has changed by itself. */
+  onStatusChange: () => void = () => {}
   #reloads = 0
   #reloadFault: string | null = null
 
@@ -196,10 +205,8 @@ export class BrokerNode implements Broker {
       settings,
       image,
       incidents: this.incidents,
-      rollbacks: new RollbackEpochs(disk, logs.metadataPath),
-      findCheckpointEnd: ({ topic, partition }) =>
-        folder?.latest?.logs.find((log) => log.topic === topic && log.partition === partition)
-          ?.logEndOffset,
+      rollbacks: new EarlierRollbacks(disk, logs.metadataPath),
+      logEnds: new LogEndsFile(disk, logs, historyPath),
       onLeaderless: () => this.quorum.logsChanged(),
     })
     this.replicas = new Replicas({
@@ -343,6 +350,7 @@ export class BrokerNode implements Broker {
       .endpoints('controller')
       .find(({ host }) => !isSocketPath(host))
     const authorizing = this.authorizer?.settings
+    const standing = this.#leaderWatch?.standing
     return {
       id: this.id,
       roles: this.settings.get('process.roles'),
@@ -356,20 +364,24 @@ export class BrokerNode implements Broker {
       ...(authorizing && {
         authorizer: { ...authorizing, superUsers: [...authorizing.superUsers] },
       }),
+      ...(standing && { standing }),
       dataDirectory: this.logs.directoryPlaces()[0]?.path ?? '',
     }
   }
 
   /** Joins the quorum, registers the broker and opens its replicas. Then clients are served. */
   async start(): Promise<void> {
-    const { host, loggers, properties } = this.#options
-    const { logs, incidents, settings, id: nodeId } = this
-    const recovery = new MetadataRecovery({ disk: host.disk, logs, incidents })
-    const { bootstrapIds } = quorumConfig(properties, settings, { nodeId, endpoints: [] })
-    const others = { knowsOthers: bootstrapIds.some((id) => id !== nodeId) }
-    const hasMetadata = await recovery.withLog((log) => log.logEndOffset > 0n, others)
+    const { loggers } = this.#options
+    const { incidents, id } = this
+    const recovery = this.#beginRecovery()
+    const hasMetadata =
+      recovery.isTakingOver || (await recovery.withLog((log) => log.logEndOffset > 0n))
     await this.#listeners.bind({ hasMetadata })
-    const quorum = await recovery.withLog((log) => this.#openQuorum(log, recovery), others)
+    if (recovery.isTakingOver) {
+      const endpoints = this.#listeners.endpoints('controller').map((at) => voterEndpoint(id, at))
+      await recovery.takeOver({ id, endpoints, kraftVersion: kraftVersions }, this.clock)
+    }
+    const quorum = await recovery.withLog((log) => this.#openQuorum(log, recovery))
     this.#quorum = quorum
     this.#metadata.image = quorum.image
     this.settings.refresh()
@@ -402,6 +414,43 @@ export class BrokerNode implements Broker {
     loggers.get('node').info({ endpoints: this.#listeners.endpoints() }, 'ready')
   }
 
+  #beginRecovery(): MetadataRecovery {
+    const { host, properties } = this.#options
+    const { logs, incidents, settings, clock, clusterId, id: nodeId } = this
+    const { bootstrapIds, isLocal } = quorumConfig(properties, settings, { nodeId, endpoints: [] })
+    const ids = bootstrapIds.filter((id) => id !== nodeId)
+    const historyPath = own(properties, 'jackdaw.history.file')
+    // Bootstrap servers have negative IDs, and one of them may be this node.
+    const count = ids.filter((id) => id >= 0).length || ids.length - 1
+    let isAwaiting = false
+    const awaitLeader = async () => {
+      const timeoutMs = settings.get('initial.broker.registration.timeout.ms')
+      const search = { clock, clusterId, ids, timeoutMs, peers: this.#peers }
+      const { awaitLeader } = await import('./recovery/await-leader.ts')
+      isAwaiting = true
+      this.#leaderWatch?.begin()
+      const isFound = await awaitLeader({ ...search, isClosed: () => this.#closed })
+      isAwaiting = false
+      return isFound
+    }
+    const recovery = new MetadataRecovery({
+      disk: host.disk,
+      logs,
+      incidents,
+      orderPath: historyPath === null ? undefined : orderPath(historyPath),
+      others: ids.length === 0 ? undefined : { count, isLocal, awaitLeader },
+    })
+    if (!isLocal || ids.length === 0) return recovery
+    this.#leaderWatch = new LeaderWatch({
+      clock,
+      hasLeader: () => this.#quorum?.hasLiveLeader ?? !isAwaiting,
+      describe: () => recovery.describeStanding(),
+      onChange: () => this.onStatusChange(),
+      onFailure: (cause) => this.#failure.resolve(cause),
+    })
+    return recovery
+  }
+
   #openQuorum(log: PartitionLog, recovery: MetadataRecovery): Promise<MetadataQuorum> {
     const { host, loggers, properties } = this.#options
     const root = this.logs.metadataPath
@@ -431,6 +480,7 @@ export class BrokerNode implements Broker {
       }),
       peers: this.#peers,
       isPaused: host.isPaused,
+      onLeaderChange: () => this.#leaderWatch?.begin(),
       registration: describeRegistration(this, this.#listeners),
       authorize: this.#authorize(),
       onFailure: (cause) => this.#failure.resolve(cause),
@@ -451,6 +501,8 @@ export class BrokerNode implements Broker {
 
   /** Answers current requests, flushes the logs and marks the clean stop. */
   async close(): Promise<void> {
+    this.#closed = true
+    this.#leaderWatch?.close()
     // Connections that are cut could not be closed.
     this.network.clear()
     // Leave the cluster first, so that clients find the new leaders when their connection closes.
@@ -466,8 +518,10 @@ export class BrokerNode implements Broker {
     await this.#quorum?.close()
     this.#peers.close()
     const brokerEpoch = this.#quorum?.brokerEpoch ?? -1n
+    const isUnused = this.#quorum?.hasMetLeader !== true
     this.expiry.close()
-    await this.logs.close({ brokerEpoch })
+    await this.logs.close({ brokerEpoch, isUnused })
+    this.recovery.noteShutdown(brokerEpoch)
     this.deletions?.close()
     this.incidents.save()
     this.incidents.close()

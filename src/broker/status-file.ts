@@ -1,4 +1,5 @@
 import type { Build } from './build.ts'
+import type { Standing } from './recovery/quorum-order.ts'
 
 /** A running broker, as it describes itself in its status file so that other processes find it. */
 export interface BrokerProcess {
@@ -28,6 +29,8 @@ export interface BrokerProcess {
   readonly remote?: { readonly reloads: number; readonly fault: string | null }
   /** Absent if the broker has no authorizer. */
   readonly authorizer?: { readonly superUsers: string[]; readonly allowsWithoutAcl: boolean }
+  /** Present once the metadata quorum has had no leader for a second. */
+  readonly standing?: Standing
   readonly dataDirectory: string
   /**
    * The directories that the broker can't outlive: the locked one with its metadata log, then that

@@ -1,6 +1,7 @@
 /** What `start`, `status` and `why` report about the brokers' data and their last exit. */
 import { readLog } from '../broker/log-rotation.ts'
 import { type Incident, incidentsPath, readIncidents } from '../broker/recovery/incidents.ts'
+import { orderPath } from '../broker/recovery/quorum-order.ts'
 import type { Disk } from '../host/disk.ts'
 import type { BrokerStatus } from './brokers.ts'
 import { type Home, historyPath, logPath } from './home.ts'
@@ -41,6 +42,7 @@ export function dismissLosses(disk: Disk, home: Home, id: number): void {
 export function removeIncidents(disk: Disk, home: Home, id: number): void {
   disk.remove(findIncidents(home, id))
   disk.remove(findDismissed(home, id))
+  disk.remove(orderPath(historyPath(home, id)))
 }
 
 const findIncidents = (home: Home, id: number): string => incidentsPath(historyPath(home, id))

@@ -30,6 +30,7 @@ export function explainFailures(
   failures: readonly BrokerFailure[],
   leftRunning: readonly number[],
   home: Home,
+  advice: string | null = null,
 ): ClusterError {
   const byReason = groupBy(
     failures.toSorted((a, b) => a.id - b.id),
@@ -40,6 +41,7 @@ export function explainFailures(
     const subject = `${ids.length === 1 ? 'broker' : 'brokers'} ${formatIds(ids)}`
     return reason.startsWith(`${subject} `) ? reason : `${subject}: ${reason}`
   })
+  if (advice !== null) lines.push(advice)
   if (leftRunning.length > 0) {
     const ids = formatIds(leftRunning)
     const [subject, object] =

@@ -27,6 +27,7 @@ import {
   readStatus,
   runningProcess,
   settledStatusOf,
+  statusOf,
 } from './brokers.ts'
 import { assertNotGone, assertNotMoving } from './graduation.ts'
 import {
@@ -62,6 +63,8 @@ export interface Start extends Preparation {
   readonly restart?: boolean
   /** The brokers end with this process, however it ends, and may remove their home then. */
   readonly attached?: Attached | undefined
+  /** Whether to go on without the voters that don't run, if the others are no majority. */
+  readonly forcesQuorum?: boolean | undefined
   /** The start fails if this rejects. */
   readonly interrupted?: Promise<never> | undefined
   /**
@@ -121,6 +124,7 @@ export function startBrokers(
     const launched: DetachedProcess[] = []
     let starts: Promise<BrokerProcess>[] = []
     let hasFailed = false
+    const abandoned = new AbortController()
     try {
       if (attached !== undefined) {
         withFolders(host, home)
@@ -150,11 +154,40 @@ export function startBrokers(
           plannedRegistryUrl(host, home),
         )
       }
-      const common = { restart, attached, waiting, newQuorum, onWarning }
-      starts = ids.map((id) =>
-        startBroker(host, usable, { ...common, id, overrides: overridesOf(id) }),
+      const common = {
+        restart,
+        attached,
+        waiting,
+        newQuorum,
+        onWarning,
+        abandoned: abandoned.signal,
+      }
+      const startOne = (id: number) =>
+        startBroker(host, usable, { ...common, id, overrides: overridesOf(id) })
+      const mayLackQuorum = all.length > 1 && planned.length > 0
+      const quorum = mayLackQuorum ? await import('./quorum-recovery.ts') : null
+      quorum?.checkVoters(host, home, all)
+      starts = ids.map(startOne)
+      const first = Promise.all(starts)
+      const stuck = await unlessInterrupted(
+        quorum?.watchStart(host, home, { ids, started: first }) ?? Promise.resolve(null),
+        interrupted,
       )
-      return await unlessInterrupted(Promise.all(starts), interrupted)
+      if (quorum === null || stuck === null) return await unlessInterrupted(first, interrupted)
+      if (stuck.absent.length > 0 && !start.forcesQuorum) {
+        // The brokers keep waiting for the others.
+        abandoned.abort()
+        starts = []
+        throw new ClusterError(quorum.describeQuorumPlan(stuck, home))
+      }
+      await quorum.giveOrders(host, home, stuck)
+      await Promise.allSettled(starts)
+      const others = stuck.present.filter((id) => !ids.includes(id))
+      starts = ids.map(startOne)
+      const again = Promise.all([...starts, ...others.map(startOne)])
+      const brokers = await unlessInterrupted(again, interrupted)
+      await quorum.awaitVoters(host, home, stuck.present)
+      return brokers.slice(0, ids.length)
     } catch (error) {
       hasFailed = true
       const isExpected = error instanceof ClusterError || 'syscall' in Object(error)
@@ -219,7 +252,10 @@ async function describeFailedStart(
   // A broker has no status file while it loads, and one that has timed out still runs.
   const isLeft = (id: number) =>
     !failures.some((failure) => failure.id === id) || runningProcess(host, home, id) !== null
-  return explainFailures(failures, detached.filter(isLeft), home)
+  const { findQuorumPlan, describeQuorumPlan } = await import('./quorum-recovery.ts')
+  const plan = findQuorumPlan(statusOf(host, home))
+  const advice = plan && describeQuorumPlan(plan, home)
+  return explainFailures(failures, detached.filter(isLeft), home, advice)
 }
 
 async function killChild(host: ClusterHost, child: DetachedProcess): Promise<void> {
@@ -339,6 +375,7 @@ async function startBroker(
     waiting,
     newQuorum,
     onWarning,
+    abandoned,
   }: {
     id: number
     overrides: readonly string[]
@@ -347,6 +384,7 @@ async function startBroker(
     waiting: WaitingProcesses
     newQuorum: NewQuorum | undefined
     onWarning: (message: string) => void
+    abandoned: AbortSignal
   },
 ): Promise<BrokerProcess> {
   const there = runningProcess(host, home, id)
@@ -368,7 +406,7 @@ async function startBroker(
   if (there?.state !== 'starting') rotateLog(host.disk, logPath(home, id))
   const logStart = host.disk.stat(logPath(home, id))?.size ?? 0
   if (there?.state === 'starting')
-    return waitUntilRunning(host, home, { id, child: null, logStart })
+    return waitUntilRunning(host, home, { id, child: null, logStart, abandoned })
   // A supervisor that waits before its next attempt must not start the broker, too.
   leaveAlone(host, home, id)
   const previous = readStatus(host, home, id)
@@ -384,7 +422,7 @@ async function startBroker(
     const order: AttachedStart = { args, format: newQuorum && node && { node, quorum: newQuorum } }
     child.send(`${JSON.stringify(order)}\n`)
   }
-  const broker = await waitUntilRunning(host, home, { id, child, logStart, previous })
+  const broker = await waitUntilRunning(host, home, { id, child, logStart, previous, abandoned })
   if (!attached?.removesHome) noteBroker(host, home, broker)
   const marks = Object.values(startWarnings)
   for (const text of logSince(host, home, { id, logStart }).split('"')) {
@@ -406,11 +444,13 @@ async function waitUntilRunning(
     child,
     logStart,
     previous,
+    abandoned,
   }: {
     id: number
     child: DetachedProcess | null
     logStart: number
     previous?: BrokerProcess | null
+    abandoned: AbortSignal
   },
 ): Promise<BrokerProcess> {
   let ended = false
@@ -422,6 +462,7 @@ async function waitUntilRunning(
   // Polling would take CPU time from the brokers. A slow start needs the checks below.
   if (child?.ready) await waitAtMost(host, child.ready, readyWaitMs)
   for (;;) {
+    abandoned.throwIfAborted()
     const found = runningProcess(host, home, id)
     // For a moment, the new broker holds the lock on a file that still names the previous one.
     const isPrevious = found?.pid === previous?.pid && found?.startedAt === previous?.startedAt

@@ -108,6 +108,7 @@ export class Appender {
     this.#store.takeSnapshot(this.#producers)
     this.#store.syncFirstSegmentName()
     this.#store.create(baseOffset)
+    this.#store.context.recordStart(this.#name)
     this.#jitterMs = this.#randomJitterMs()
     // A failure takes the directory offline and reaches those who wait for a flush. Nobody waits
     // here.

@@ -53,6 +53,10 @@ export interface LogContext {
    * records written there next are not compacted yet. Throws as `lowerCheckpoints` does.
    */
   readonly lowerCleanedUpTo: (logName: string, offset: bigint) => void
+  /** Call this when a log has a new segment. It checkpoints the log's start in the background. */
+  readonly recordStart: (logName: string) => void
+  /** Call this before a log restarts at a later offset. Throws as `lowerCheckpoints` does. */
+  readonly removeStart: (logName: string) => void
   /** Removes files after the delay, in the background. Their folder stays. */
   readonly removeLater: (paths: readonly string[], delayMs: number) => void
 }

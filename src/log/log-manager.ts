@@ -9,9 +9,10 @@ import { SlicedWork } from '../host/sliced-work.ts'
 import type { BrokerConfigs } from '../protocol/configs/effective.ts'
 import { KafkaError } from '../protocol/errors.ts'
 import type { Logger } from './context.ts'
+import type { ClosedLog } from './directories/closed-logs.ts'
 import { measureDisk } from './directories/disk-space.ts'
 import { FutureLogs } from './directories/future-logs.ts'
-import { LogDirectory } from './directories/log-directory.ts'
+import { LogDirectory, startAtStop } from './directories/log-directory.ts'
 import { metadataTopic } from './directories/names.ts'
 import { openDirectories } from './directories/open-directories.ts'
 import { attempt, type LoadOptions, PartitionFolders } from './directories/partition-folders.ts'
@@ -58,6 +59,12 @@ export interface DirectoryView {
   readonly logs: readonly PartitionLog[]
   /** Future logs: copies that will replace logs in other directories. */
   readonly futures: readonly PartitionLog[]
+}
+
+interface Stop {
+  readonly brokerEpoch: bigint
+  /** The broker never reached a controller, so what the previous stop recorded still holds. */
+  readonly isUnused?: boolean
 }
 
 /** How long `load` may occupy the event loop at a time. */
@@ -218,6 +225,11 @@ export class LogManager {
     )
   }
 
+  /** The log as a clean stop left it, until `dropEvidence`. */
+  findLastStop(logName: string): ClosedLog | null {
+    return this.#online.flatMap(({ closedLogs }) => closedLogs?.find(logName) ?? [])[0] ?? null
+  }
+
   /** What the last run's files say about a log of this topic that wasn't found. */
   findMissingLog(logName: string, topicId: string): MissingRecords | null {
     for (const { closedLogs, checkpoints } of this.#online) {
@@ -242,6 +254,9 @@ export class LogManager {
     for (const directory of this.#online) {
       directory.closedLogs = null
       if (this.#keepsEvidence) this.#maintenance.checkpointAll(directory)
+      for (const { name, store } of directory.logs.values()) {
+        if (store.segments.count > 1) directory.context.recordStart(name)
+      }
     }
     this.#keepsEvidence = false
   }
@@ -481,10 +496,10 @@ export class LogManager {
   }
 
   /** Flushes everything and writes the checkpoints and the mark of a clean stop. */
-  async close({ brokerEpoch }: { brokerEpoch: bigint }): Promise<void> {
+  async close(stop: Stop): Promise<void> {
     await this.#maintenance.close()
     this.#deletion.finish()
-    await Promise.all(this.#online.map((directory) => this.#closeDirectory(directory, brokerEpoch)))
+    await Promise.all(this.#online.map((directory) => this.#closeDirectory(directory, stop)))
     for (const directory of this.#directories) directory.release()
   }
 
@@ -492,7 +507,7 @@ export class LogManager {
     return this.#directories.filter(({ online }) => online)
   }
 
-  async #closeDirectory(directory: LogDirectory, brokerEpoch: bigint): Promise<void> {
+  async #closeDirectory(directory: LogDirectory, { brokerEpoch, isUnused }: Stop): Promise<void> {
     const logs = [...directory.held()]
     if (directory === this.#metadataDirectory && this.#metadataLog !== null) {
       logs.push(this.#metadataLog)
@@ -500,6 +515,9 @@ export class LogManager {
     await directory.trash.close()
     // A log that fails to close takes the directory offline, which then gets no mark.
     await Promise.allSettled(logs.map((log) => log.closeCleanly()))
+    if (isUnused && directory.stoppedAtEpoch !== null) {
+      return directory.markClean(directory.stoppedAtEpoch)
+    }
     // If the partitions were never opened, their checkpoints must stay as they are.
     if (
       !this.#loaded ||
@@ -508,7 +526,7 @@ export class LogManager {
     ) {
       return
     }
-    this.#maintenance.checkpointAll(directory)
+    this.#maintenance.checkpointAll(directory, startAtStop)
     directory.writeClosedLogs(brokerEpoch)
     directory.markClean(brokerEpoch)
   }

@@ -186,9 +186,9 @@ export class Maintenance {
     this.#cancelRemoval = clock.schedule(0, () => this.#removeSegments())
   }
 
-  checkpointAll(directory: LogDirectory): void {
+  checkpointAll(directory: LogDirectory, findStart = startToWrite): void {
     this.checkpointRecoveryPoints(directory)
-    this.checkpointLogStarts(directory)
+    directory.writeCheckpoint('logStart', findStart)
     this.checkpointHighWatermarks(directory)
   }
 

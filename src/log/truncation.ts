@@ -122,14 +122,16 @@ export function restartAt(offset: bigint, log: TruncatableLog): void {
   }
   // Not before the marker is flushed: without the old start, records below it would be back after a
   // crash.
-  if (offset < flushing.flushedTo || offset < offsets.highWatermark) {
-    try {
+  try {
+    if (offset < flushing.flushedTo || offset < offsets.highWatermark) {
       context.lowerCheckpoints(log.name, offset)
-    } catch (error) {
-      // The disk is full. The log stays as it is.
-      if (context.offline() === null) orGoOffline(log, () => unmarkRestart(offset, store))
-      throw error
     }
+    // The next start would take the old one for a lost first segment.
+    if (offset > offsets.logStartOffset) context.removeStart(log.name)
+  } catch (error) {
+    // The disk is full. The log stays as it is.
+    if (context.offline() === null) orGoOffline(log, () => unmarkRestart(offset, store))
+    throw error
   }
   orGoOffline(log, () => replaceSegments(offset, log))
 }

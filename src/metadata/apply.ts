@@ -17,6 +17,7 @@ import {
 import type { MetadataRecord, ValueOfKind } from './records.ts'
 
 const noLeaderChange = -2
+const recovering = 1
 /** Kafka's DirectoryId.MIGRATING: the record is too old to name the replica's directory. */
 const migratingDirectory = 'AAAAAAAAAAAAAAAAAAAAAg'
 
@@ -142,6 +143,10 @@ function addPartition(
         ? value.directories
         : value.replicas.map(() => migratingDirectory),
     leaderRecoveryState: value.leaderRecoveryState,
+    lastInSync: value.lastInSync ?? undefined,
+    cleanSinceEpoch: value.cleanSinceEpoch < 0 ? value.leaderEpoch : value.cleanSinceEpoch,
+    lossyElection: value.lossyElection ?? undefined,
+    rollbacks: value.rollbacks ?? undefined,
   }
   touchPartition(delta, topic.name, value.partitionId)
 }
@@ -167,6 +172,10 @@ export function changedPartition(
   value: ValueOfKind<'partitionChange'>,
 ): PartitionImage {
   const elected = value.leader !== noLeaderChange
+  const leaderRecoveryState =
+    value.leaderRecoveryState < 0 ? old.leaderRecoveryState : value.leaderRecoveryState
+  // Kafka's own fields show this, so it also holds for elections of another controller.
+  const mayBeUnclean = value.leader >= 0 && leaderRecoveryState === recovering
   return {
     leader: elected ? value.leader : old.leader,
     leaderEpoch: elected ? old.leaderEpoch + 1 : old.leaderEpoch,
@@ -178,8 +187,12 @@ export function changedPartition(
     addingReplicas: value.addingReplicas ?? old.addingReplicas,
     removingReplicas: value.removingReplicas ?? old.removingReplicas,
     directories: value.directories ?? old.directories,
-    leaderRecoveryState:
-      value.leaderRecoveryState < 0 ? old.leaderRecoveryState : value.leaderRecoveryState,
+    leaderRecoveryState,
+    // A controller that doesn't know this set must not leave an outdated one.
+    lastInSync: value.lastInSync ?? (value.isr === null ? old.lastInSync : undefined),
+    cleanSinceEpoch: mayBeUnclean ? old.leaderEpoch + 1 : old.cleanSinceEpoch,
+    lossyElection: value.lossyElection ?? old.lossyElection,
+    rollbacks: value.rollbacks ?? old.rollbacks,
   }
 }
 
@@ -190,12 +203,19 @@ function clearElr(image: MetadataImage, topicName: string, delta: MetadataDelta)
     const topic = image.topicsByName.get(name)
     assert(topic !== undefined, `ClearElrRecord names ${name}, which is no topic`)
     for (const [index, partition] of topic.partitions.entries()) {
-      if (partition.elr.length === 0 && partition.lastKnownElr.length === 0) continue
+      // Under a lower minimum, a leader may commit records without the former members.
+      const lastInSync = partition.isr.length === 0 ? partition.lastInSync : undefined
+      if (partition.elr.length === 0 && partition.lastKnownElr.length === 0) {
+        if (lastInSync !== partition.lastInSync)
+          topic.partitions[index] = { ...partition, lastInSync }
+        continue
+      }
       const { partitionEpoch } = partition
       topic.partitions[index] = {
         ...partition,
         elr: [],
         lastKnownElr: [],
+        lastInSync,
         partitionEpoch: partitionEpoch + 1,
       }
       touchPartition(delta, name, index)
@@ -234,6 +254,7 @@ function registerBroker(
     inControlledShutdown: value.inControlledShutdown,
     logDirs: value.logDirs,
     cordonedLogDirs: value.cordonedLogDirs,
+    ...(value.uncleanEpoch >= 0n && { uncleanEpoch: value.uncleanEpoch }),
   })
   delta.brokers.add(value.brokerId)
 }

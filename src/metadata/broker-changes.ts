@@ -47,8 +47,13 @@ export function alterPartition(
     const partition = topic.partitions[partitionId]!
     const rules = rulesFor(step, topic, partitionId, wanted.directories, exceptions)
     const made = partitionChange({ topicId: topic.id, partitionId }, partition, wanted, rules)
-    if (made !== null) addRecord(step, made)
-    return made !== null
+    if (made === null) return false
+    addRecord(step, made)
+    if (rules.stillInSync !== undefined) {
+      const members = [...new Set([...rules.stillInSync, ...partition.isr])]
+      step.controller.stillInSync.set(topic.partitions[partitionId]!, members)
+    }
+    return true
   }
   if (!change(target)) return false
   // The change may have fulfilled the last condition of a reassignment. Complete it now, because no
@@ -77,6 +82,7 @@ function rulesFor(
       (id === coming || isActive(image, id)) &&
       isOnline(image, id, moved?.get(id) ?? directoryOf(partition, id)),
     findLog: (id) => findLog(step, topic, partitionId, id),
+    stillInSync: leaving === undefined ? undefined : findStillInSync(step, partition),
     recordVersion,
     minInSync,
     elr: elrEnabled(image),
@@ -86,22 +92,32 @@ function rulesFor(
   }
 }
 
-function findLog(
-  { image, controller }: Step,
-  topic: TopicImage,
-  partitionId: number,
-  brokerId: number,
-): KnownLog {
+/**
+ * After a crash of all brokers, a new controller removes them from the in-sync set one by one, as
+ * if the others had gone on. They haven't while each leader is a process that it never heard from.
+ */
+function findStillInSync({ controller }: Step, partition: PartitionImage) {
+  const isUnheard = controller.sessions.get(partition.leader)?.metadataOffset === -1n
+  return isUnheard ? (controller.stillInSync.get(partition) ?? []) : undefined
+}
+
+function findLog(step: Step, topic: TopicImage, partitionId: number, brokerId: number): KnownLog {
+  const { image, controller, now } = step
   const partition = topic.partitions[partitionId]!
   const broker = image.brokers.get(brokerId)
   if (broker === undefined) return 'offline'
-  const logs = controller.sessions.get(brokerId)?.logs
+  const session = controller.sessions.get(brokerId)
+  const logs = session?.logs
   if (logs === null) return 'foreign'
   const log = logs?.get(formatLogKey(topic.id, partitionId))
   // A log only stands still while its partition has no leader.
   if (partition.leader === noLeader && log?.leaderEpoch === partition.leaderEpoch) return log
   if (broker.fenced && controller.settings.isForeign?.(broker)) return 'foreign'
-  return isOnline(image, brokerId, directoryOf(partition, brokerId)) ? 'awaited' : 'offline'
+  if (!isOnline(image, brokerId, directoryOf(partition, brokerId))) return 'offline'
+  // The session of a broker that ends before it's unfenced never expires.
+  const timeoutMs = brokerConfigs(step).get('broker.session.timeout.ms')
+  const isStarting = session !== undefined && now - session.lastContactAt <= timeoutMs
+  return !broker.fenced || isStarting ? 'awaited' : 'absent'
 }
 
 /** Undefined if the broker has no replica. */

@@ -50,8 +50,13 @@ function register(step: Step, request: Request): bigint {
   checkFeatures(step, request)
   const { registerBroker: version, directories } = recordVersions(image)
   const epoch = known ? existing.epoch : nextRecordOffset(step)
+  let uncleanEpoch = known ? existing.uncleanEpoch : undefined
   if (existing !== undefined && !known) {
     const clean = request.previousBrokerEpoch === existing.epoch
+    // A sole broker keeps its metadata beside its logs, so they can't show that those are outdated.
+    if (!clean && (image.brokers.size > 1 || brokerId !== controller.settings.nodeId)) {
+      uncleanEpoch = existing.epoch
+    }
     if (clean || !elrEnabled(image)) leaveInSyncSets(step, brokerId)
     else leaveUncleanly(step, brokerId)
   }
@@ -66,6 +71,7 @@ function register(step: Step, request: Request): bigint {
       rack: request.rack,
       fenced: known ? existing.fenced : true,
       inControlledShutdown: known ? existing.inControlledShutdown : false,
+      uncleanEpoch: uncleanEpoch ?? -1n,
       ...(directories ? { logDirs: request.logDirs } : {}),
     }),
   )

@@ -92,6 +92,8 @@ export interface Controller {
    * creates another image.
    */
   readonly leaderlessMs: WeakMap<PartitionImage, number>
+  /** See `PartitionRules`. A change that doesn't pass a list on to the next image ends it. */
+  readonly stillInSync: WeakMap<PartitionImage, readonly number[]>
   /** When leadership was last moved back to the preferred replicas. */
   balancedAt: number
   /** When partitions without a leader were last checked for an unclean election. */

@@ -20,6 +20,7 @@ import {
 import { emptyDelta } from './delta.ts'
 import type { MetadataImage } from './image.ts'
 import { elrEnabled } from './image.ts'
+import { distrustMetadata } from './lost-metadata.ts'
 import { type MetadataRecord, record } from './records.ts'
 import { sweep } from './sweep.ts'
 import { TokenBucket } from './token-bucket.ts'
@@ -33,6 +34,8 @@ export type ControllerEvent =
   /** Checks sessions and leaders. */
   | { kind: 'sweep' }
   | { kind: 'idle' }
+  /** The quorum has gone on from a log that may lack committed records. */
+  | { kind: 'metadata-lost' }
   /** A broker's process has ended, so its session need not expire first. */
   | { kind: 'broker-gone'; id: number }
 
@@ -68,6 +71,7 @@ export function newController(options: {
       (bucket, now) => bucket.isFull(now),
     ),
     leaderlessMs: new WeakMap(),
+    stillInSync: new WeakMap(),
     balancedAt: now,
     leaderlessCheckedAt: now,
     sweptAt: now,
@@ -100,6 +104,9 @@ export function step(
       break
     case 'idle':
       addRecord(step, record('noOp', 0, {}))
+      break
+    case 'metadata-lost':
+      distrustMetadata(step)
       break
     case 'broker-gone':
       sweep(step, event.id)

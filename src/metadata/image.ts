@@ -34,6 +34,8 @@ export interface BrokerImage {
   readonly logDirs: readonly string[]
   /** Null: the broker has not reported them. */
   readonly cordonedLogDirs: readonly string[] | null
+  /** The epoch of the previous registration, if the broker couldn't show its clean shutdown. */
+  readonly uncleanEpoch?: bigint
 }
 
 export interface ControllerImage {
@@ -59,6 +61,24 @@ export interface PartitionImage {
   readonly directories: readonly string[]
   /** 0: recovered. 1: recovering after an unclean election (KIP-704). */
   readonly leaderRecoveryState: number
+  /**
+   * While too few replicas are in sync to commit anything: those that had every committed record
+   * when they were last in sync or eligible (KIP-966's balanced recovery). Absent if unknown.
+   */
+  readonly lastInSync?: readonly number[] | undefined
+  /** Every later leader came from the in-sync or eligible replicas. */
+  readonly cleanSinceEpoch: number
+  /** The latest election whose winner may have lacked committed records. */
+  readonly lossyElection?: { readonly leaderEpoch: number; readonly leader: number } | undefined
+  /** The rollbacks that a replica may have missed. Epochs and end offsets both ascend. */
+  readonly rollbacks?: readonly PartitionRollback[] | undefined
+}
+
+/** It removed the records of earlier epochs from `endOffset` on. */
+export interface PartitionRollback {
+  readonly leaderEpoch: number
+  readonly startOffset: bigint
+  readonly endOffset: bigint
 }
 
 export interface TopicImage {

@@ -4,7 +4,7 @@
  * comes from the in-sync set or from the eligible replicas, unless an unclean election is allowed
  * or both are empty. Then the replicas' logs decide.
  */
-import { findBestReplica, type KnownLog } from './best-replica.ts'
+import { type BestReplica, findBestReplica, type KnownLog } from './best-replica.ts'
 import type { PartitionImage } from './image.ts'
 import { type RecordOf, record } from './records.ts'
 
@@ -39,6 +39,8 @@ export interface PartitionRules {
   /** Whether a broker is active and the replica's directory is online. */
   readonly acceptable: (brokerId: number) => boolean
   readonly findLog: (brokerId: number) => KnownLog
+  /** Replicas that have left the in-sync set, although no leader has run without them since. */
+  readonly stillInSync?: readonly number[] | undefined
   readonly recordVersion: number
   readonly minInSync: number
   readonly elr: boolean
@@ -54,6 +56,7 @@ interface Draft {
   adding: readonly number[]
   elr: readonly number[]
   lastKnownElr: readonly number[]
+  lastInSync: readonly number[] | undefined
 }
 
 type ChangeFields = {
@@ -74,12 +77,14 @@ export function partitionChange(
     adding: target.adding ?? partition.addingReplicas,
     elr: partition.elr,
     lastKnownElr: partition.lastKnownElr,
+    lastInSync: undefined,
   })
   const empty = draft.replicas.length > 1 ? (target.empty ?? null) : null
   draft.lastKnownElr = draft.lastKnownElr.filter((id) => id !== empty)
   if (rules.elr) {
     const unsafe = [...(target.uncleanShutdown ?? []), ...(empty === null ? [] : [empty])]
     draft.elr = eligible(partition, draft, unsafe, rules.minInSync)
+    draft.lastInSync = listLastInSync(partition, draft, rules)
   }
   const change: ChangeFields = {}
   const unclean = elect(partition, draft, target.election ?? 'online', rules, change)
@@ -90,7 +95,7 @@ export function partitionChange(
     // The new epoch tells the removed replicas about the change.
     change.leader = partition.leader
   }
-  if (unclean || !rules.elr) draft.elr = []
+  if (unclean || !rules.elr || draft.isr.length >= rules.minInSync) draft.elr = []
   if (!same(draft.elr, partition.elr)) change.eligibleLeaderReplicas = [...draft.elr]
   const mayBeEmpty = draft.isr.length > 0 || rules.elr
   if (change.isr === undefined && mayBeEmpty && !same(draft.isr, partition.isr)) {
@@ -98,6 +103,7 @@ export function partitionChange(
   }
   bumpOnShrink(partition, rules, change)
   rememberLastLeader(partition, rules, change)
+  rememberLastInSync(partition, draft, rules, change)
   if (empty !== null && (change.lastKnownElr ?? partition.lastKnownElr).includes(empty)) {
     change.lastKnownElr = []
   }
@@ -148,6 +154,33 @@ function eligible(
     .sort((a, b) => a - b)
 }
 
+/** Unlike the eligible replicas, this set keeps a replica that may have lost records. */
+function listLastInSync(
+  partition: PartitionImage,
+  { isr, replicas }: Draft,
+  { stillInSync = [] }: PartitionRules,
+): readonly number[] | undefined {
+  const { lastInSync = [], elr } = partition
+  // Another controller has emptied the in-sync set, and may have dropped eligible replicas since.
+  if (partition.isr.length === 0 && partition.lastInSync === undefined) return undefined
+  const members = [...lastInSync, ...stillInSync, ...elr, ...partition.isr, ...isr]
+  const left = replicas.filter((id) => members.includes(id))
+  return left.length === 0 ? undefined : left
+}
+
+/** Every change of the in-sync set repeats the field, or else clears it. */
+function rememberLastInSync(
+  partition: PartitionImage,
+  draft: Draft,
+  rules: PartitionRules,
+  change: ChangeFields,
+): void {
+  const isr = change.isr ?? (same(draft.replicas, partition.replicas) ? null : draft.isr)
+  if (isr === null || !rules.elr || isr.length >= rules.minInSync || draft.replicas.length === 1)
+    return
+  if (draft.lastInSync !== undefined) change.lastInSync = [...draft.lastInSync]
+}
+
 /** Elects a leader. Returns true if it may lack acknowledged records. */
 function elect(
   partition: PartitionImage,
@@ -156,7 +189,7 @@ function elect(
   rules: PartitionRules,
   change: ChangeFields,
 ): boolean {
-  const { leader, unclean } = elected(partition, draft, election, rules)
+  const { leader, unclean, isLossy } = elected(partition, draft, election, rules)
   // Earlier releases could leave a leader that is not in sync. Elect a new one.
   const stays = leader === noLeader || draft.isr.includes(leader)
   if (leader === partition.leader && stays) return false
@@ -167,40 +200,53 @@ function elect(
   }
   if (!unclean) return false
   change.isr = [leader]
+  draft.lastInSync = isLossy ? [leader] : [...new Set([...(draft.lastInSync ?? []), leader])]
+  if (isLossy) change.lossyElection = { leaderEpoch: partition.leaderEpoch + 1, leader }
   if (partition.leaderRecoveryState !== recovering) change.leaderRecoveryState = recovering
   return true
 }
 
 function elected(
   partition: PartitionImage,
-  { isr, elr, replicas, adding, lastKnownElr }: Draft,
+  { isr, elr, replicas, adding, lastKnownElr, ...draft }: Draft,
   election: Election,
   { acceptable, findLog, ...rules }: PartitionRules,
-): { leader: number; unclean: boolean } {
+): { leader: number; unclean: boolean; isLossy: boolean } {
+  const comparesLogs = () =>
+    replicas.length > 1 && replicas.every((id) => findLog(id) !== 'foreign')
+  const isDamaged = (id: number) => {
+    const log = findLog(id)
+    return typeof log === 'string' ? undefined : log.isDamaged
+  }
+  // Without eligible replicas, the last one stays in the in-sync set, whatever it has lost.
+  const needsReport = !rules.elr && partition.leader === noLeader && comparesLogs()
   const valid = (id: number) =>
     (isr.includes(id) || (isr.length === 0 && elr.includes(id))) && acceptable(id)
-  const clean = (leader: number) => ({ leader, unclean: false })
+  const mayLead = (id: number) => valid(id) && (!needsReport || isDamaged(id) === false)
+  const clean = (leader: number) => ({ leader, unclean: false, isLossy: false })
+  const unclean = ({ id, isLossy }: BestReplica) => ({ leader: id, unclean: true, isLossy })
   const preferred = replicas[0]
-  if (election === 'preferred' && preferred !== undefined && valid(preferred))
+  if (election === 'preferred' && preferred !== undefined && mayLead(preferred))
     return clean(preferred)
   if (valid(partition.leader)) return clean(partition.leader)
-  const online = replicas.find(valid)
+  const online = replicas.find(mayLead)
   if (online !== undefined) return clean(online)
-  const last = lastKnownElr.length === 1 ? lastKnownElr[0] : undefined
-  const comparesLogs = replicas.length > 1 && replicas.every((id) => findLog(id) !== 'foreign')
-  if (rules.elr && isr.length === 0 && elr.length === 0) {
-    const best = comparesLogs ? findBestReplica(replicas, findLog, last) : last
-    if (best !== undefined && acceptable(best)) return { leader: best, unclean: true }
+  const lastLeader = lastKnownElr.length === 1 ? lastKnownElr[0] : undefined
+  const lastInSync = rules.elr ? draft.lastInSync : partition.isr
+  const contest = { findLog, lastLeader, lastInSync }
+  if (rules.elr ? isr.length === 0 && elr.length === 0 : needsReport && isr.every(isDamaged)) {
+    const last = lastLeader === undefined ? undefined : { id: lastLeader, isLossy: false }
+    const best = comparesLogs() ? findBestReplica({ ...contest, ids: replicas }) : last
+    if (best !== undefined && acceptable(best.id)) return unclean(best)
   }
   if (election !== 'unclean' && election !== 'last-resort') return clean(noLeader)
   const live = replicas.filter(acceptable)
   const settled = live.filter((id) => !adding.includes(id))
-  const candidates = settled.length === 0 && election === 'last-resort' ? live : settled
-  const chosen =
-    comparesLogs && candidates.length > 1
-      ? findBestReplica(candidates, findLog, last)
-      : candidates[0]
-  return chosen === undefined ? clean(noLeader) : { leader: chosen, unclean: true }
+  const ids = settled.length === 0 && election === 'last-resort' ? live : settled
+  const id = comparesLogs() && ids.length > 1 ? findBestReplica({ ...contest, ids })?.id : ids[0]
+  if (id === undefined) return clean(noLeader)
+  const isComplete = replicas.length === 1 || (lastInSync?.includes(id) && !isDamaged(id))
+  return unclean({ id, isLossy: !isComplete })
 }
 
 function bumpOnShrink(

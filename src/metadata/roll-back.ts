@@ -8,8 +8,10 @@
  *   a partition that was written since       gets a new leader epoch
  *
  * With the new epoch, or for the new id, the brokers replace the logs by those of the checkpoint.
- * Only Kafka's own records are used, so every release can read the metadata log.
+ * Only Kafka's own records are used, so every release can read the metadata log. A tagged field
+ * names the epoch, so that a replica that was away can catch up on the rollback.
  */
+import { groupBy } from '../base/group-by.ts'
 import { uuidBytes, uuidText } from '../base/uuid.ts'
 import { xxh3 } from '../base/xxh3.ts'
 import type { rollBackMetadata } from '../protocol/apis/roll-back-metadata.ts'
@@ -24,7 +26,7 @@ import { alterPartition } from './broker-changes.ts'
 import { addRecord, nextRecordOffset, type Step } from './controller-state.ts'
 import { attempt, refuse } from './faults.ts'
 import { recordVersions } from './features.ts'
-import { configsOf, type TopicImage } from './image.ts'
+import { configsOf, type PartitionRollback, type TopicImage } from './image.ts'
 import { noLeader } from './partition-change.ts'
 import { record } from './records.ts'
 
@@ -41,10 +43,15 @@ export function rollBack(step: Step, request: Request): Response {
     for (const topic of metadata.topics) check(step, topic, request)
     removeOthers(step, metadata)
     const changed = new Map(request.changed.map(({ name, partitions }) => [name, partitions]))
+    const ranges = groupBy(request.ranges, ({ topic }) => topic)
     for (const topic of metadata.topics) {
       const present = step.image.topicsById.get(topic.topicId)
       if (present === undefined) createAgain(step, topic, request)
-      else changeLeaderEpochs(step, present, changed.get(topic.name) ?? [], request)
+      else
+        changeLeaderEpochs(step, present, changed.get(topic.name) ?? [], {
+          ...request,
+          ranges: ranges.get(topic.name) ?? [],
+        })
     }
     resetConfigs(step, metadata)
     resetQuotas(step, metadata)
@@ -144,20 +151,41 @@ function changeLeaderEpochs(
   step: Step,
   topic: TopicImage,
   changed: readonly number[],
-  { brokerIds }: Request,
+  { brokerIds, ranges }: Request,
 ): void {
+  const rangesByPartition = new Map(ranges.map((range) => [range.partition, range]))
   for (const partitionId of changed) {
     const before = topic.partitions[partitionId]
     if (before === undefined) continue
     const isr = before.isr.filter((id) => brokerIds.includes(id))
     alterPartition(step, topic, partitionId, { isr })
-    const { leader, leaderEpoch } = topic.partitions[partitionId]!
-    if (leaderEpoch > before.leaderEpoch) continue
-    const at = { topicId: topic.id, partitionId }
-    const { partition: version } = recordVersions(step.image)
-    // A record that names the leader starts a new epoch, also with the same leader.
-    addRecord(step, record('partitionChange', version, { ...at, leader }))
+    const { leader, leaderEpoch, replicas, rollbacks = [] } = topic.partitions[partitionId]!
+    const range = replicas.length > 1 ? rangesByPartition.get(partitionId) : undefined
+    const hasNewEpoch = leaderEpoch > before.leaderEpoch
+    if (hasNewEpoch && range === undefined) continue
+    const rollback = range && {
+      leaderEpoch: before.leaderEpoch + 1,
+      startOffset: range.logStartOffset,
+      endOffset: range.logEndOffset,
+    }
+    const change = {
+      topicId: topic.id,
+      partitionId,
+      // A record that names the leader starts a new epoch, also with the same leader.
+      ...(!hasNewEpoch && { leader }),
+      ...(rollback && { rollbacks: addRollback(rollbacks, rollback) }),
+    }
+    addRecord(step, record('partitionChange', recordVersions(step.image).partition, change))
   }
+}
+
+/** A replica that has missed more checkpoints than this reports the oldest rollback as a loss. */
+const rollbacksMax = 32
+
+/** A rollback also removes whatever an earlier one to a later offset had removed. */
+function addRollback(earlier: readonly PartitionRollback[], rollback: PartitionRollback) {
+  const kept = earlier.filter(({ endOffset }) => endOffset < rollback.endOffset)
+  return [...kept, rollback].slice(-rollbacksMax)
 }
 
 function resetConfigs(step: Step, { topics, configs }: Saved): void {

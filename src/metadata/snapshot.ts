@@ -1,6 +1,6 @@
 /** Writes an image as records, for a snapshot of the metadata log (KIP-630), in Kafka's order. */
 import { recordVersions } from './features.ts'
-import type { MetadataImage, TopicImage } from './image.ts'
+import type { MetadataImage, PartitionImage, TopicImage } from './image.ts'
 import { type MetadataRecord, record } from './records.ts'
 
 export function* snapshotRecords(image: MetadataImage): Generator<MetadataRecord> {
@@ -16,6 +16,7 @@ export function* snapshotRecords(image: MetadataImage): Generator<MetadataRecord
       rack: broker.rack,
       fenced: broker.fenced,
       inControlledShutdown: broker.inControlledShutdown,
+      uncleanEpoch: broker.uncleanEpoch ?? -1n,
       ...(versions.directories ? { logDirs: [...broker.logDirs] } : {}),
       ...(versions.registerBroker >= 4
         ? { cordonedLogDirs: broker.cordonedLogDirs && [...broker.cordonedLogDirs] }
@@ -68,21 +69,34 @@ function* topicRecords(
 ): Generator<MetadataRecord> {
   yield record('topic', 0, { name, topicId })
   for (const [partitionId, partition] of partitions.entries()) {
-    yield record('partition', versions.partition, {
-      partitionId,
-      topicId,
-      replicas: [...partition.replicas],
-      isr: [...partition.isr],
-      removingReplicas: [...partition.removingReplicas],
-      addingReplicas: [...partition.addingReplicas],
-      leader: partition.leader,
-      leaderEpoch: partition.leaderEpoch,
-      partitionEpoch: partition.partitionEpoch,
-      leaderRecoveryState: partition.leaderRecoveryState,
-      ...(versions.directories ? { directories: [...partition.directories] } : {}),
-      ...(versions.partition >= 2 ? eligibleOf(partition) : {}),
-    })
+    yield partitionRecord({ topicId, partitionId }, partition, versions)
   }
+}
+
+/** The record that gives a partition exactly this state. */
+export function partitionRecord(
+  at: { topicId: string; partitionId: number },
+  partition: PartitionImage,
+  versions: ReturnType<typeof recordVersions>,
+): MetadataRecord {
+  const { lastInSync, cleanSinceEpoch, lossyElection, rollbacks, leaderEpoch } = partition
+  return record('partition', versions.partition, {
+    ...at,
+    replicas: [...partition.replicas],
+    isr: [...partition.isr],
+    removingReplicas: [...partition.removingReplicas],
+    addingReplicas: [...partition.addingReplicas],
+    leader: partition.leader,
+    leaderEpoch,
+    partitionEpoch: partition.partitionEpoch,
+    leaderRecoveryState: partition.leaderRecoveryState,
+    ...(versions.directories ? { directories: [...partition.directories] } : {}),
+    ...(versions.partition >= 2 ? eligibleOf(partition) : {}),
+    lastInSync: lastInSync ?? null,
+    cleanSinceEpoch: cleanSinceEpoch === leaderEpoch ? -1 : cleanSinceEpoch,
+    lossyElection: lossyElection ?? null,
+    rollbacks: rollbacks ?? null,
+  })
 }
 
 /** As in Apache Kafka, empty lists are left out to save bytes. */

@@ -41,6 +41,8 @@ export type PartitionEvent =
   | { kind: 'configured'; minInSync: number }
   | { kind: 'appended'; logEndOffset: bigint }
   | { kind: 'truncated'; logEndOffset: bigint }
+  /** Damage or a missed rollback has cut the log. The next event assigns the replica's role. */
+  | { kind: 'repaired'; logEndOffset: bigint }
   /**
    * A rollback is about to replace the log. Records that wait for replicas count as replicated:
    * otherwise their producers would send them again, into the new log.
@@ -118,7 +120,8 @@ export function step(partition: Partition, event: PartitionEvent, now: number): 
       partition.logEndOffset = event.logEndOffset
       return advanceHighWatermark(partition, now)
     case 'truncated':
-      assert(partition.role !== 'leading', 'a leader never truncates')
+    case 'repaired':
+      assert(event.kind === 'repaired' || partition.role !== 'leading', 'a leader never truncates')
       partition.logEndOffset = event.logEndOffset
       // The log is shorter than the high watermark only after an unclean leader election.
       if (partition.highWatermark > event.logEndOffset) partition.highWatermark = event.logEndOffset

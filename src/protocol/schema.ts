@@ -151,6 +151,9 @@ export function ignorable<Out, In>(field: Type<Out, In>): Field<Out, In> {
   return { ...field, optional: true, ignorable: true } as Field<Out, In>
 }
 
+/** Tags from here on are Jackdaw's own. Apache Kafka skips tags that it doesn't know (KIP-482). */
+export const firstOwnTag = 10_000
+
 /** Keeps its int16 length in flexible versions. Only the client id of a request header does so. */
 export function inflexible<Out, In>(type: Type<Out, In>): Type<Out, In> {
   return { ...type, inflexible: true }

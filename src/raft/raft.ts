@@ -98,7 +98,9 @@ export function step(node: RaftNode, event: RaftEvent, now: number): RaftEffect[
   handleEvent(step, event)
   const changed = node.epoch !== epoch || node.leaderId !== leaderId || node.votedFor !== votedFor
   // Goes first: the vote and the epoch must be on disk before any message relies on them.
-  if (changed) step.effects.unshift({ kind: 'persist', state: quorumStateOf(node) })
+  // A rejoining node promises nothing, and a state that it wrote would hide that it lost one.
+  const isDue = !node.isRejoining && (changed || event.kind === 'rejoined')
+  if (isDue) step.effects.unshift({ kind: 'persist', state: quorumStateOf(node) })
   // After a start the caller does not know the leader yet, even if the node does.
   const known = event.kind !== 'started' && node.leaderId === leaderId && node.epoch === epoch
   if (!known) {

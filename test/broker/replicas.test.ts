@@ -21,7 +21,7 @@ async function createBroker() {
     logger: listeningLogger(),
     settings: new Settings({ brokerId: 1, fixed: new Map(), image }),
     rollback: { beforeNewEpoch() {}, fill() {}, isRestoring: () => false },
-    recovery: { noteAssignment() {}, prepare() {}, noteRollback() {} },
+    recovery: { noteAssignment() {}, prepare() {}, findRollbackEnd: () => undefined },
     onLeadership: (_topic, _partition, leaderEpoch) => leadership.push(leaderEpoch),
     onEffects() {},
     onAssigned() {},

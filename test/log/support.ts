@@ -79,7 +79,7 @@ export async function world(
 export function openMetadata({ disk, clock, logs }: World): Promise<PartitionLog> {
   const incidents = new IncidentLog({ disk, clock, logger: silent, path: '/incidents' })
   const recovery = new MetadataRecovery({ disk, logs, incidents })
-  return recovery.withLog((log) => log, { knowsOthers: false })
+  return recovery.withLog((log) => log)
 }
 
 export interface Sent extends BatchFields {

@@ -16,6 +16,7 @@ const partition: PartitionImage = {
   removingReplicas: [],
   directories: [],
   leaderRecoveryState: 0,
+  cleanSinceEpoch: 0,
 }
 
 const rules: PartitionRules = {

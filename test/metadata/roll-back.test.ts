@@ -24,6 +24,7 @@ function checkpoint(cluster: Cluster) {
       changed: Object.entries(changed).map(([name, partitions]) => ({ name, partitions })),
       brokerIds: [1, 2, 3],
       isRevert: false,
+      ranges: [],
       ...more,
     })
     return { error: errorName(response.errorCode), message: response.errorMessage }

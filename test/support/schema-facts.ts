@@ -2,8 +2,9 @@
  * Kafka's schemas (messages.json, records.json) and our declarations, both in the same form for one
  * version.
  */
-import { firstOwnTag } from '../../src/protocol/apis/broker-heartbeat.ts'
+
 import type { Message, Shape, Type } from '../../src/protocol/schema.ts'
+import { firstOwnTag } from '../../src/protocol/schema.ts'
 
 export interface FactField {
   name: string

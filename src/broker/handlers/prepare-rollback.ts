@@ -16,7 +16,14 @@ export default handler(prepareRollback, async (broker, request, { disconnected }
   })
   const { checkpoint, changed } = prepared ?? { checkpoint: noCheckpoint, changed: [] }
   const { takenAt, metadata, groups, shareGroups } = checkpoint
-  const found = { takenAt, metadata, groups, shareGroups, changed: byTopic(changed) }
+  const found = {
+    takenAt,
+    metadata,
+    groups,
+    shareGroups,
+    changed: byTopic(changed),
+    ranges: changed,
+  }
   return { throttleTimeMs: 0, ...outcome, abortedTransactions, ...found }
 })
 

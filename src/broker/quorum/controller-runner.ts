@@ -70,6 +70,10 @@ export class ControllerRunner {
     this.#step({ kind: 'bootstrap', records })
   }
 
+  distrustMetadata(): void {
+    this.#step({ kind: 'metadata-lost' })
+  }
+
   submit<A extends AnyApi>(
     api: A,
     request: RequestOf<A>,

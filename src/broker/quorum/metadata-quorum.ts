@@ -64,6 +64,7 @@ export class MetadataQuorum {
   /** This node takes no further part, because its disk has failed. */
   #hasFailed = false
   #hasCaughtUp = false
+  #hasCommitted = false
 
   /**
    * Resolves when this node takes part. If it is the only voter, it then is the active controller.
@@ -154,6 +155,7 @@ export class MetadataQuorum {
       own,
       joins: options.isController === true && settings().get('controller.quorum.auto.join.enable'),
       replaces: options.isLocal === true,
+      recovery: options.recovery,
       intervalMs: () => settings().get('controller.quorum.fetch.timeout.ms'),
       callController: this.forward,
     })
@@ -221,6 +223,17 @@ export class MetadataQuorum {
     return this.#controller !== null
   }
 
+  /** False if no leader has been in touch since the start, so this node can't be registered. */
+  get hasMetLeader(): boolean {
+    return this.#hasCommitted || this.hasLiveLeader || this.brokerEpoch >= 0n
+  }
+
+  /** Whether this node leads, or its leader has answered. */
+  get hasLiveLeader(): boolean {
+    const { role, following } = this.#raft.node
+    return role === 'leader' || following?.answered === true
+  }
+
   /** The epoch of this broker's registration. */
   get brokerEpoch(): bigint {
     return this.#lifecycle.epoch
@@ -261,6 +274,7 @@ export class MetadataQuorum {
       // the current one, and has everything that the node may have acknowledged before.
       this.#options.recovery?.complete()
       if (this.#raft.node.isRejoining) this.#raft.handle({ kind: 'rejoined' })
+      if (this.#options.recovery?.isFormerVoter) this.#ownVoterUpdater.endpointsChanged()
       onCaughtUp()
     }
     if (isBroker) return this.#lifecycle.join(caughtUp)
@@ -486,6 +500,7 @@ export class MetadataQuorum {
     this.#options.logger.info({ leaderId, epoch }, message)
     this.#leaderId = leaderId
     this.#leaderEpoch = epoch
+    this.#options.onLeaderChange?.()
     if (leaderId !== this.#options.nodeId) this.#closeController()
     this.#changes.notify()
   }
@@ -496,6 +511,7 @@ export class MetadataQuorum {
   }
 
   #commit(offset: bigint): void {
+    this.#hasCommitted = true
     this.#metadata.advance(offset, (from) => this.#controller?.take(from))
     this.#controller?.committed(offset)
     this.#startController()
@@ -539,6 +555,7 @@ export class MetadataQuorum {
       endOffset: () => log.logEndOffset,
     })
     if (this.image.features.size === 0) this.#controller.bootstrap(this.#getBootstrapRecords())
+    if (this.#options.recovery?.mayHaveLost) this.#controller.distrustMetadata()
     this.#peerWatch.update(this.#controller)
   }
 }

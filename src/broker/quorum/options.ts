@@ -55,7 +55,12 @@ export interface QuorumOptions {
   /** Whether `process.roles` includes the broker. Otherwise the node has no replicas. */
   readonly isBroker?: boolean
   readonly registration: Registration
-  readonly recovery?: Pick<MetadataRecovery, 'check' | 'complete'>
+  readonly recovery?: Pick<
+    MetadataRecovery,
+    'check' | 'complete' | 'mayHaveLost' | 'isFormerVoter' | 'noteVoter'
+  >
+  /** Called when this node learns of a new leader, or loses one. */
+  readonly onLeaderChange?: () => void
   readonly peers?: Peers
   /** Whether another node is suspended. Absent: the machine does not tell. */
   readonly isPaused?: ((nodeId: number) => boolean) | undefined

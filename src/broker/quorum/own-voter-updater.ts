@@ -14,6 +14,7 @@ import { currentVoters } from '../../raft/voter-history.ts'
 import { isVoter, type ReplicaKey, type Voter } from '../../raft/voters.ts'
 import type { Logger } from '../logger.ts'
 import type { CallController } from './broker-lifecycle.ts'
+import type { QuorumOptions } from './options.ts'
 
 export interface OwnVoterUpdaterOptions {
   readonly clock: Clock
@@ -25,6 +26,8 @@ export interface OwnVoterUpdaterOptions {
   readonly joins: boolean
   /** In a local cluster, a node that has lost its disk replaces its own entry, but no other one. */
   readonly replaces: boolean
+  /** A node that was a voter before another one took over becomes one again. */
+  readonly recovery?: QuorumOptions['recovery']
   readonly intervalMs: () => number
   readonly callController: CallController
 }
@@ -106,9 +109,14 @@ export class OwnVoterUpdater {
   }
 
   async #check(): Promise<void> {
-    const { node, own, replaces, logger } = this.#options
-    if (isVoter(currentVoters(node).voters, own)) this.#isReplacing = false
-    const joins = this.#options.joins || this.#isReplacing
+    const { node, own, replaces, logger, recovery } = this.#options
+    if (isVoter(currentVoters(node).voters, own)) {
+      this.#isReplacing = false
+      // Until it has rejoined, its log may have the voters from before.
+      if (!node.isRejoining) recovery?.noteVoter()
+    }
+    const isReturning = recovery?.isFormerVoter === true && !node.isRejoining
+    const joins = this.#options.joins || this.#isReplacing || isReturning
     const { epoch } = node
     const isReported = this.#reportedIn === epoch
     const change = neededChange(node, { own, replaces, joins, isReported })
@@ -132,7 +140,9 @@ export class OwnVoterUpdater {
       if (!(error instanceof KafkaError)) throw error
     } finally {
       // Until this node votes again, the quorum can lose fewer voters. So add it soon.
-      this.#schedule(isRemoved ? addAfterRemovalMs : undefined)
+      this.#schedule(
+        isRemoved || (isReturning && node.leaderId >= 0) ? addAfterRemovalMs : undefined,
+      )
     }
   }
 

@@ -15,6 +15,8 @@ export interface Incident {
   /** Absent if it isn't about one of the topics. */
   readonly replica?: ReplicaId
   readonly missing?: MissingRange
+  /** The leader epoch of the election that may have caused a loss. */
+  readonly electionEpoch?: number
 }
 
 export interface ReplicaId {
@@ -35,6 +37,10 @@ export interface MissingRange {
   readonly hasHole: boolean
   /** The only evidence is one checkpoint, which may be the damaged file. */
   readonly isDoubtful: boolean
+  /** The epoch of the last record that is known to have been in the log. */
+  readonly lastEpoch?: number
+  /** Where the log ended at a clean shutdown. That record had `lastEpoch`. */
+  readonly shutdownEnd?: string
 }
 
 export const incidentsPath = (historyPath: string): string => `${historyPath}.incidents`
@@ -53,7 +59,8 @@ export function readIncidents(disk: Disk, path: string): Incident[] {
 }
 
 function isIncident({ kind, at, text, missing }: Incident): boolean {
-  const offsets = missing === undefined ? [] : [missing.from, missing.to ?? '0']
+  const offsets =
+    missing === undefined ? [] : [missing.from, missing.to ?? '0', missing.shutdownEnd ?? '0']
   return (
     kinds.includes(kind) &&
     Number.isFinite(at) &&

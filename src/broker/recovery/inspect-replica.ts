@@ -7,6 +7,8 @@ import type { PartitionLog } from '../../log/partition-log.ts'
 import type { MissingRecords } from '../../log/recovery/log-damage.ts'
 import type { PartitionImage } from '../../metadata/image.ts'
 import type { ReplicaId } from './incidents.ts'
+import type { LastRun } from './last-run.ts'
+import { findLogEnd, findMissedRollback } from './rollback-epochs.ts'
 
 export interface Inspected extends ReplicaId {
   readonly brokerId: number
@@ -26,7 +28,68 @@ export interface Findings {
 
 const nothing: Findings = { log: undefined, missing: [], repairs: [], keptCopy: null }
 
-export function inspectReplica(logs: LogManager, replica: Inspected): Findings {
+export function inspectReplica(logs: LogManager, replica: Inspected, lastRun?: LastRun): Findings {
+  const findings = inspectFiles(logs, replica)
+  const { log } = findings
+  const isUnseen = log === undefined && mayBeElsewhere(logs, replica)
+  const outdated = lastRun && !isUnseen ? compareWithLastRun(log, replica, lastRun) : null
+  // Only a replica that others refill needs an end to be measured against.
+  const isSole = replica.assignment.replicas.length === 1
+  const isKnown = findings.missing.some(({ to }) => (to === null ? isSole : to === outdated?.to))
+  const missing = outdated === null || isKnown ? findings.missing : [...findings.missing, outdated]
+  return { ...findings, missing: log === undefined ? missing : catchUp(log, replica, missing) }
+}
+
+function compareWithLastRun(
+  log: PartitionLog | undefined,
+  replica: Inspected,
+  { isOutdated, findEnd }: LastRun,
+): MissingRecords | null {
+  const end = findEnd(replica)
+  const logEndOffset = log?.logEndOffset ?? 0n
+  const older = 'its log directory was replaced by an older copy'
+  if (end === undefined) return isOutdated ? { from: logEndOffset, to: null, reason: older } : null
+  const { endOffset: to, lastEpoch } = end
+  const reason = isOutdated ? older : `the log ended at offset ${to} at shutdown`
+  const { startOffset = to } = end
+  const firstOffset = log?.store.segments.first.baseOffset ?? 0n
+  if (startOffset < smaller(firstOffset, to)) {
+    const lostTo = to > logEndOffset ? to : firstOffset
+    return {
+      from: startOffset,
+      to: lostTo,
+      reason: `the log started at offset ${startOffset} at shutdown`,
+    }
+  }
+  if (to > logEndOffset) return { from: logEndOffset, to, reason }
+  // An older copy may be as long, with records that were truncated or rolled back since.
+  if (log === undefined || lastEpoch < 0 || log.epochs.epochAt(to - 1n) === lastEpoch) return null
+  return to > log.logStartOffset
+    ? { from: log.logStartOffset, to, reason: 'it is an older copy' }
+    : null
+}
+
+/** Applies a rollback that this log has missed. */
+function catchUp(
+  log: PartitionLog,
+  { assignment }: Inspected,
+  missing: readonly MissingRecords[],
+): readonly MissingRecords[] {
+  const rollback = findMissedRollback(assignment, findLogEnd(log))
+  if (rollback === undefined) return missing
+  const { startOffset, endOffset } = rollback
+  // An older copy may predate the rollback, although the broker itself had gone on from there.
+  const kept = missing.flatMap((range) =>
+    range.from < endOffset ? range : { ...range, from: endOffset },
+  )
+  const deletedTo = smaller(log.logStartOffset, endOffset)
+  if (kept.every(({ from }) => from >= endOffset)) log.truncateDamaged(endOffset)
+  if (deletedTo <= startOffset) return kept
+  const reason = 'a rollback has restored records that it had deleted'
+  return [{ from: startOffset, to: deletedTo, reason }, ...kept]
+}
+
+function inspectFiles(logs: LogManager, replica: Inspected): Findings {
   const { topic, partition, topicId, assignment, config } = replica
   const log = logs.get(topic, partition)
   if (log === undefined) return { ...nothing, missing: findMissingLog(logs, replica) }
@@ -38,7 +101,12 @@ export function inspectReplica(logs: LogManager, replica: Inspected): Findings {
     log.setTopicId(topicId)
     repairs.push(partitionMetadataFile)
   }
-  if (log.topicId !== topicId) return nothing
+  if (log.topicId !== topicId) {
+    // A log without an ID and without records gets the topic's ID, so it stays.
+    const isUnnamed = log.topicId === '' && log.logEndOffset === 0n
+    const missing = isUnnamed ? findMissingLog(logs, replica) : findReplacedLog(logs, log, replica)
+    return { ...nothing, missing }
+  }
   const isCompacted = config.cleanupPolicies.includes('compact')
   const hasOthers = assignment.replicas.length > 1
   const missing = log.damage.missing
@@ -60,10 +128,37 @@ function isMisspelt(found: string, topicId: string): boolean {
   return [...found].filter((character, index) => character !== topicId[index]).length === 1
 }
 
+const findDirectoryId = ({ assignment, brokerId }: Inspected): string | undefined =>
+  assignment.directories[assignment.replicas.indexOf(brokerId)]
+
+const mayBeElsewhere = (logs: LogManager, replica: Inspected): boolean =>
+  logs.mayComeBack(findDirectoryId(replica)) ||
+  logs.futures.get(replica.topic, replica.partition) !== undefined
+
+/**
+ * The directory has another topic's ID. Either the topic was recreated while this broker was away,
+ * or the directory of the earlier topic was put back.
+ */
+function findReplacedLog(
+  logs: LogManager,
+  log: PartitionLog,
+  replica: Inspected,
+): MissingRecords[] {
+  const { assignment, brokerId, topicId } = replica
+  const reason = 'its directory belongs to another topic with the same name'
+  const known = logs.findMissingLog(log.name, topicId)
+  if (logs.findLastStop(log.name) !== null) return known === null ? [] : [{ ...known, reason }]
+  // Checkpoints have no topic IDs. One that fits this directory is about the earlier topic.
+  if (known?.to === log.logEndOffset) return []
+  const { lastInSync = [], lastKnownElr, elr } = assignment
+  const wasInSync = [...lastInSync, ...lastKnownElr, ...elr].includes(brokerId)
+  return wasInSync ? [{ from: 0n, to: null, reason }] : []
+}
+
 function findMissingLog(logs: LogManager, replica: Inspected): MissingRecords[] {
-  const { topic, partition, topicId, assignment, brokerId } = replica
-  const directoryId = assignment.directories[assignment.replicas.indexOf(brokerId)]
-  if (logs.mayComeBack(directoryId) || logs.futures.get(topic, partition) !== undefined) return []
+  const { topic, partition, topicId } = replica
+  if (mayBeElsewhere(logs, replica)) return []
+  const directoryId = findDirectoryId(replica)
   const known = logs.findMissingLog(`${topic}-${partition}`, topicId)
   if (known !== null)
     return [{ from: known.from, to: known.to, reason: 'its directory is missing' }]

@@ -5,94 +5,229 @@
  * Protocol-Aware Recovery (FAST '18), a separate file records what was flushed. It's written after
  * each flush and may lag behind, but never claims too much.
  */
+import { dirname } from 'node:path'
+import { zeroUuid } from '../../base/uuid.ts'
+import type { Clock } from '../../host/clock.ts'
 import type { Disk } from '../../host/disk.ts'
-import { formatChecked, readChecked } from '../../log/directories/checked-json.ts'
 import { cleanShutdownFile } from '../../log/directories/directory-files.ts'
+import { metadataTopic, parseFolder } from '../../log/directories/names.ts'
 import type { LogManager } from '../../log/log-manager.ts'
 import type { PartitionLog } from '../../log/partition-log.ts'
 import { DamagedMetadata } from '../../log/segments/damage.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import type { LogView } from '../../raft/log-view.ts'
 import { otherVoters, type RaftNode } from '../../raft/node.ts'
+import type { Voter } from '../../raft/voters.ts'
 import type { MetadataLog } from '../quorum/metadata-log.ts'
 import type { IncidentLog } from './incident-log.ts'
+import {
+  comparePositions,
+  type QuorumOrder,
+  readOrder,
+  type Standing,
+  writeOrder,
+} from './quorum-order.ts'
+import { formatWitness, readWitness, type Witness, witnessFile } from './witness.ts'
 
 export interface MetadataRecoveryOptions {
   readonly disk: Disk
   readonly logs: LogManager
   readonly incidents: IncidentLog
+  /** Where `jackdaw start` leaves its order. Absent if nothing gives any. */
+  readonly orderPath?: string | undefined
+  /** Absent if this node knows of no other. */
+  readonly others?: OtherNodes | undefined
 }
 
-interface Witness {
-  readonly directoryId?: string | undefined
-  readonly flushedTo: string
-  /** The epoch of the last flushed record. */
-  readonly lastEpoch: number
-  /** These two are as in `quorum-state`. */
-  readonly epoch: number
-  readonly leaderId: number
-  readonly otherVoters: number
-  readonly isRejoining: boolean
+export interface OtherNodes {
+  readonly count: number
+  /** Whether they belong to a local cluster, which can go on without a majority. */
+  readonly isLocal: boolean
+  /** Resolves with false if there is no leader in time. */
+  readonly awaitLeader: () => Promise<boolean>
 }
 
-const witnessFile = '.jackdaw_quorum'
-/** The file is padded, so that one write in place replaces it, even on a full disk. */
-const witnessBytes = 256
 /** With fewer, every majority includes the other voter, who remembers all that this one did. */
 const othersToRejoinMin = 2
+
+const noWitness: Witness = {
+  flushedTo: '0',
+  lastEpoch: 0,
+  epoch: 0,
+  leaderId: -1,
+  otherVoters: 0,
+  isRejoining: false,
+}
 
 export class MetadataRecovery {
   readonly #options: MetadataRecoveryOptions
   readonly #path: string
   readonly #directoryId: string | undefined
   #witness: Witness | null
+  #order: QuorumOrder | null
   #node: RaftNode | null = null
 
   constructor(options: MetadataRecoveryOptions) {
     this.#options = options
-    const { disk, logs } = options
+    const { disk, logs, orderPath } = options
     this.#path = `${logs.metadataPath}/${witnessFile}`
     this.#directoryId = logs.directoryPlaces().find(({ path }) => path === logs.metadataPath)?.id
-    const witness = readChecked<Witness>(disk, this.#path)
+    const witness = readWitness(disk, logs.metadataPath)
     // `rm -r DIRECTORY/*` resets a sole node, but leaves this hidden file. A node with other voters
     // still needs it, because it has forgotten its votes.
     const isLeftover =
       witness?.otherVoters === 0 && (witness.directoryId ?? this.#directoryId) !== this.#directoryId
     this.#witness = isLeftover ? null : witness
+    this.#order = orderPath === undefined ? null : readOrder(disk, orderPath)
+  }
+
+  /** Whether this node has been ordered to go on from its log. `takeOver` must come first then. */
+  get isTakingOver(): boolean {
+    return this.#order?.kind === 'lead'
+  }
+
+  /** Whether it goes on from a log that may lack committed records. */
+  get mayHaveLost(): boolean {
+    return this.#order?.kind === 'lead' && this.#order.mayHaveLost
+  }
+
+  /** Whether it was a voter before another node took over, and isn't one again yet. */
+  get isFormerVoter(): boolean {
+    return this.#order?.kind === 'rejoin' && this.#order.isVoter
+  }
+
+  noteVoter(): void {
+    if (this.isFormerVoter) this.#setOrder(null)
+  }
+
+  /** Each step can be repeated, and the order stays until this node has registered. */
+  async takeOver(own: Omit<Voter, 'directoryId'>, clock: Clock): Promise<void> {
+    const order = this.#order
+    if (order?.kind !== 'lead') return
+    const { disk, logs, incidents } = this.#options
+    const [survey, { takeOver }] = await Promise.all([this.#survey(), import('./take-over.ts')])
+    const { epoch, log, cause, mayHaveLost } = order
+    if (survey.position.lastEpoch < epoch) {
+      this.#replace({ ...noWitness, ...this.#witness, isRejoining: true })
+      // The files have changed since they were compared, so the nodes have to be compared again.
+      if (comparePositions(survey.position, log) !== 0) return this.#setOrder(null)
+      const text = `${cause}, so the cluster went on from this broker's metadata log`
+      const lost = `any changes to topics, configs and ACLs from metadata offset ${log.endOffset} on may be lost, and the directories of unknown topics are renamed to -stray`
+      incidents.add(
+        mayHaveLost ? { kind: 'loss', text: `${lost}: ${text}` } : { kind: 'repair', text },
+      )
+      incidents.save()
+      this.#removeQuorumState()
+      const directoryId = this.#directoryId ?? zeroUuid
+      takeOver({ disk, clock, logs, survey, epoch, own: { ...own, directoryId } })
+    }
+    if (this.#witness?.isRejoining) {
+      this.#replace({ ...noWitness, directoryId: this.#directoryId, epoch })
+    }
   }
 
   /**
-   * Runs `open` with the metadata log. If that finds damage, it runs again with an empty log, which
-   * the other voters fill. Throws if there are none to ask.
+   * Runs `open` with the metadata log. If that finds damage, it runs again with an empty log once
+   * there is a leader to fill it. Throws if there are no other voters to ask.
    */
-  async withLog<T>(
-    open: (log: PartitionLog) => Promise<T> | T,
-    { knowsOthers }: { knowsOthers: boolean },
-  ): Promise<T> {
-    const { logs } = this.#options
+  async withLog<T>(open: (log: PartitionLog) => Promise<T> | T): Promise<T> {
+    const { logs, others } = this.#options
+    const order = this.#order
+    if (order?.kind === 'rejoin' && order.log !== null) {
+      if (order.log === 'replace') await this.#replaceLog(order.cause)
+      else {
+        this.#keepLog(order.cause)
+        this.#removeQuorumState()
+      }
+      this.#setOrder({ ...order, log: null })
+    }
     try {
       return await open(logs.metadataLog(BigInt(this.#witness?.flushedTo ?? 0)))
     } catch (error) {
-      const witness = this.#witness
-      if (error instanceof DamagedMetadata && knowsOthers && witness?.otherVoters) {
-        this.#replaceLog(error, witness)
+      if (!(error instanceof DamagedMetadata)) throw error
+      if (others !== undefined && (this.#witness?.otherVoters || this.#witness?.isRejoining)) {
+        await this.#replaceLog(error.message)
         return open(logs.metadataLog())
       }
-      if (!(error instanceof DamagedMetadata)) throw error
       logs.restoreCleanMarks()
       throw this.#explainRefusal(error)
     }
   }
 
-  #replaceLog({ message }: DamagedMetadata, witness: Witness): void {
-    const { logs, incidents } = this.#options
-    const isRejoining = witness.otherVoters >= othersToRejoinMin
+  /** If it names this node as leader, a log that ends before the last stop counts as damaged. */
+  #removeQuorumState(): void {
+    const { disk, logs } = this.#options
+    const path = `${logs.metadataPath}/${metadataTopic}-0/quorum-state`
+    if (disk.stat(path) !== null) disk.remove(path)
+  }
+
+  #keepLog(cause: string): void {
+    const { incidents } = this.#options
+    this.#replace({ ...noWitness, ...this.#witness, flushedTo: '0', isRejoining: true })
+    if (this.#findRefills().length === 0) incidents.add({ kind: 'refill', text: cause })
+  }
+
+  async #replaceLog(cause: string): Promise<void> {
+    const { logs, incidents, others } = this.#options
+    const witness = this.#witness ?? noWitness
+    // Without `jackdaw start`, two voters only get a leader if this one votes.
+    const isRejoining =
+      witness.isRejoining ||
+      this.#order !== null ||
+      others?.isLocal === true ||
+      witness.otherVoters >= othersToRejoinMin
+    this.#node = null
+    if (isRejoining && !(await others?.awaitLeader())) {
+      logs.restoreCleanMarks()
+      throw new KafkaError(
+        'KAFKA_STORAGE_ERROR',
+        `${cause}, and the metadata quorum has no leader to replace this log from. Start the other controllers, or restore ${logs.metadataPath} from a backup`,
+      )
+    }
+    // The leader's epoch may be lower than one that this node knew before another took over.
+    const base = this.#order === null ? witness : { ...noWitness, otherVoters: witness.otherVoters }
     this.#replace({ ...witness, isRejoining })
     const stray = logs.putMetadataAside()
-    this.#replace({ ...witness, isRejoining, flushedTo: '0' })
-    const text = stray === null ? message : `${message}; the damaged log is in ${stray}`
+    this.#replace({ ...base, isRejoining, flushedTo: '0' })
+    const text = stray === null ? cause : `${cause}; the previous log is in ${stray}`
     incidents.add({ kind: 'refill', text })
     incidents.save()
+  }
+
+  async #survey() {
+    const { disk, logs } = this.#options
+    const { surveyMetadata } = await import('./metadata-survey.ts')
+    return surveyMetadata(disk, logs.metadataPath, this.#witness)
+  }
+
+  /** Only valid while there is no leader. */
+  async describeStanding(): Promise<Standing> {
+    const { position: log, isWhole, voters } = await this.#survey()
+    const [node, witness, order] = [this.#node, this.#witness, this.#order]
+    const isCondemned = order?.kind === 'rejoin' && order.log === 'replace'
+    const flushed = witness && { lastEpoch: witness.lastEpoch, endOffset: witness.flushedTo }
+    const isUnknown =
+      isCondemned || witness?.isRejoining || (!flushed && (!isWhole || log.endOffset === '0'))
+    const acknowledged = flushed && comparePositions(flushed, log) > 0 ? flushed : log
+    return {
+      directoryId: this.#directoryId ?? zeroUuid,
+      canVote: node !== null && !node.isRejoining,
+      epoch: Math.max(node?.epoch ?? 0, witness?.epoch ?? 0, log.lastEpoch),
+      log,
+      isWhole: isWhole && !isCondemned,
+      acknowledged: isUnknown ? null : acknowledged,
+      voters: (voters ?? node?.voters ?? []).map(({ id, directoryId }) => ({ id, directoryId })),
+    }
+  }
+
+  #setOrder(order: QuorumOrder | null): void {
+    const { disk, orderPath } = this.#options
+    if (order !== null) writeOrder(disk, orderPath!, order)
+    else {
+      disk.remove(orderPath!)
+      disk.syncDirectory(dirname(orderPath!))
+    }
+    this.#order = order
   }
 
   #explainRefusal(cause: DamagedMetadata): KafkaError {
@@ -130,7 +265,11 @@ export class MetadataRecovery {
       node.leaderId = -1
     }
     const isLost = hasLostState || isOutdated
-    node.isRejoining = witness?.isRejoining === true || (isLost && others >= othersToRejoinMin)
+    if (witness === null && this.#hasLostEverything(node)) {
+      this.#keepLog(`${metadataTopic}-0 was missing or empty`)
+    }
+    node.isRejoining =
+      this.#witness?.isRejoining === true || (isLost && others >= othersToRejoinMin)
     this.#node = node
     if (isLost && this.#findRefills().length === 0) {
       incidents.add({ kind: 'refill', text: 'quorum-state was missing, damaged or out of date' })
@@ -140,16 +279,24 @@ export class MetadataRecovery {
       const text = `the metadata log was cut at offset ${missing[0]!.from}: ${missing[0]!.reason}${keptCopy === null ? '' : `; ${keptCopy}`}`
       incidents.add({ kind: others === 0 ? 'loss' : 'refill', text })
     }
-    if (node.isRejoining && !witness?.isRejoining) {
-      this.#replace({ ...this.#describe(node, 0n, 0), otherVoters: others })
-    }
     incidents.save()
+  }
+
+  /** A node only gets partitions from a metadata log, so it had one. */
+  #hasLostEverything({ log }: RaftNode): boolean {
+    const { disk, logs, others } = this.#options
+    if (log.endOffset > 0n || others === undefined) return false
+    const isPartition = (name: string) =>
+      (parseFolder(name)?.topic ?? metadataTopic) !== metadataTopic
+    const mayRejoin = others.isLocal || others.count >= othersToRejoinMin
+    return mayRejoin && disk.names(logs.metadataPath).some(isPartition)
   }
 
   /** Call this when the node has caught up with a record that the others have just committed. */
   complete(): void {
     const { incidents } = this.#options
     if (this.#witness?.isRejoining) this.#replace({ ...this.#witness, isRejoining: false })
+    if (this.#order !== null && !this.isFormerVoter) this.#setOrder(null)
     for (const refill of this.#findRefills()) {
       incidents.remove(refill)
       incidents.add({ kind: 'repair', text: `recovered its metadata: ${refill.text}` })
@@ -223,7 +370,7 @@ export class MetadataRecovery {
   }
 
   #describe(node: RaftNode, flushedTo: bigint, lastEpoch: number): Witness {
-    const { epoch, leaderId, isRejoining } = node
+    const { epoch, leaderId } = node
     const others = otherVoters(node).length
     return {
       directoryId: this.#directoryId,
@@ -232,7 +379,8 @@ export class MetadataRecovery {
       epoch,
       leaderId,
       otherVoters: others,
-      isRejoining,
+      ...(others === node.voters.length && { isObserver: true }),
+      isRejoining: false,
     }
   }
 
@@ -241,9 +389,6 @@ export class MetadataRecovery {
     this.#witness = witness
   }
 }
-
-const formatWitness = (witness: Witness): Buffer =>
-  Buffer.from(formatChecked(witness).toString().padEnd(witnessBytes))
 
 function contradicts(witness: Witness, { epoch, leaderId }: RaftNode): boolean {
   if (epoch !== witness.epoch) return epoch < witness.epoch

@@ -4,7 +4,7 @@
  *   found ──▶ reported to the controller ──▶ follows, and is refilled ──────▶ repair or loss
  *                                        └─▶ leads, as no copy is better ───▶ loss
  */
-import { larger } from '../../base/bigint.ts'
+import { larger, smaller } from '../../base/bigint.ts'
 import type { LogManager } from '../../log/log-manager.ts'
 import type { PartitionLog } from '../../log/partition-log.ts'
 import type { ReplicaLog } from '../../metadata/best-replica.ts'
@@ -13,7 +13,9 @@ import type { Settings } from '../configs/settings.ts'
 import type { IncidentLog } from './incident-log.ts'
 import type { Incident, MissingRange, ReplicaId } from './incidents.ts'
 import { type Inspected, inspectReplica, mergeMissing } from './inspect-replica.ts'
-import type { RollbackEpochs } from './rollback-epochs.ts'
+import type { LastRun, LogEndsFile } from './last-run.ts'
+import { describeShutdown, isRolledBack, isWhole, parseRange } from './missing-range.ts'
+import { type EarlierRollbacks, findLogEnd, findMissedRollback } from './rollback-epochs.ts'
 
 export interface ReplicaRecoveryOptions {
   readonly brokerId: number
@@ -21,9 +23,8 @@ export interface ReplicaRecoveryOptions {
   readonly settings: Settings
   readonly image: () => MetadataImage
   readonly incidents: IncidentLog
-  readonly rollbacks: RollbackEpochs
-  /** Where the log ended at this broker's checkpoint, to which a rollback truncates it. */
-  readonly findCheckpointEnd: (log: PartitionLog) => bigint | undefined
+  readonly rollbacks: EarlierRollbacks
+  readonly logEnds: LogEndsFile
   /** Called when the controller needs a report. */
   readonly onLeaderless: () => void
 }
@@ -32,10 +33,16 @@ type Refill = Incident & { readonly replica: ReplicaId; readonly missing: Missin
 
 const formatKey = ({ topicId, partition }: Omit<ReplicaId, 'topic'>) => `${topicId} ${partition}`
 
+/** Two logs that differ by more leader changes than this are compared by their last epochs. */
+const reportedEpochsMax = 50
+
 export class ReplicaRecovery {
   readonly #options: ReplicaRecoveryOptions
   readonly #refills = new Map<string, Refill>()
   readonly #leaderless = new Map<string, ReplicaId>()
+  /** The latest election of each partition whose possible loss this broker has reported. */
+  readonly #reportedEpochs = new Map<string, number>()
+  #hasInspected = false
 
   constructor(options: ReplicaRecoveryOptions) {
     this.#options = options
@@ -43,13 +50,16 @@ export class ReplicaRecovery {
 
   /** Call this when the metadata are up to date, before any replica is started. */
   inspect(): void {
-    const { brokerId, logs, settings, image, incidents } = this.#options
+    const { brokerId, logs, settings, image, incidents, logEnds } = this.#options
     this.dropDeleted()
+    const lastRun = logEnds.read(image().brokers.get(brokerId))
     const losses = new Map<string, MissingRange[]>()
     for (const incident of incidents.all()) {
-      const { kind, replica, missing } = incident
-      if (replica === undefined || missing === undefined) continue
+      const { kind, replica, missing, electionEpoch } = incident
+      if (replica === undefined) continue
       const key = formatKey(replica)
+      if (electionEpoch !== undefined) this.#reportedEpochs.set(key, electionEpoch)
+      if (missing === undefined) continue
       if (kind === 'refill') this.#refills.set(key, incident as Refill)
       else losses.set(key, [...(losses.get(key) ?? []), missing])
     }
@@ -58,18 +68,28 @@ export class ReplicaRecovery {
       for (const [partition, assignment] of partitions.entries()) {
         if (!assignment.replicas.includes(brokerId)) continue
         const replica = { topic, topicId, partition, brokerId, assignment, config }
-        this.#inspect(replica, losses.get(formatKey(replica)) ?? [])
+        this.#inspect(replica, losses.get(formatKey(replica)) ?? [], lastRun)
       }
     }
     incidents.save()
     logs.dropEvidence()
+    logEnds.remove()
+    this.#hasInspected = true
   }
 
-  #inspect(inspected: Inspected, losses: readonly MissingRange[]): void {
+  /** Call this when the logs are closed. */
+  noteShutdown(brokerEpoch: bigint): void {
+    const { image, logEnds } = this.#options
+    if (this.#hasInspected && image().brokers.size > 1) logEnds.write(brokerEpoch)
+  }
+
+  #inspect(inspected: Inspected, losses: readonly MissingRange[], lastRun: LastRun): void {
     const { logs, incidents } = this.#options
     const { topic, topicId, partition, assignment } = inspected
     const replica = { topic, topicId, partition }
-    const { log, missing: found, repairs, keptCopy } = inspectReplica(logs, inspected)
+    const before = logs.get(topic, partition)
+    const ownEpoch = before?.topicId === topicId ? findLogEnd(before).lastEpoch : -1
+    const { log, missing: found, repairs, keptCopy } = inspectReplica(logs, inspected, lastRun)
     if (repairs.length > 0) {
       incidents.add({ kind: 'repair', replica, text: `rebuilt ${repairs.join(', ')}` })
     }
@@ -89,7 +109,12 @@ export class ReplicaRecovery {
       news.push({ from: earlier.hasHole ? from : news[0]!.from, to, reason: news[0]!.reason })
     }
     const { from, to, reason, unless } = mergeMissing(news)
+    // A replica that was already damaged in its last run didn't have all records at its end.
+    const end = earlier === undefined ? lastRun.findEnd(replica) : undefined
+    const shutdownEnd = end === undefined ? earlier?.shutdownEnd : String(end.endOffset)
     const missing = {
+      lastEpoch: earlier?.lastEpoch ?? end?.lastEpoch ?? ownEpoch,
+      ...(shutdownEnd !== undefined && { shutdownEnd }),
       from: String(from),
       to: to === null ? null : String(to),
       leaderEpoch: earlier?.leaderEpoch ?? assignment.leaderEpoch,
@@ -97,6 +122,7 @@ export class ReplicaRecovery {
       isDoubtful: unless === 'wrong-checkpoint',
     }
     const text = keptCopy === null ? reason : `${reason}; ${keptCopy}`
+    if (isRolledBack(missing, assignment)) return
     if (assignment.replicas.length > 1) this.#setRefill({ kind: 'refill', replica, missing, text })
     else this.#reportLoss({ replica, missing, text }, from)
   }
@@ -144,6 +170,12 @@ export class ReplicaRecovery {
         endOffset,
         startOffset: log?.logStartOffset ?? 0n,
         isDamaged: missing !== undefined,
+        epochs: (log?.epochs.all() ?? [])
+          .filter(({ startOffset }) => startOffset < endOffset)
+          .slice(-reportedEpochsMax),
+        highWatermark: smaller(log?.highWatermark ?? 0n, endOffset),
+        logEndOffset: log?.logEndOffset ?? 0n,
+        ...describeShutdown(missing, assignment),
       }
     })
   }
@@ -156,13 +188,38 @@ export class ReplicaRecovery {
   }
 
   /** Call this before the replica takes the role that the assignment gives it. */
-  prepare(log: PartitionLog, { leader, isr }: PartitionImage): void {
-    if (this.#refills.size === 0 || leader < 0) return
+  prepare(log: PartitionLog, assignment: PartitionImage): void {
     const { brokerId } = this.#options
-    const refill = this.#refills.get(formatKey(log))
-    if (refill === undefined) return
-    if (isr.includes(brokerId)) this.#complete(refill, log, { isLeader: leader === brokerId })
-    else if (refill.missing.hasHole) this.#cutHole(refill, log)
+    const { leader, isr, lossyElection } = assignment
+    const refill = this.#refills.size === 0 ? undefined : this.#refills.get(formatKey(log))
+    if (refill !== undefined && leader >= 0) {
+      if (isr.includes(brokerId)) this.#complete(refill, log, assignment)
+      else if (refill.missing.hasHole) this.#cutHole(refill, log)
+    }
+    if (lossyElection?.leader === brokerId) this.#reportElection(log, lossyElection.leaderEpoch)
+  }
+
+  /** Where a rollback that this log has missed cuts it. One with a hole waits for its refill. */
+  findRollbackEnd(log: PartitionLog, assignment: PartitionImage): bigint | undefined {
+    if (assignment.rollbacks === undefined) return undefined
+    if (this.#refills.get(formatKey(log))?.missing.hasHole) return undefined
+    return findMissedRollback(assignment, findLogEnd(log))?.endOffset
+  }
+
+  #reportElection(log: PartitionLog, electionEpoch: number): void {
+    const { incidents } = this.#options
+    const key = formatKey(log)
+    if ((this.#reportedEpochs.get(key) ?? -1) >= electionEpoch) return
+    this.#reportedEpochs.set(key, electionEpoch)
+    const { topic, topicId, partition, epochs, logEndOffset } = log
+    const from = epochs.all().find(({ epoch }) => epoch >= electionEpoch)?.startOffset
+    incidents.add({
+      kind: 'loss',
+      replica: { topic, topicId, partition },
+      electionEpoch,
+      text: `any records from offset ${from ?? logEndOffset} on may be lost: this replica was out of sync, and became the leader because no intact replica that was in sync was available`,
+    })
+    queueMicrotask(() => incidents.save())
   }
 
   #cutHole({ replica, missing, text }: Refill, log: PartitionLog): void {
@@ -179,57 +236,63 @@ export class ReplicaRecovery {
     this.#options.incidents.save()
   }
 
-  #complete(refill: Refill, log: PartitionLog, { isLeader }: { isLeader: boolean }): void {
-    const { incidents, findCheckpointEnd } = this.#options
+  #complete(refill: Refill, log: PartitionLog, assignment: PartitionImage): void {
+    const { incidents, brokerId } = this.#options
     const { replica, missing, text } = refill
-    const { from, to } = parseRange(missing)
     incidents.remove(refill)
     this.#refills.delete(formatKey(replica))
     const next = log.epochs.all().find(({ epoch }) => epoch > missing.leaderEpoch)
-    const refilledTo = missing.hasHole ? from : (next?.startOffset ?? log.logEndOffset)
-    const isWhole = isLeader
-      ? !missing.hasHole && to !== null && refilledTo >= to
-      : to === null ||
-        larger(refilledTo, log.logStartOffset) >= to ||
-        refilledTo === findCheckpointEnd(log) ||
-        // The leader's log agrees with this one, and not with the checkpoint.
-        (missing.isDoubtful && refilledTo === from)
-    if (!isWhole) return this.#reportLoss(refill, refilledTo)
-    incidents.add({ kind: 'repair', replica, text: `refilled from the other replicas: ${text}` })
+    const refilledTo = missing.hasHole
+      ? BigInt(missing.from)
+      : (next?.startOffset ?? log.logEndOffset)
+    const isLeader = assignment.leader === brokerId
+    const reached = isLeader ? refilledTo : larger(refilledTo, log.logStartOffset)
+    if (isWhole(missing, assignment, { reached, isLeader })) {
+      incidents.add({ kind: 'repair', replica, text: `refilled from the other replicas: ${text}` })
+      return
+    }
+    const election = assignment.lossyElection
+    const electionEpoch = election?.leader === brokerId ? election.leaderEpoch : undefined
+    if (electionEpoch !== undefined) this.#reportedEpochs.set(formatKey(replica), electionEpoch)
+    this.#reportLoss(
+      { ...refill, ...(electionEpoch !== undefined && { electionEpoch }) },
+      refilledTo,
+    )
   }
 
-  #reportLoss({ replica, missing, text }: Omit<Refill, 'kind' | 'at'>, from: bigint): void {
+  #reportLoss(loss: Omit<Refill, 'kind' | 'at'>, from: bigint): void {
     const { incidents } = this.#options
+    const { replica, missing, text } = loss
     const { to } = parseRange(missing)
-    const records =
-      to === null
-        ? `any records from offset ${from} on`
-        : `records in offsets ${from} to ${to - 1n}`
-    const verb = missing.isDoubtful ? 'are lost, unless the checkpoint is wrong' : 'are lost'
-    incidents.add({ kind: 'loss', replica, missing, text: `${records} ${verb}: ${text}` })
+    const isKnown = to !== null && to > from
+    const records = isKnown
+      ? `records in offsets ${from} to ${to - 1n}`
+      : `any records from offset ${from} on`
+    const isSole = this.#findAssignment(replica)?.replicas.length === 1
+    const certain = missing.isDoubtful ? 'are lost, unless the checkpoint is wrong' : 'are lost'
+    const verb = isKnown || isSole ? certain : 'may be lost'
+    incidents.add({ ...loss, kind: 'loss', text: `${records} ${verb}: ${text}` })
     queueMicrotask(() => incidents.save())
   }
 
   /** Call this before a follower removes records that its leader doesn't have. */
   beforeTruncation(log: PartitionLog, offset: bigint): void {
-    const { incidents, findCheckpointEnd } = this.#options
+    const { incidents } = this.#options
     const { topic, topicId, partition, highWatermark, recoveryPoint, logStartOffset } = log
+    const replica = { topic, topicId, partition }
     const from = larger(offset, logStartOffset)
     if (from >= larger(highWatermark, recoveryPoint)) return
-    // This broker was down during a rollback.
-    if (offset === findCheckpointEnd(log)) return
+    // A leader from a clean election has every committed record, so these never were.
+    const cleanSinceEpoch = this.#findAssignment(replica)?.cleanSinceEpoch ?? Infinity
+    if (from >= highWatermark && log.epochs.epochAt(from) >= cleanSinceEpoch) return
     const keptCopy = log.setAside(from)
     if (from >= highWatermark) return
     incidents.add({
       kind: 'loss',
-      replica: { topic, topicId, partition },
+      replica,
       text: `records in offsets ${from} to ${highWatermark - 1n} are lost: the new leader doesn't have them${keptCopy === null ? '' : `; ${keptCopy}`}`,
     })
     incidents.save()
-  }
-
-  noteRollback(log: PartitionLog, { leaderEpoch, replicas }: PartitionImage): void {
-    if (replicas.length > 1) this.#options.rollbacks.add(log, leaderEpoch)
   }
 
   #setRefill(refill: Omit<Refill, 'at'>): void {
@@ -244,8 +307,3 @@ export class ReplicaRecovery {
     return this.#options.image().topicsById.get(topicId)?.partitions[partition]
   }
 }
-
-const parseRange = ({ from, to }: MissingRange) => ({
-  from: BigInt(from),
-  to: to === null ? null : BigInt(to),
-})

@@ -1,48 +1,48 @@
-/**
- * The leader epochs in which this broker's logs were rolled back. A rollback writes no records, so
- * without these a replica that has missed it would seem to have the better log.
- */
+/** Tells from leader epochs which records a rollback has removed. */
 import type { Disk } from '../../host/disk.ts'
-import { formatChecked, readChecked } from '../../log/directories/checked-json.ts'
+import { readChecked } from '../../log/directories/checked-json.ts'
 import type { PartitionLog } from '../../log/partition-log.ts'
+import type { PartitionImage, PartitionRollback } from '../../metadata/image.ts'
+
+export interface LogEnd {
+  /** The epoch of the last record, or −1. */
+  readonly lastEpoch: number
+  readonly endOffset: bigint
+}
+
+export const findLogEnd = ({ epochs, logEndOffset }: PartitionLog): LogEnd => ({
+  lastEpoch: epochs.epochAt(logEndOffset - 1n),
+  endOffset: logEndOffset,
+})
+
+/** The rollback that has removed the most records from a log with this end. */
+export function findMissedRollback(
+  { rollbacks }: Pick<PartitionImage, 'rollbacks'>,
+  { lastEpoch, endOffset }: LogEnd,
+): PartitionRollback | undefined {
+  if (lastEpoch < 0) return undefined
+  return rollbacks?.find(
+    (rollback) => lastEpoch < rollback.leaderEpoch && endOffset > rollback.endOffset,
+  )
+}
 
 type Rollbacks = Record<string, { topicId: string; endOffset: string; leaderEpoch: number }>
 
-export class RollbackEpochs {
-  readonly #disk: Disk
-  readonly #path: string
+/** Earlier releases noted their rollbacks in this file, and not in the metadata. */
+export class EarlierRollbacks {
+  readonly #read: () => Rollbacks
   #logs: Rollbacks | null = null
-  #isSaving = false
 
   constructor(disk: Disk, directory: string) {
-    this.#disk = disk
-    this.#path = `${directory}/.jackdaw_rollbacks`
+    const path = `${directory}/.jackdaw_rollbacks`
+    this.#read = () => readChecked<{ logs?: Rollbacks }>(disk, path)?.logs ?? {}
   }
 
-  /** −1 unless a rollback has left the log with this end. */
+  /** The epoch of the rollback that has left the log with this end, or −1. */
   find({ name, topicId }: PartitionLog, endOffset: bigint): number {
-    const found = this.#load()[name]
+    this.#logs ??= this.#read()
+    const found = this.#logs[name]
     const isMeant = found?.topicId === topicId && found.endOffset === String(endOffset)
     return isMeant ? found.leaderEpoch : -1
-  }
-
-  /** Like the rollback itself, this doesn't wait for the disk. */
-  add({ name, topicId, logEndOffset }: PartitionLog, leaderEpoch: number): void {
-    this.#load()[name] = { topicId, endOffset: String(logEndOffset), leaderEpoch }
-    if (this.#isSaving) return
-    this.#isSaving = true
-    queueMicrotask(() => {
-      this.#isSaving = false
-      try {
-        this.#disk.writeFile(this.#path, formatChecked({ logs: this.#logs }))
-      } catch {
-        // The logs report a disk that fails.
-      }
-    })
-  }
-
-  #load(): Rollbacks {
-    this.#logs ??= readChecked<{ logs?: Rollbacks }>(this.#disk, this.#path)?.logs ?? {}
-    return this.#logs
   }
 }

@@ -1,5 +1,5 @@
 import { javaDouble } from '../../base/java-double.ts'
-import type { Message, Shape, Type } from '../../protocol/schema.ts'
+import { firstOwnTag, type Message, type Shape, type Type } from '../../protocol/schema.ts'
 
 type Field = Type<unknown> & { from?: number; to?: number; tag?: number; default?: unknown }
 
@@ -29,6 +29,8 @@ function structJson(fields: Shape, how: How, value: Record<string, unknown>): st
   for (const [name, field] of Object.entries(fields) as [string, Field][]) {
     if (version < (field.from ?? 0) || version > (field.to ?? Number.POSITIVE_INFINITY)) continue
     if (field.tag !== undefined && isDefault(field, value[name])) continue
+    // Apache Kafka's tools don't print the tagged fields that they don't know.
+    if ((field.tag ?? 0) >= firstOwnTag) continue
     members.push(`${jsonText(name)}:${valueJson(field, how, value[name], name)}`)
   }
   return `{${members.join(',')}}`

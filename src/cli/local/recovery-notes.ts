@@ -6,6 +6,7 @@ import { terminalText } from '../../base/terminal-text.ts'
 import { type BrokerProcess, type BrokerStatus, statusOf } from '../../cluster/brokers.ts'
 import { findHome } from '../../cluster/home.ts'
 import { listReports, type Report } from '../../cluster/incidents.ts'
+import { describeQuorumPlan, findQuorumPlan } from '../../cluster/quorum-recovery.ts'
 import type { Answers } from '../../inspect/health.ts'
 import type { Context } from '../run/context.ts'
 import { warnOfExpiringData } from './expiring-data.ts'
@@ -60,6 +61,15 @@ export function describeAwaited(
     `the others lack. Run "${formatCommand(local, `start ${names.join(' ')}`)}", or give up those ` +
     `records with "${formatCommand(local, election)}"`
   )
+}
+
+/** Null unless a broker can't start because no majority can vote. */
+export function describeLostQuorum(
+  { home }: Local,
+  brokers: readonly BrokerStatus[],
+): string | null {
+  const plan = brokers.some(({ state }) => state === 'starting') ? findQuorumPlan(brokers) : null
+  return plan && describeQuorumPlan(plan, home)
 }
 
 /** Only asks the cluster if a broker is stopped. */

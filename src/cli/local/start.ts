@@ -27,6 +27,8 @@ export interface StartOptions {
   readonly secure?: boolean
   /** Have a schema registry, or none, from now on. */
   readonly registry?: boolean
+  /** Go on without the voters that don't run. */
+  readonly forceQuorum?: boolean
 }
 
 /**
@@ -35,9 +37,10 @@ export interface StartOptions {
  */
 export async function start(
   context: Context,
-  { override = [], brokers, restart = false, port, apply, secure = false, registry }: StartOptions,
+  options: StartOptions,
   named: readonly string[] = [],
 ): Promise<void> {
+  const { override = [], brokers, restart = false, port, apply, secure = false, registry } = options
   const { machine, host, home } = context
   const topics =
     apply === undefined
@@ -68,6 +71,7 @@ export async function start(
     restart,
     secure,
     registry,
+    forcesQuorum: options.forceQuorum,
     port: port === undefined ? undefined : portOf(port, all.length),
     onChanged: warn,
     onWarning: warn,

@@ -149,11 +149,11 @@ export async function rollBack(
     const { random } = connections[0]!.cluster.settings.host
     const rollbackId = uuidFrom(random)
     const open = await awaitTransactions(connections, waitMaxMs)
-    const { latest, changed, brokerIds, aborted } = await prepare(connections, rollbackId)
+    const { latest, aborted, ...changes } = await prepare(connections, rollbackId)
     if (aborted > 0) warn?.(describeAborted(open, aborted))
     const { metadata, groups, shareGroups } = latest
     const { connection } = connections[0]!
-    const request = { rollbackId, metadata, changed, brokerIds }
+    const request = { rollbackId, metadata, ...changes }
     const { errorCode, errorMessage, endOffset } = await connection.call(rollBackMetadata, request)
     ensureNone(errorCode, errorMessage)
     const completion = { metadataOffset: endOffset, groups, shareGroups, timeoutMs }
@@ -166,7 +166,9 @@ export async function rollBack(
 async function prepare(
   connections: readonly BrokerConnection[],
   rollbackId: string,
-): Promise<{ latest: Prepared; changed: Changed; brokerIds: number[]; aborted: number }> {
+): Promise<
+  Pick<Prepared, 'changed' | 'ranges'> & { latest: Prepared; brokerIds: number[]; aborted: number }
+> {
   const { clock } = connections[0]!.cluster.settings.host
   const deadline = clock.monotonic() + timeoutMs
   let takenAt = -1n
@@ -192,7 +194,8 @@ async function prepare(
     // aborted transactions may have reached a broker after its answer.
     if (!hasOthers && !hasAborted) {
       const brokerIds = connections.flatMap(({ id }, i) => (isLatest(prepared[i]!) ? id : []))
-      return { latest, changed: union(prepared), brokerIds, aborted }
+      const ranges = prepared.flatMap((response) => response.ranges)
+      return { latest, changed: union(prepared), ranges, brokerIds, aborted }
     }
     if (clock.monotonic() >= deadline) {
       const text = 'new transactions keep starting; stop their producers first'

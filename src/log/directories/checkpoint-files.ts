@@ -17,8 +17,10 @@ export class CheckpointFiles {
   readonly #texts = new Map<CheckpointName, string>()
   /** Partitions that may have a line in one of the files. */
   readonly #logNames = new Set<string>()
-  /** The latest background write of each file. Each has a symbol of its own. */
-  readonly #replacing = new Map<CheckpointName, symbol>()
+  /** The lines of `log-start-offset-checkpoint`. */
+  readonly #starts: Checkpoint = new Map()
+  /** The latest background write of each file. */
+  readonly #replacing = new Map<CheckpointName, { entries: readonly CheckpointEntry[] }>()
 
   constructor(
     { disk, rounds }: { readonly disk: Disk; readonly rounds: FlushRounds },
@@ -52,7 +54,7 @@ export class CheckpointFiles {
   async writeLater(name: CheckpointName, entries: readonly CheckpointEntry[]): Promise<void> {
     const text = formatCheckpoint(entries)
     if (this.#texts.get(name) === text) return
-    const replacement = Symbol(name)
+    const replacement = { entries }
     this.#replacing.set(name, replacement)
     const isWanted = () => this.#replacing.get(name) === replacement
     let isReplaced = false
@@ -79,8 +81,15 @@ export class CheckpointFiles {
    * log start.
    */
   forget(logNames: readonly string[], keepsStart = (_logName: string) => false): void {
+    const forgotten = new Set(logNames)
     const known = logNames.filter((each) => this.#logNames.delete(each))
-    this.#replacing.clear()
+    // A log's start is only written once, so a new topic must not cancel that for the others.
+    for (const [name, { entries }] of this.#replacing) {
+      const isAffected = entries.some(({ topic, partition }) =>
+        forgotten.has(`${topic}-${partition}`),
+      )
+      if (isAffected) this.#replacing.delete(name)
+    }
     if (known.length === 0) return
     for (const [name, text] of this.#texts) {
       const checkpoint = parseCheckpoint(text, checkpointFiles[name])
@@ -94,13 +103,29 @@ export class CheckpointFiles {
     }
   }
 
+  hasStart(logName: string): boolean {
+    return this.#starts.has(logName)
+  }
+
+  removeStart(logName: string): void {
+    this.#replacing.delete('logStart')
+    if (!this.hasStart(logName)) return
+    const checkpoint = new Map(this.#starts)
+    checkpoint.delete(logName)
+    this.write('logStart', entriesOf(checkpoint))
+  }
+
   #path(name: CheckpointName): string {
     return `${this.#directory}/${checkpointFiles[name]}`
   }
 
   #setContent(name: CheckpointName, text: string, entries: readonly CheckpointEntry[]): void {
     this.#texts.set(name, text)
-    for (const { topic, partition } of entries) this.#logNames.add(`${topic}-${partition}`)
+    if (name === 'logStart') this.#starts.clear()
+    for (const { topic, partition, offset } of entries) {
+      this.#logNames.add(`${topic}-${partition}`)
+      if (name === 'logStart') this.#starts.set(`${topic}-${partition}`, offset)
+    }
   }
 }
 

@@ -51,6 +51,8 @@ export type DirectoryHost = Omit<
   | 'lowerCheckpoints'
   | 'removeFromCheckpoints'
   | 'lowerCleanedUpTo'
+  | 'recordStart'
+  | 'removeStart'
 >
 
 export class LogDirectory {
@@ -69,6 +71,8 @@ export class LogDirectory {
   /** The checkpoints as they were at the start. */
   checkpoints: { [name in CheckpointName]: Checkpoint } = noCheckpoints()
   #ignoresCase: boolean | undefined
+  #isStartDue = false
+  #startWrites: Promise<void> | null = null
   #identity: MetaProperties | null = null
   #lock: DirectoryLock | null = null
   #failure: KafkaError | null = null
@@ -99,6 +103,8 @@ export class LogDirectory {
       lowerCheckpoints: (logName, offset) => this.#lowerCheckpoints(logName, offset),
       removeFromCheckpoints: (logName) => this.removeFromCheckpoints([logName]),
       lowerCleanedUpTo: (logName, offset) => this.#lowerCleanedUpTo(logName, offset),
+      recordStart: (logName) => this.#recordStart(logName),
+      removeStart: (logName) => this.#removeStart(logName),
     }
   }
 
@@ -266,6 +272,29 @@ export class LogDirectory {
     }
   }
 
+  #recordStart(logName: string): void {
+    if (!this.logs.has(logName) || this.#files.hasStart(logName)) return
+    this.#isStartDue = true
+    this.#startWrites ??= this.#writeStarts()
+  }
+
+  /** One write at a time, which all logs that have rolled meanwhile share. */
+  async #writeStarts(): Promise<void> {
+    do {
+      this.#isStartDue = false
+      await this.writeCheckpointLater('logStart', startToWrite)
+    } while (this.#isStartDue)
+    this.#startWrites = null
+  }
+
+  #removeStart(logName: string): void {
+    try {
+      this.#files.removeStart(logName)
+    } catch (error) {
+      throw this.context.handleDiskError(error)
+    }
+  }
+
   /** Records that the log is compacted up to the offset. */
   setCleanedUpTo(logName: string, offset: bigint): void {
     this.checkpoints.cleaner.set(logName, offset)
@@ -321,6 +350,7 @@ export class LogDirectory {
   }
 
   markClean(brokerEpoch: bigint): void {
+    this.#isStartDue = false
     if (!this.online) return
     try {
       const text = formatCleanShutdown(brokerEpoch)
@@ -333,6 +363,7 @@ export class LogDirectory {
   }
 
   release(): void {
+    this.#isStartDue = false
     this.#lock?.release()
     this.#lock = null
   }
@@ -404,13 +435,17 @@ export class LogDirectory {
 }
 
 /**
- * The log start to write to the checkpoint. Null if the first segment starts there, and its name is
- * flushed: then no line is needed.
+ * The log start to write to the checkpoint at a clean stop. Null if the first segment starts there,
+ * and its name is flushed: then no line is needed.
  */
-export function startToWrite({ store, logStartOffset }: PartitionLog): bigint | null {
+export function startAtStop({ store, logStartOffset }: PartitionLog): bigint | null {
   const told = store.folderSafe && logStartOffset === store.segments.first.baseOffset
   return told || logStartOffset === 0n ? null : logStartOffset
 }
+
+/** After a crash, only a line shows that the first of several segments is missing. */
+export const startToWrite = (log: PartitionLog): bigint | null =>
+  log.store.segments.count > 1 ? log.logStartOffset : startAtStop(log)
 
 const notAFolder = (path: string) =>
   Object.assign(new Error(`ENOTDIR: it is a file, '${path}'`), { code: 'ENOTDIR' })

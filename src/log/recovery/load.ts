@@ -23,7 +23,12 @@ import type { Segments } from '../segments/segments.ts'
 import { finishRestart, interruptedRestart } from './interrupted-restart.ts'
 import { cleanUpFolder, type FolderContents } from './leftovers.ts'
 import type { LogDamage } from './log-damage.ts'
-import { findGap, findMissingEnd, findMissingSegments } from './missing-records.ts'
+import {
+  findGap,
+  findMissingEnd,
+  findMissingSegments,
+  findMissingStart,
+} from './missing-records.ts'
 import {
   findIntactEnd,
   type Recovered,
@@ -102,6 +107,11 @@ function readFolder(options: LoadOptions, present: readonly string[]): Found {
   const logEndOffset = cleanEndOffset ?? recover(loaded)
   if (options.topic !== names.metadataTopic) {
     damage.missing.unshift(...findMissingSegments({ segments, present, lastStop, logStartOffset }))
+    const missingStart =
+      lastStop === null && findMissingStart(options.logStartOffset, segments.first)
+    if (missingStart && !damage.missing.some(({ from }) => from === missingStart.from)) {
+      damage.missing.unshift(missingStart)
+    }
     ensureEpochs(loaded, {
       logEndOffset,
       isLost: saved === null && !contents.segments.every(isNew),

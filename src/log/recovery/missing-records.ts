@@ -35,6 +35,13 @@ export function findMissingEnd(
   return flushed > from && committed > from ? missing : { ...missing, unless: 'wrong-checkpoint' }
 }
 
+/** The records between the recorded start and the first segment. A deletion records it first. */
+export function findMissingStart(from: bigint | null, first: Segment): MissingRecords | null {
+  if (from === null || from >= first.baseOffset) return null
+  const reason = `${checkpointFiles.logStart} says that the log started at offset ${from}`
+  return { from, to: first.baseOffset, reason, unless: 'wrong-checkpoint' }
+}
+
 interface Folder {
   readonly segments: Segments
   /** The names in the folder before any were cleaned up. */

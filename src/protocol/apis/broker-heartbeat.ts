@@ -3,6 +3,7 @@ import {
   array,
   boolean,
   defaulted,
+  firstOwnTag,
   int16,
   int32,
   int64,
@@ -11,9 +12,6 @@ import {
   tagged,
   uuid,
 } from '../schema.ts'
-
-/** Tags from here on are Jackdaw's own. Apache Kafka skips tags that it doesn't know (KIP-482). */
-export const firstOwnTag = 10_000
 
 /** A broker reports that it is alive, and asks to be unfenced or to stop (KIP-631). */
 export const brokerHeartbeat = api({
@@ -49,6 +47,14 @@ export const brokerHeartbeat = api({
           endOffset: int64,
           startOffset: int64,
           isDamaged: boolean,
+          /** The latest epochs of that prefix, oldest first. */
+          epochs: tagged(0, 0, structs({ epoch: int32, startOffset: int64 })),
+          highWatermark: tagged(1, 0, int64),
+          /** The end of the whole log, which may go on after its damage. */
+          logEndOffset: tagged(2, 0, int64),
+          /** Where a damaged log ended at its broker's clean shutdown. −1 if that is unknown. */
+          shutdownEpoch: tagged(3, 0, int32, -1),
+          shutdownEndOffset: tagged(4, 0, int64, -1n),
         }),
       ),
       null,

@@ -10,6 +10,7 @@ import {
   string,
   struct,
   structs,
+  tagged,
   uuid,
 } from '../schema.ts'
 import { savedGroups, savedShareGroups } from './save-checkpoint.ts'
@@ -28,6 +29,14 @@ export const savedMetadata = struct({
     key: string,
     value: float64,
   }),
+})
+
+/** Where the changed logs started and ended at the checkpoint. */
+export const savedRanges = structs({
+  topic: string,
+  partition: int32,
+  logStartOffset: int64,
+  logEndOffset: int64,
 })
 
 /**
@@ -61,5 +70,6 @@ export const prepareRollback = api({
     groups: savedGroups,
     changed: structs({ name: string, partitions: array(int32) }),
     shareGroups: savedShareGroups,
+    ranges: tagged(1, 0, savedRanges),
   },
 })

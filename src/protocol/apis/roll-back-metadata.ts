@@ -11,7 +11,7 @@ import {
   tagged,
   uuid,
 } from '../schema.ts'
-import { savedMetadata } from './prepare-rollback.ts'
+import { savedMetadata, savedRanges } from './prepare-rollback.ts'
 
 /**
  * Jackdaw's own API, with a key that no release of Kafka uses. It is the second step of a rollback.
@@ -31,6 +31,7 @@ export const rollBackMetadata = api({
     brokerIds: array(int32),
     /** For a revert: existing topics stay, and only missing ones are created. */
     isRevert: tagged(0, 0, boolean),
+    ranges: tagged(1, 0, savedRanges),
   },
   response: {
     throttleTimeMs: int32,

@@ -6,6 +6,7 @@ import {
   array,
   boolean,
   defaulted,
+  firstOwnTag,
   int8,
   int16,
   int32,
@@ -15,6 +16,7 @@ import {
   record,
   since,
   string,
+  struct,
   structs,
   tagged,
   uint16,
@@ -47,6 +49,8 @@ export const registerBrokerRecord = record({
     inControlledShutdown: since(1, boolean),
     logDirs: tagged(0, 3, array(uuid)),
     cordonedLogDirs: tagged(1, 4, nullable(array(uuid)), null),
+    /** Jackdaw's own. `BrokerImage` describes it. */
+    uncleanEpoch: tagged(firstOwnTag, 0, int64, -1n),
   },
 })
 
@@ -72,6 +76,23 @@ export const topicRecord = record({
   },
 })
 
+/** Jackdaw's own fields of a partition. `PartitionImage` describes them. */
+const recoveryFields = {
+  lastInSync: tagged(firstOwnTag, 0, nullable(array(int32)), null),
+  lossyElection: tagged(
+    firstOwnTag + 1,
+    0,
+    nullable(struct({ leaderEpoch: int32, leader: int32 })),
+    null,
+  ),
+  rollbacks: tagged(
+    firstOwnTag + 2,
+    0,
+    nullable(structs({ leaderEpoch: int32, startOffset: int64, endOffset: int64 })),
+    null,
+  ),
+}
+
 export const partitionRecord = record({
   name: 'PartitionRecord',
   type: 3,
@@ -91,6 +112,8 @@ export const partitionRecord = record({
     directories: since(1, array(uuid)),
     eligibleLeaderReplicas: tagged(1, 2, nullable(array(int32)), null),
     lastKnownElr: tagged(2, 2, nullable(array(int32)), null),
+    ...recoveryFields,
+    cleanSinceEpoch: tagged(firstOwnTag + 3, 0, int32, -1),
   },
 })
 
@@ -124,6 +147,7 @@ export const partitionChangeRecord = record({
     directories: tagged(8, 1, nullable(array(uuid)), null),
     eligibleLeaderReplicas: tagged(6, 2, nullable(array(int32)), null),
     lastKnownElr: tagged(7, 2, nullable(array(int32)), null),
+    ...recoveryFields,
   },
 })
 

@@ -33,7 +33,7 @@ export interface BrokerOptions {
    * before it refuses records nor waits for its successor.
    */
   readonly isLikeApache?: boolean
-  /** Properties that replace the usual ones. */
+  /** They replace the usual ones. `{id}` is the broker's ID, and `{}` a literal `{id}`. */
   readonly properties: Readonly<Record<string, string>>
 }
 
@@ -249,7 +249,7 @@ export class SimBroker {
         'transaction.abort.timed.out.transaction.cleanup.interval.ms': '500',
         'metadata.log.max.record.bytes.between.snapshots': '3000',
         ...properties,
-      }).map(([name, value]) => [name, value.replaceAll('{id}', String(id))]),
+      }).map(([name, value]) => [name, value.replaceAll('{id}', String(id)).replace('{}', '{id}')]),
     )
   }
 }

@@ -10,24 +10,19 @@ import { deleteRecords } from '../../../src/client/admin/offsets.ts'
 import { createTopics, deleteTopics } from '../../../src/client/admin/topics.ts'
 import { rollBack, takeCheckpoint } from '../../../src/client/checkpoints/checkpoints.ts'
 import { revert } from '../../../src/client/checkpoints/revert.ts'
-import { isIntact } from '../../../src/protocol/batch/integrity.ts'
-import { baseOffsetOf } from '../../../src/protocol/batch/layout.ts'
-import { records } from '../../../src/protocol/batch/reader.ts'
-import { KafkaError } from '../../../src/protocol/errors.ts'
 import type { Trace } from '../trace.ts'
 import { clusterId, hostOf, quorumPort, type SimBroker } from './broker.ts'
 import { type Damage, damageOne } from './file-damage.ts'
-import { batchesOf, ensure } from './history.ts'
+import { ensure } from './history.ts'
 import { faultOf } from './play.ts'
+import { RestartWorld, readValues, soonMs } from './restart-world.ts'
 import { topic } from './topics.ts'
-import { ClusterWorld } from './world.ts'
 
-const soonMs = 60_000
 const checkpointMs = 1000
 const partitionIds = [0, 1]
 const group = 'g'
 
-class DamageWorld extends ClusterWorld {
+class DamageWorld extends RestartWorld {
   /** The acknowledged values of each partition that nobody has deleted. */
   #expected: string[][] = [[], []]
   /** The values that a rollback, a revert or a deletion has removed. */
@@ -46,14 +41,14 @@ class DamageWorld extends ClusterWorld {
     const victim = brokers[random.below(brokers.length)]!
     const earlier = victim.disk.afterKill()
     if (random.chance(0.3)) {
-      await this.#stopAll()
+      await this.stopAll()
       await this.#startAll()
     }
     await this.#write()
     await this.#removeSome()
     const isKilled = random.chance(0.5)
-    await (isKilled ? this.#killAll() : this.#stopAll())
-    history.damagedId = victim.id
+    await (isKilled ? this.#killAll() : this.stopAll())
+    history.damagedIds.add(victim.id)
     victim.mayRefuse = true
     // As in Apache Kafka, nothing tells a static voter with a new or old disk from the real one,
     // and one of two voters can't elect a leader beside a new disk.
@@ -86,59 +81,19 @@ class DamageWorld extends ClusterWorld {
     }
   }
 
-  async #finish<T>(what: string, work: Promise<T>): Promise<T> {
-    let isOver = false
-    const end = () => {
-      isOver = true
-    }
-    work.then(end, end)
-    await this.until(soonMs, what, () => isOver)
-    return work
-  }
-
-  #shuffle(): SimBroker[] {
-    const keyed = this.brokers.map((broker) => ({ broker, key: this.random.number() }))
-    return keyed.sort((a, b) => a.key - b.key).map(({ broker }) => broker)
-  }
-
-  /** A long pause lets the session of a broker that hasn't started yet expire. */
-  #pause(): Promise<void> {
-    return this.run([0, 0, 30, 800, 5000][this.random.below(5)]!)
-  }
-
   async #startAll(): Promise<void> {
-    for (const [index, broker] of this.#shuffle().entries()) {
-      if (index > 0) await this.#pause()
+    for (const [index, broker] of this.shuffle().entries()) {
+      if (index > 0) await this.pause()
       broker.start()
     }
     const hasStarted = ({ isReady, refusal }: SimBroker) => isReady || refusal !== null
     await this.until(soonMs, 'all have started', () => this.brokers.every(hasStarted))
   }
 
-  async #stopAll(): Promise<void> {
-    for (const broker of this.#shuffle()) {
-      broker.stop(() => {})
-      await this.run(this.random.chance(0.5) ? 0 : 300)
-    }
-    await this.until(soonMs, 'all have stopped', () => this.brokers.every(({ isUp }) => !isUp))
-  }
-
   async #killAll(): Promise<void> {
     this.#isCheckpointed = this.random.chance(0.6)
     if (this.#isCheckpointed) await this.run(2 * checkpointMs)
     for (const broker of this.brokers) broker.kill()
-  }
-
-  #waitForSync(): Promise<void> {
-    const isInSync = ({ node, isReady }: SimBroker) =>
-      isReady &&
-      [...node!.image.topicsByName.values()].every(({ name, partitions }) =>
-        partitions.every(
-          ({ leader, isr, replicas }, partition) =>
-            leader > 0 && isr.length === replicas.length && node!.replicas.get(name, partition),
-        ),
-      )
-    return this.until(soonMs, 'all are in sync', () => this.brokers.every(isInSync))
   }
 
   async #createTopic(): Promise<void> {
@@ -149,10 +104,10 @@ class DamageWorld extends ClusterWorld {
       'index.interval.bytes': '100',
     }
     const wanted = { name: topic, partitions: 2, replicationFactor: brokers.length, configs }
-    const results = await this.#finish('the topic is created', createTopics(client.admin, [wanted]))
+    const results = await this.finish('the topic is created', createTopics(client.admin, [wanted]))
     ensure(results.get(topic)!.ok, 'the topic was refused')
-    await this.#finish('the producer knows the topic', client.open(topic))
-    await this.#waitForSync()
+    await this.finish('the producer knows the topic', client.open(topic))
+    await this.waitForSync()
   }
 
   async #write(): Promise<void> {
@@ -167,9 +122,9 @@ class DamageWorld extends ClusterWorld {
     }
     const offset = BigInt(this.#expected[0]!.length)
     const commit = alterGroupOffsets(client.admin, group, [{ topic, partition: 0, offset }])
-    ensure((await this.#finish('the offset is committed', commit)).ok, 'the commit failed')
+    ensure((await this.finish('the offset is committed', commit)).ok, 'the commit failed')
     this.#committed = offset
-    await this.#waitForSync()
+    await this.waitForSync()
   }
 
   /** Removes records on purpose, sometimes while a broker is down. */
@@ -185,26 +140,26 @@ class DamageWorld extends ClusterWorld {
     let kept = this.#expected.map((values) => [...values])
     const committed = this.#committed
     if (action === 'rollback' || action === 'revert') {
-      await this.#finish('the checkpoint is taken', takeCheckpoint(listSockets(), settings))
+      await this.finish('the checkpoint is taken', takeCheckpoint(listSockets(), settings))
       await this.#write()
       if (random.chance(0.5)) await this.run(2 * checkpointMs)
     }
     const mayBeAbsent = brokers.length > 2 && (action === 'rollback' || action === 'records')
     if (mayBeAbsent && random.chance(0.5)) {
       const absent = brokers[random.below(brokers.length)]!
-      await this.#finish('a broker stops', new Promise<void>((done) => absent.stop(done)))
+      await this.finish('a broker stops', new Promise<void>((done) => absent.stop(done)))
       await this.run(1000)
     }
     if (action === 'records') {
       const count = 1 + random.below(kept[0]!.length)
       const wanted = { topic, partition: 0, beforeOffset: BigInt(count) }
-      const results = await this.#finish('it deletes', deleteRecords(client.admin, [wanted]))
+      const results = await this.finish('it deletes', deleteRecords(client.admin, [wanted]))
       ensure(results.get(wanted)!.ok, 'the deletion failed')
       kept[0]!.splice(0, count)
       // Until its checkpoint, a log start offset may go back in any crash.
       await this.run(2 * checkpointMs)
     } else if (action === 'topic') {
-      await this.#finish('the topic is deleted', deleteTopics(client.admin, [topic]))
+      await this.finish('the topic is deleted', deleteTopics(client.admin, [topic]))
       await this.#createTopic()
       // A stop could leave the tombstones of the topic's commits on the damaged broker alone.
       const isReplicated = ({ node }: SimBroker) =>
@@ -213,7 +168,7 @@ class DamageWorld extends ClusterWorld {
       kept = [[], []]
     } else {
       const work = action === 'rollback' ? rollBack : revert
-      await this.#finish(`the ${action} ends`, work(listSockets(), settings))
+      await this.finish(`the ${action} ends`, work(listSockets(), settings))
     }
     this.#committed = action === 'topic' ? -1n : committed
     // A revert moves a commit past the records that it has removed.
@@ -226,7 +181,7 @@ class DamageWorld extends ClusterWorld {
   async #judgeAlone(broker: SimBroker, damage: Damage | null, outage: Outage): Promise<void> {
     await this.#startAll()
     if (broker.refusal !== null) return ensure(damage !== null, broker.refusal.message)
-    await this.#waitForSync()
+    await this.waitForSync()
     const losses = listIncidents(broker, 'loss')
     const fault = this.#compare(broker) ?? (await this.#compareCommit())
     if (damage === null) return ensure(fault === null && losses.length === 0, `${fault} ${losses}`)
@@ -256,7 +211,7 @@ class DamageWorld extends ClusterWorld {
           : partitionIds.map((id) => `/data/${topic}-${id}`)),
       )
     }
-    await this.#waitForSync()
+    await this.waitForSync()
     await this.run(1000)
     for (const broker of this.brokers) {
       const fault = this.#compare(broker, { mayKeepDeleted: hidden })
@@ -286,12 +241,12 @@ class DamageWorld extends ClusterWorld {
     const created = createTopics(this.client.admin, [
       { name: 'after', partitions: 1, replicationFactor: 1 },
     ])
-    ensure((await this.#finish('two voters commit', created)).get('after')!.ok, 'two voters fail')
+    ensure((await this.finish('two voters commit', created)).get('after')!.ok, 'two voters fail')
   }
 
   /** What docs/concepts/durability.md says: stop the broker, move the directory away, start it. */
   async #refill(broker: SimBroker, ...paths: string[]): Promise<void> {
-    await this.#finish('it stops', new Promise<void>((done) => broker.stop(done)))
+    await this.finish('it stops', new Promise<void>((done) => broker.stop(done)))
     for (const path of paths) broker.disk.removeTree(path)
     broker.refusal = null
     broker.mayRefuse = false
@@ -315,7 +270,7 @@ class DamageWorld extends ClusterWorld {
   async #readCommit(): Promise<bigint | string> {
     const wanted = new Map([[group, [{ topic, partition: 0 }]]])
     const asking = groupOffsets(this.client.admin, wanted, { timeoutMs: 5000 })
-    const found = (await this.#finish('the offset is known', asking)).get(group)!
+    const found = (await this.finish('the offset is known', asking)).get(group)!
     const result = found.ok ? found.value[0]!.result : found
     return result.ok ? result.value.offset : result.error.message
   }
@@ -343,22 +298,6 @@ function isRefusable(damage: Damage | null): boolean {
 const listIncidents = ({ node }: SimBroker, wanted: string): string[] =>
   node!.incidents.all().flatMap(({ kind, text }) => (kind === wanted ? text : []))
 
-/** What a consumer that checks checksums would get. Null if it would get an error. */
-function readValues({ node }: SimBroker, partition: number): string[] | null {
-  const log = node!.replicas.get(topic, partition)?.log
-  if (log === undefined) return null
-  try {
-    const batches = [...batchesOf(log, log.logStartOffset, log.highWatermark)]
-    if (!batches.every((batch) => isIntact(batch))) return null
-    return batches
-      .filter((batch) => baseOffsetOf(batch) >= log.logStartOffset)
-      .flatMap((batch) => [...records(batch)].map(({ value }) => Buffer.from(value!).toString()))
-  } catch (error) {
-    if (error instanceof KafkaError) return null
-    throw error
-  }
-}
-
 /** Returns null if all went well, otherwise the failure and its time. */
 export function playDamageSeed(seed: number, trace?: Trace): Promise<string | null> {
   const voters = seed % 10 === 0 ? 1 : seed % 10 === 5 ? 2 : 3
@@ -371,6 +310,7 @@ export function playDamageSeed(seed: number, trace?: Trace): Promise<string | nu
   }
   const properties = {
     'jackdaw.socket': '/run/{id}.sock',
+    'jackdaw.history.file': '/history',
     'jackdaw.checkpoint.folder': '/checkpoints',
     'offsets.topic.replication.factor': String(voters),
     'replica.high.watermark.checkpoint.interval.ms': String(checkpointMs),

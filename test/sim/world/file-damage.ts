@@ -59,7 +59,7 @@ function listTree(disk: SimDisk, path: string): string[] {
   return [path, ...disk.names(path).flatMap((name) => listTree(disk, `${path}/${name}`))]
 }
 
-function copyTree(from: SimDisk, to: SimDisk, root: string): void {
+export function copyTree(from: SimDisk, to: SimDisk, root: string): void {
   for (const path of listTree(from, root)) {
     if (from.stat(path)!.isDirectory) to.makeDirectory(path)
     else to.writeFile(path, from.readFile(path))

@@ -75,8 +75,10 @@ export class History {
   /** True if a broker has lost some or all of its records. */
   hasLostOne = false
   hasRollbacks = false
-  /** The broker whose files were damaged. The invariants don't hold for it. */
-  damagedId: number | null = null
+  /** The brokers whose files were damaged. The invariants don't hold for them. */
+  readonly damagedIds = new Set<number>()
+  /** Whether the quorum has one leader in each epoch, even among those brokers. */
+  remembersEpochs = false
 
   constructor(trace: Trace) {
     this.#trace = trace
@@ -84,7 +86,12 @@ export class History {
 
   check(broker: SimBroker): void {
     const { node } = broker
-    if (node === null || broker.id === this.damagedId) return
+    if (node === null) return
+    if (this.damagedIds.has(broker.id)) {
+      const isLeader = this.remembersEpochs && broker.isReady && node.quorum.isActive
+      if (isLeader) this.#leads('the quorum', node.quorum.leaderEpoch, broker.id)
+      return
+    }
     for (const hosted of node.replicas.all()) {
       if (!this.#isNews(hosted)) continue
       const { log, state } = hosted

@@ -41,6 +41,12 @@ export const startCommand = defineCommand({
       description: 'Restart brokers that crash, but not those that you stop or kill',
       conflicts: ['--attached'],
     },
+    {
+      flags: '--force-quorum',
+      description:
+        "If no majority of the metadata quorum can vote, go on without the brokers that aren't running, which may lose metadata",
+      conflicts: ['--attached'],
+    },
     overrideOption,
     {
       flags: '--apply <file>',

@@ -1,0 +1,43 @@
+/**
+ * If committed metadata may be lost, the partitions' logs can be ahead of it. Their leader
+ * epochs and producer IDs must not be used again, and their in-sync sets may be outdated.
+ */
+import { addRecord, type Step } from './controller-state.ts'
+import { recordVersions } from './features.ts'
+import { elrEnabled } from './image.ts'
+import { noLeader } from './partition-change.ts'
+import { record } from './records.ts'
+import { partitionRecord } from './snapshot.ts'
+
+/** Far more than a local cluster uses up, and small enough to be skipped many times. */
+const skippedEpochs = 100_000
+const skippedProducerIds = 100_000_000n
+
+/** The partitions then wait for all their replicas, and the best log leads. */
+export function distrustMetadata(step: Step): void {
+  const { image } = step
+  const versions = recordVersions(image)
+  for (const { id: topicId, partitions } of image.topicsByName.values()) {
+    for (const [partitionId, partition] of partitions.entries()) {
+      const { leader, lastKnownElr, replicas } = partition
+      const leaderEpoch = partition.leaderEpoch + skippedEpochs
+      const leaderless = elrEnabled(image) && {
+        leader: noLeader,
+        isr: [],
+        elr: [],
+        lastKnownElr: [leader === noLeader ? (lastKnownElr[0] ?? replicas[0]!) : leader],
+      }
+      const distrusted = {
+        ...partition,
+        ...leaderless,
+        leaderEpoch,
+        partitionEpoch: partition.partitionEpoch + skippedEpochs,
+        cleanSinceEpoch: leaderEpoch,
+        lastInSync: undefined,
+      }
+      addRecord(step, partitionRecord({ topicId, partitionId }, distrusted, versions))
+    }
+  }
+  const nextProducerId = image.nextProducerId + skippedProducerIds
+  addRecord(step, record('producerIds', 0, { brokerId: -1, brokerEpoch: -1n, nextProducerId }))
+}
