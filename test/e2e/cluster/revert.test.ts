@@ -207,6 +207,19 @@ test('an open transaction is aborted, and an idempotent producer continues its s
   expect(await read('seeded')).toEqual(['0 a', '1 b', '2 c', '3 d', '7 new'])
 })
 
+test('a revert names a producer whose open transaction has only offsets', async () => {
+  const { kafka, client, session } = await begin()
+  const producer = client.producer({ transactionalId: 't' })
+  await producer.connect()
+  await kafka.checkpoint()
+  const transaction = await producer.transaction()
+  const topics = [{ topic: 'seeded', partitions: [{ partition: 0, offset: '1' }] }]
+  await transaction.sendOffsets({ consumerGroupId: 'processor', topics })
+  const { stderr } = await session.sh('jackdaw revert')
+  expect(stderr).toContain('transactional ID "t" (client "kafkajs")')
+  await producer.disconnect()
+})
+
 test.each(['revert', 'rollback'] as const)('a %s lets a processor commit first', async (reset) => {
   const { kafka, client, read } = await begin()
   await kafka.checkpoint()
