@@ -4,6 +4,7 @@ import { playLogsSeed } from './logs/logs-play.ts'
 import { playRaftSeed } from './raft-play.ts'
 import type { Trace } from './trace.ts'
 import { playDamageSeed } from './world/damage-play.ts'
+import { playDisastersSeed } from './world/disasters-play.ts'
 import { playHandoversSeed } from './world/handovers-play.ts'
 import { playOffsetsSeed } from './world/offsets-play.ts'
 import { playOutagesSeed } from './world/outages-play.ts'
@@ -26,6 +27,7 @@ export type Sim =
   | 'replicas'
   | 'handovers'
   | 'damage'
+  | 'disasters'
 
 type Play = (seed: number, trace?: Trace) => string | null | Promise<string | null>
 
@@ -56,4 +58,6 @@ export const plays: Record<Sim, Play> = {
   handovers: playHandoversSeed,
   /** Whole brokers, one of which has a damaged file after a full outage. */
   damage: playDamageSeed,
+  /** Whole brokers after many elections, with any damage on any number of them. */
+  disasters: playDisastersSeed,
 }

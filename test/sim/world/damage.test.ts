@@ -1,11 +1,11 @@
 /**
- * One broker's files are damaged after a full outage. `JACKDAW_WORLDS` sets the number of seeds,
+ * Files are damaged after a full outage. `JACKDAW_WORLDS` sets the number of seeds,
  * `JACKDAW_SEED` the first one.
  */
 import { expect, test } from 'vitest'
 import { loadPlays } from '../plant.ts'
 
-const { damage: playDamageSeed } = await loadPlays()
+const { damage: playDamageSeed, disasters: playDisastersSeed } = await loadPlays()
 
 const seeds = Number(process.env.JACKDAW_WORLDS ?? 30)
 const first = Number(process.env.JACKDAW_SEED ?? 1)
@@ -14,5 +14,13 @@ test.each(Array.from({ length: seeds }, (_, i) => first + i))(
   'three brokers survive a damaged file, and one broker reports the loss (seed %i)',
   async (seed) => {
     expect(await playDamageSeed(seed)).toBeNull()
+  },
+)
+
+// Every fifth seed, to reach the random plots.
+test.each(Array.from({ length: Math.ceil(seeds * 0.6) }, (_, i) => first + 5 * i))(
+  'after any damage the cluster starts, and has all records or reports the loss (seed %i)',
+  async (seed) => {
+    expect(await playDisastersSeed(seed)).toBeNull()
   },
 )
