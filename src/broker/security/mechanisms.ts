@@ -131,7 +131,7 @@ export function loginOf(mechanism: string, configs: ListenerConfigs): JaasEntry 
   throw invalid(`${name} has another login module than ${module}`)
 }
 
-/** Throws INVALID_CONFIG for a class that gives this node's own login other credentials. */
+/** Throws INVALID_CONFIG for a custom login callback handler. */
 export function ensureLoginHandler(mechanism: string, configs: ListenerConfigs): void {
   const name = 'sasl.login.callback.handler.class'
   const handlerClass = configs.own(name) ?? null

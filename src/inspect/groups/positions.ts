@@ -55,7 +55,7 @@ export type ProgressOptions = {
   readonly timeoutMs?: number | undefined
   /** Limits each list of each broker. */
   readonly rangesMax?: number | undefined
-  /** Gets the lists of only this group. */
+  /** Fetch offset ranges for this group only. */
   readonly rangesOf?: string | null | undefined
 }
 

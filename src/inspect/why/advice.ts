@@ -11,7 +11,7 @@ const readingActions = ['--describe', '--list', 'describe', 'list', 'archived', 
 export const isReading = ([name = '', action = '']: readonly string[]): boolean =>
   readingCommands.includes(name) || readingActions.includes(action)
 
-/** By a command's name and action, or by its action alone. Other changes can be undone. */
+/** Warnings for irreversible commands, keyed by command and action, or by the action alone. */
 const losses: Readonly<Record<string, string>> = {
   forceTerminateTransaction:
     'The command below aborts the transaction, which discards its records, and fences its producer, which may crash.',

@@ -52,7 +52,7 @@ export class ClosedLogs {
   readonly #directory: string
   readonly #logs: Content['logs']
 
-  /** Null if there is no file of the stop at this broker epoch. */
+  /** Null unless a clean shutdown in this epoch wrote the file. */
   static read(disk: Disk, directory: string, brokerEpoch: bigint): ClosedLogs | null {
     const path = `${directory}/${closedLogsFile}`
     // A broker that stops before it is registered has no epoch to tell the stop by.

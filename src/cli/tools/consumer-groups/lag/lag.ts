@@ -49,7 +49,7 @@ export async function lag(request: Run): Promise<number> {
   machine.stdout.write(shown(measurement, request))
   const violations = listViolations(measurement, limits, request)
   const gaps = listGaps(measurement)
-  // Metrics have no place for a sentence.
+  // Prometheus output can't include explanatory sentences.
   const isMetrics = options.text('output') === 'prometheus'
   const notes = isMetrics ? formatWarnings(groups) : []
   warn([...violations, ...gaps, ...notes], machine)

@@ -107,7 +107,7 @@ function formatLabels(labels: Record<string, string>): string {
 const escaped = (text: string) =>
   text.replaceAll('\\', '\\\\').replaceAll('"', '\\"').replaceAll('\n', '\\n')
 
-/** Only if there is a share group whose brokers tell. */
+/** The delivery metrics of share groups. Empty unless a broker reports them. */
 function deliveryMetrics({ groups }: LagReport): Metric[] {
   const told = groups.filter(({ deliveries }) => deliveries?.isKnown)
   if (told.length === 0) return []
