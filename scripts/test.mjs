@@ -1,4 +1,4 @@
-// node scripts/test.mjs LEVEL [vitest's arguments]: runs the tests of a level (test/support/level.ts).
+// Runs the tests of a level (see test/support/level.ts). Further arguments go to vitest.
 import { spawnSync } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 
