@@ -115,6 +115,10 @@ const orderings = {
 /** A number or a quoted text, then `and` or `or`. */
 const unfinished = /^(?:[-+]?\d[\d.]*|"[^"]*"|'[^']*')\s+(and|or|&&|\|\|)(?:\s+(.*))?$/is
 
+/** A further condition on a JSON field, in a syntax that we lack. */
+const strayCondition =
+  /(?:\s(?:and|or)\b|[&|,;])(?:[\s(!]|not\b){0,20}(?:\$\.[a-z_]|\.[\w-]+\s*[=!<>~])/i
+
 /** Refuses values that can only be mistakes, and that would otherwise be compared as text. */
 function validateValue({ field, operator, wanted, isQuoted }: Comparison, { name }: Given): void {
   const [, joiner, rest = ''] = (isQuoted ? null : unfinished.exec(wanted)) ?? []
@@ -123,6 +127,13 @@ function validateValue({ field, operator, wanted, isQuoted }: Comparison, { name
     throw new ConditionError(
       `${name} needs a complete comparison after "${joiner}", such as $.status<300` +
         `${rest === '' ? '' : `, not "${rest}"`}; to compare with the whole text, put it in double quotes`,
+    )
+  }
+  const stray = wanted.search(strayCondition)
+  if (stray >= 0 && !isQuoted) {
+    throw new ConditionError(
+      `${name} can't read "${wanted.slice(stray).trim()}" as a further comparison, such as "and $.ok!=true"` +
+        '; to compare with the whole text, put it in double quotes',
     )
   }
   if (['partition', 'offset'].includes(field) && !numeric.test(wanted)) {

@@ -86,6 +86,8 @@ test.each([
   ['consume shop -e --key bob --sample 0.0000000001%', /drew none of them/, 6],
   ['consume aborted -e', /read_committed leaves out/, 1],
   ["find shop '$.stauts==500'", /did you mean \$.status\?/, 3],
+  ['find shop status=500', /no record contains the text "status=500"/, 3],
+  ["find shop '.status == 500'", /some meet it as a condition/, 3],
   ["find shop '($.status=404 or $.status=403)'", /none matches \$.status=404\n.*403/, 5],
   ['find shop alice --from 1h', /shop has no records within --from 1h/, 3],
 ])('%s says why it prints nothing, and what does', async (line, reason, count) => {

@@ -10,6 +10,7 @@ import { type MatchEvents, searchMatches } from '../../../inspect/messages/searc
 import type { MessageQuery } from '../../../inspect/messages/types.ts'
 import type { RecordDecoder } from '../../../record-json/record-view.ts'
 import { parseWhere } from '../../../record-json/where.ts'
+import { ConditionError } from '../../../record-json/where-syntax.ts'
 import { type Advice, formatFilters, repeatOptions } from '../../formatters/advice.ts'
 
 const sampledRecords = 1000
@@ -30,6 +31,19 @@ interface Given {
   readonly signal: AbortSignal
 }
 
+/** The condition that a search text such as `status=500` may stand for, if it's a valid one. */
+function listMeantConditions(text: string | undefined, now: number): string[] {
+  if (text === undefined || !/[=<>~]/.test(text)) return []
+  const condition = text.replace(/^(\$?\.)?/, '$$.')
+  try {
+    parseWhere(condition, { now, name: '--where' })
+    return [condition]
+  } catch (error) {
+    if (error instanceof ConditionError) return []
+    throw error
+  }
+}
+
 /** Null if the conditions aren't the reason. */
 export async function explainNoMatch(
   cluster: Cluster,
@@ -38,16 +52,24 @@ export async function explainNoMatch(
 ): Promise<Advice | null> {
   const { topic, since, until } = query
   const now = cluster.settings.host.clock.now()
-  const filters = (filter.where ?? []).map((text) => ({
+  const toFilter = (text: string) => ({
     option: 'where' as const,
     values: [text],
     test: parseWhere(text, { now, name: '--where' }),
-  }))
+  })
+  const filters = (filter.where ?? []).map(toFilter)
   const tally = new FilterTally(filters, now)
+  const meant = listMeantConditions(filter.text, now).map(toFilter)
+  const meantTally = new FilterTally([...filters, ...meant], now)
+  let isMeantFound = false
   const onMatches: MatchEvents['onMatches'] = async (matches) => {
-    for (const match of matches) tally.accepts(await decoder.decode(recordOf(topic, match)))
+    for (const match of matches) {
+      const record = await decoder.decode(recordOf(topic, match))
+      tally.accepts(record)
+      isMeantFound ||= meant.length > 0 && meantTally.accepts(record)
+    }
   }
-  const limit = filters.length === 0 ? 1 : sampledRecords
+  const limit = filters.length + meant.length === 0 ? 1 : sampledRecords
   const sample = { ...query, from: 'newest', limit, allowsUnorderedTimes: true } as const
   const { why, progress } = await searchMatches(cluster, sample, { onMatches, signal })
   if (why === 'stopped') return null
@@ -82,6 +104,13 @@ export async function explainNoMatch(
     return {
       reasons: [`${topic} has no records within ${period.join(' ')}`],
       next: { purpose: 'To search all records', words: buildSearch(filters, []) },
+    }
+  }
+  if (isMeantFound) {
+    const flags = [...repeat({ key: filter.key }), ...formatFilters([...filters, ...meant])]
+    return {
+      reasons: [`no record contains the text "${filter.text}", but some meet it as a condition`],
+      next: { purpose: 'To search with that', words: buildFind([...flags, ...period]) },
     }
   }
   const diagnosis = tally.diagnose()
