@@ -168,6 +168,7 @@ export function adviseCsv(key: KeySource, table: Table | null): string {
 const singleColumnLinesMin = 20
 
 function readCsv({ format, key }: Request, sample: Sample): Reading | null {
+  refuseArchive(sample)
   const table = findTable(readLines(sample), format === 'tsv' ? { delimiter: '\t' } : {})
   const rowsMin = (table?.header.length ?? 0) > 1 ? 1 : singleColumnLinesMin
   const isCertain = sample.isComplete || sample.bytes.length >= tableBytesMax
@@ -179,8 +180,30 @@ function readCsv({ format, key }: Request, sample: Sample): Reading | null {
   const skipped = `The header is on line ${table.headerLine}, and the lines above it were skipped.`
   return {
     ...reading,
-    doubt: doubtHeader(table),
+    doubt: doubtDelimiter(table, sample) ?? doubtHeader(table),
     surprise: table.titleCount > 0 ? skipped : undefined,
+  }
+}
+
+function refuseArchive({ bytes }: Sample): void {
+  const start = bytes.toString('hex', 0, 4)
+  if (start.startsWith('1f8b'))
+    throw rejectWithAdvice('The input is compressed with gzip', 'Pipe it through gunzip first.')
+  if (start === '504b0304') {
+    throw rejectWithAdvice(
+      'The input is a ZIP archive or a spreadsheet',
+      'Unpack it, or export the sheet as CSV.',
+    )
+  }
+}
+
+function doubtDelimiter({ header }: Table, sample: Sample): Doubt | undefined {
+  if (header.length > 1 || findClearTable(sample) === null) return undefined
+  return {
+    kind: 'separator',
+    problem: 'the input has no tabs, so each line becomes one field, but it looks like CSV',
+    advice: 'Use --input csv to split it into columns.',
+    isOnlyWarning: true,
   }
 }
 

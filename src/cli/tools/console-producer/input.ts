@@ -7,7 +7,7 @@ import type { Input } from '../../../host/stdio.ts'
 import { AdvisedInputError } from '../../../record-input/input-error.ts'
 import { limitJsonBytes, rejectLongInput } from '../../../record-input/limits.ts'
 import { RecordPacker } from '../../../record-input/packed-records.ts'
-import { chooseReading, type Reading } from '../../../record-input/reading.ts'
+import { chooseReading, type Reading, type Request } from '../../../record-input/reading.ts'
 import type { Invocation } from '../../run/invocation.ts'
 import type { GivenValue } from './given-values.ts'
 import type { ProducePlan } from './plan.ts'
@@ -82,7 +82,7 @@ export class InputReader {
       const bytes = Buffer.concat(head.chunks, Math.min(size, wanted))
       const isAll = size <= wanted
       const isComplete = isAll && (head.isComplete || size > documentBytesMax)
-      const fallback = request.format === 'auto' ? adviseFallback(bytes) : undefined
+      const fallback = request.format === 'auto' ? adviseFallback(bytes, request) : undefined
       try {
         const reading = chooseReading(request, { bytes, isComplete, isFile: ahead.sizeBytes > 0 })
         if (reading !== null) return { reading, head, fallback }
@@ -156,8 +156,12 @@ function measureOpenItem(bytes: Buffer): number {
 }
 
 /** `--input plain` would cut JSON that spans lines into pieces. */
-function adviseFallback(sample: Buffer): string {
-  const spansLines = /^\s*([[{].*[[{,]|[[{])[ \t]*[\r\n]/.test(sample.toString('latin1', 0, 4096))
+function adviseFallback(sample: Buffer, { key }: Request): string {
+  if (key.kind === 'field')
+    return 'Correct the JSON. --key-field needs a JSON object in each record.'
+  const start = sample.toString('latin1', 0, 4096)
+  const isRow = /^\s*\{.*\},[ \t]*[\r\n]+\{/.test(start)
+  const spansLines = !isRow && /^\s*([[{].*[[{,]|[[{])[ \t]*[\r\n]/.test(start)
   return spansLines
     ? 'Correct the JSON, or use --input file to write the input as one record.'
     : 'To write the input as it is, use --input plain (a record per line) or --input file (one record).'

@@ -1,4 +1,5 @@
 /** What `produce` says about its input, and what happens if you follow its advice. */
+import { gzipSync } from 'node:zlib'
 import { describe, expect, test } from 'vitest'
 import { type Stored, useProducer } from './harness.ts'
 
@@ -222,6 +223,19 @@ test.each<[string, string, string | Buffer, string, Advice[]]>([
       ],
     ],
   ],
+  [
+    'objects that end with a comma',
+    '',
+    '{"id":1},\n{"id":2},\n',
+    'Line 1',
+    [
+      ['--input plain', '--input plain', ['{"id":1},', '{"id":2},']],
+      ['--input file', '--input file', ['{"id":1},\n{"id":2},\n']],
+    ],
+  ],
+  ['a key field of invalid JSON', '--key-field a', '{"a":NaN}\n{"a":2}\n', 'Correct the JSON', []],
+  ['compressed CSV', '--input csv', gzipSync(csv), 'gunzip', []],
+  ['a spreadsheet', '--input csv', 'PK\x03\x04\x14\0', 'spreadsheet', []],
   ['a row with too many fields', '--input csv', `${csv}\nr3,a,b\n`, 'Line 6 has 3 fields', []],
   ['a row with too few fields', '--input csv', `${csv}r3\n`, 'Line 5 has 1 field,', []],
   ['a quote that is never closed', '--input csv', `${csv}r3,"a\nr4,b\n`, 'Line 5 opens', []],
@@ -253,6 +267,13 @@ test.each<[string, string, string, string[], Advice]>([
     '{"id":0}\n{"id":1}{"id":2}\n',
     ['{"id":0}', ...ids],
     ['--input plain', '--input plain', ['{"id":0}', ids.join('')]],
+  ],
+  [
+    'CSV that is read as TSV',
+    '--input tsv',
+    'a,b\nx,y\n',
+    ['{"a,b":"x,y"}'],
+    ['--input csv', '--input csv', ['{"a":"x","b":"y"}']],
   ],
   ['a setting that looks like a record', '', setting, ['theme → dark'], asValue(setting)],
   [
