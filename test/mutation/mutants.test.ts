@@ -32,7 +32,7 @@ test('instrumented code behaves like the source with only the active mutant in i
 })
 
 test('a guard that has only been false is listed as never true, and counted for its area', () => {
-  const mutants = listMutants('src/raft/a.ts', 'if (isStale) return')
+  const mutants = listMutants('src/raft/a.ts', 'if (isStale) drop()')
   const [forcedTrue, forcedFalse] = mutants
   const lines = describeUntaken(mutants, [{ hits: new Set([`${forcedTrue!.id} test-1`]) }])
   expect(lines.filter((line) => !line.startsWith('0 of 0'))).toEqual([
