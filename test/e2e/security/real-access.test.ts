@@ -98,9 +98,9 @@ describe.skipIf(!hasSshd)('a bastion', () => {
     const sshd = await addBastion(`PermitOpen ${address}`)
     wrapSsh(folder, '')
     await run(
-      `jackdaw clusters add two 127.0.0.1:${closed},${address} --replace --ssh ${sshd.destination}`,
+      `jackdaw clusters add far 127.0.0.1:${closed},${address} --replace --ssh ${sshd.destination}`,
     )
-    expect(await run('jackdaw topics --list --cluster two')).toContain('orders')
+    expect(await run('jackdaw topics --list --cluster far')).toContain('orders')
   })
 
   test("commands that start the user's master at once leave no ssh that never expires", async () => {
