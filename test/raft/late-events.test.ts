@@ -4,12 +4,14 @@ import type { RaftRequest } from '../../src/raft/messages.ts'
 import {
   answerVote,
   campaign,
+  emptyFetchResponse,
   establishedLeader,
   fetchFrom,
   follower,
   key,
   node,
   play,
+  receive,
   sent,
 } from './nodes.ts'
 
@@ -47,6 +49,7 @@ test.each([
 })
 
 const begin = { kind: 'begin-epoch', epoch: 7, voter: key(3), leaderId: 2 } as const
+const beginResponse = { kind: 'begin-epoch', error: 'NONE', epoch: 6, leaderId: 3 } as const
 const end = { kind: 'end-epoch', epoch: 7, leaderId: 2, successors: [key(1)] } as const
 const vote = {
   kind: 'vote',
@@ -120,3 +123,89 @@ test.each([
     expect(core.highWatermark).toBe(expected)
   },
 )
+
+test('a leader that learns of a newer epoch from a response fails its waiting fetches', () => {
+  const core = establishedLeader()
+  fetchFrom(core, 1, { waitMs: 200 })
+  const response = {
+    ...beginResponse,
+    error: 'FENCED_LEADER_EPOCH',
+    epoch: 7,
+    leaderId: 2,
+  } as const
+  const effects = play(core, { kind: 'response', from: 2, request: begin, response })
+  expect(effects.filter(({ kind }) => kind === 'answer')).toMatchObject([
+    { requestId: 1, response: { error: 'FENCED_LEADER_EPOCH' } },
+  ])
+  expect(core).toMatchObject({ role: 'follower', epoch: 7, leaderId: 2 })
+})
+
+test.each([
+  ['of this epoch ends the announcements to its sender', 6, [1]],
+  ['of an earlier epoch acknowledges nothing', 5, [1, 2]],
+])('a response to a BeginQuorumEpoch request %s', (_, epoch, ids) => {
+  const { core } = campaign('leader')
+  play(core, { kind: 'response', from: 2, request: { ...begin, epoch }, response: beginResponse })
+  const effects = play(core, { kind: 'timeout', timer: 'begin-epoch' })
+  expect(effects.flatMap((effect) => (effect.kind === 'send' ? effect.to : []))).toEqual(ids)
+})
+
+test.each([
+  ['an append', { kind: 'appended', endOffset: 12n }, 12n],
+  ['a flush', { kind: 'flushed', endOffset: 12n }, 11n],
+  ['a second request to resign', { kind: 'resign' }, 11n],
+] as const)('%s after a resignation commits and sends nothing', (_, event, endOffset) => {
+  const core = establishedLeader()
+  play(core, { kind: 'resign' })
+  expect(play(core, event)).toEqual([])
+  expect(core).toMatchObject({ role: 'resigned', highWatermark: 11n, log: { endOffset } })
+})
+
+test('a resigned leader follows nobody in its own epoch, and anybody in a newer one', () => {
+  const core = establishedLeader()
+  play(core, { kind: 'resign' })
+  receive(core, { ...begin, epoch: 6 })
+  expect(core).toMatchObject({ role: 'resigned', epoch: 6 })
+  receive(core, begin)
+  expect(core).toMatchObject({ role: 'follower', epoch: 7, leaderId: 2 })
+})
+
+test.each([
+  ['a response that names it', 'response', 'unattached'],
+  ['its own announcement', 'announcement', 'follower'],
+])('a voter that gave up its leader only returns to it on its word: %s', (_, news, role) => {
+  const core = follower(3)
+  play(core, { kind: 'peer-disconnected', id: 1 })
+  const response = { ...emptyFetchResponse, error: 'NOT_LEADER_OR_FOLLOWER' } as const
+  const request = sent(play(node(3), { kind: 'started' }))[0]!
+  if (news === 'response') play(core, { kind: 'response', from: 2, request, response })
+  else receive(core, { ...begin, epoch: 5, leaderId: 1 })
+  expect(core.role).toBe(role)
+})
+
+test('a follower stops rather than accept a second leader of its epoch', () => {
+  const second = { ...begin, epoch: 5, leaderId: 2 }
+  expect(() => receive(follower(3), second)).toThrow('an epoch has one leader')
+})
+
+test.each([
+  ['its leader makes the first successor stand', 3, { leaderId: 1 }, 'prospective', 5],
+  ['a newer leader makes the first successor stand', 3, { epoch: 7 }, 'prospective', 7],
+  ["its leader doesn't make an observer stand", 4, { leaderId: 1 }, 'follower', 5],
+  ["a node that isn't its leader changes nothing", 3, { leaderId: 3 }, 'follower', 5],
+])('the resignation of %s', (_, id, fields, role, epoch) => {
+  const core = follower(id)
+  receive(core, { ...end, epoch: 5, successors: [key(id)], ...fields })
+  expect(core).toMatchObject({ role, epoch })
+})
+
+test.each([
+  [3n, 10n, [2, 1]],
+  [10n, 3n, [1, 2]],
+])('with followers at %i and %i, a leader that resigns prefers %j', (first, second, ids) => {
+  const { core } = campaign('leader')
+  fetchFrom(core, 1, { fetchOffset: first, lastFetchedEpoch: 5 })
+  fetchFrom(core, 2, { fetchOffset: second, lastFetchedEpoch: 5 })
+  const request = { kind: 'end-epoch', successors: ids.map(key) }
+  expect(sent(play(core, { kind: 'resign' }))).toMatchObject([request, request])
+})

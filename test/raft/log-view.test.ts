@@ -2,9 +2,11 @@ import { expect, test } from 'vitest'
 import {
   extendView,
   type LogView,
+  lastEpoch,
   positionOf,
   raiseViewStart,
   resetView,
+  truncateView,
 } from '../../src/raft/log-view.ts'
 
 /** Epoch 2 has offsets 0 to 9, epoch 4 has 10 to 19, and epoch 6 has 20 to 29. */
@@ -26,6 +28,8 @@ const changes = {
 test.each([
   ['whole', 0n, 0, 'valid'],
   ['whole', 5n, 0, 'diverging at 0'],
+  // An empty log has no last epoch.
+  ['whole', 0n, 3, 'diverging at 10'],
   ['whole', 10n, 2, 'valid'],
   ['whole', 11n, 2, 'diverging at 10'],
   ['whole', 8n, 3, 'diverging at 10'],
@@ -61,4 +65,15 @@ test.each([
     expected,
   )
   expect(log.startOffset).toBe(startOffset)
+})
+
+test.each([
+  [21n, 6],
+  [20n, 4],
+  [10n, 2],
+  [0n, 0],
+])('a log that is truncated to %i ends in epoch %i', (offset, epoch) => {
+  const log = createLog()
+  truncateView(log, offset)
+  expect([log.endOffset, lastEpoch(log)]).toEqual([offset, epoch])
 })

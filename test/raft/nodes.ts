@@ -10,7 +10,7 @@ export const voters = [1, 2, 3].map((id) => ({ ...key(id), endpoints: [], kraftV
 export const epoch = 5
 
 /** A voter in epoch 5, which node 1 leads. */
-export function node(id: number): RaftNode {
+export function node(id: number, options: Partial<Parameters<typeof newNode>[0]> = {}): RaftNode {
   return newNode({
     key: key(id),
     voterSets: [{ offset: 0n, kraftVersion: 1, voters }],
@@ -25,35 +25,47 @@ export function node(id: number): RaftNode {
     state: { leaderId: 1, leaderEpoch: epoch, votedFor: null },
     highWatermark: 10n,
     seed: 1,
+    ...options,
   })
 }
 
 export const play = (core: RaftNode, event: RaftEvent): RaftEffect[] => step(core, event, 1000)
 export const sent = (effects: readonly RaftEffect[]): RaftRequest[] =>
   effects.flatMap((each) => (each.kind === 'send' ? [each.request] : []))
+export const listTimers = (effects: readonly RaftEffect[]) =>
+  effects.flatMap((effect) => (effect.kind === 'arm' ? effect.timer : []))
+export const receive = (core: RaftNode, request: RaftRequest): RaftEffect[] =>
+  play(core, { kind: 'request', requestId: 7, request })
+
+/** Node 1's response to a fetch for which it has nothing new. */
+export const emptyFetchResponse = {
+  kind: 'fetch',
+  error: 'NONE',
+  epoch,
+  leaderId: 1,
+  highWatermark: 10n,
+  startOffset: 0n,
+  diverging: null,
+  snapshotId: null,
+  records: null,
+} as const
 
 /** A follower of node 1. Node 1 has answered its first fetch. */
 export function follower(id: number): RaftNode {
   const core = node(id)
   const [fetch] = sent(play(core, { kind: 'started' }))
-  const response = {
-    kind: 'fetch',
-    error: 'NONE',
-    epoch,
-    leaderId: 1,
-    highWatermark: 10n,
-    startOffset: 0n,
-    diverging: null,
-    snapshotId: null,
-    records: null,
-  } as const
   expect(fetch).toMatchObject({ kind: 'fetch' })
-  play(core, { kind: 'response', from: 1, request: fetch!, response })
+  play(core, { kind: 'response', from: 1, request: fetch!, response: emptyFetchResponse })
   expect(core.role).toBe('follower')
   return core
 }
 
-export function answerVote(core: RaftNode, request: RaftRequest, granted: boolean): RaftEffect[] {
+export function answerVote(
+  core: RaftNode,
+  request: RaftRequest,
+  granted: boolean,
+  from = 2,
+): RaftEffect[] {
   const response = {
     kind: 'vote',
     error: 'NONE',
@@ -61,7 +73,7 @@ export function answerVote(core: RaftNode, request: RaftRequest, granted: boolea
     leaderId: -1,
     granted,
   } as const
-  return play(core, { kind: 'response', from: 2, request, response })
+  return play(core, { kind: 'response', from, request, response })
 }
 
 /** Node 3 on its way to leading epoch 6, and the last request that it sent. */

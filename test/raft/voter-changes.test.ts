@@ -4,7 +4,18 @@ import type { RaftEffect } from '../../src/raft/messages.ts'
 import type { RaftNode } from '../../src/raft/node.ts'
 import { truncateVoters, votersBelow } from '../../src/raft/voter-history.ts'
 import type { VoterChange } from '../../src/raft/voters.ts'
-import { campaign, establishedLeader, fetchFrom, follower, key, play, voters } from './nodes.ts'
+import {
+  answerVote,
+  campaign,
+  establishedLeader,
+  fetchFrom,
+  follower,
+  key,
+  node,
+  play,
+  sent,
+  voters,
+} from './nodes.ts'
 
 const voter = (id: number, fields = {}) => ({ ...voters[0]!, ...key(id), ...fields })
 const add = (id: number, fields = {}): VoterChange => ({ kind: 'add', voter: voter(id, fields) })
@@ -122,4 +133,65 @@ test.each([
   expect(votersBelow(history, offset).voters).toHaveLength(count)
   truncateVoters(history, offset)
   expect(history.voters).toHaveLength(count)
+})
+
+/** Has the leader append a record at offset 11, and then a change of the voters at 12. */
+function appendChange(core: RaftNode, change: VoterChange, after: typeof voters): RaftEffect[] {
+  play(core, { kind: 'appended', endOffset: 12n })
+  ask(core, change)
+  const voterSet = { offset: 12n, kraftVersion: 1, voters: after }
+  return play(core, { kind: 'voters-appended', voterSet, endOffset: 13n })
+}
+
+test('a leader that removes itself answers and resigns only once that record is committed', () => {
+  const core = lead()
+  appendChange(core, remove(3), [voter(1), voter(2)])
+  play(core, { kind: 'flushed', endOffset: 13n })
+  const reach = (fetchOffset: bigint, ids: number[]) => {
+    const answers = listAnswers(ids.flatMap((id) => fetchFrom(core, id, { fetchOffset })))
+    return [core.highWatermark, core.role, answers]
+  }
+  expect(reach(12n, [1, 2])).toEqual([12n, 'leader', []])
+  // The leader's own copy no longer counts.
+  expect(reach(13n, [1])).toEqual([12n, 'leader', []])
+  expect(reach(13n, [2])).toEqual([13n, 'resigned', ['NONE']])
+})
+
+test('after a change, a leader announces itself to the voters that have never fetched', () => {
+  const core = lead()
+  const response = { kind: 'begin-epoch', error: 'NONE', epoch: 6, leaderId: 3 } as const
+  const request = { kind: 'begin-epoch', epoch: 6, voter: key(1), leaderId: 3 } as const
+  play(core, { kind: 'response', from: 1, request, response })
+  expect(sent(appendChange(core, add(4), [...voters, voter(4)]))).toEqual([request])
+})
+
+test('voters that are appended after a resignation count, because they are in the log', () => {
+  const core = lead()
+  ask(core, remove(1))
+  resign(core)
+  const voterSet = { offset: 11n, kraftVersion: 1, voters: voters.slice(1) }
+  expect(play(core, { kind: 'voters-appended', voterSet, endOffset: 12n })).toEqual([])
+  expect(core).toMatchObject({ voters: voterSet.voters, log: { endOffset: 12n } })
+})
+
+/** Node 3, whose last record, at offset 9, removes it from the voters. */
+function createRemovedVoter(highWatermark: bigint): RaftNode {
+  const voterSets = [
+    { offset: 0n, kraftVersion: 1, voters },
+    { offset: 9n, kraftVersion: 1, voters: voters.slice(0, 2) },
+  ]
+  const core = node(3, { voterSets, highWatermark })
+  play(core, { kind: 'started' })
+  return core
+}
+
+test("a voter stands until its removal is committed, but doesn't count its own vote", () => {
+  const timeout = { kind: 'timeout', timer: 'fetch' } as const
+  expect(sent(play(createRemovedVoter(10n), timeout))).toEqual([])
+  const core = createRemovedVoter(9n)
+  const [request] = sent(play(core, timeout))
+  answerVote(core, request!, true, 2)
+  expect(core.role).toBe('prospective')
+  answerVote(core, request!, true, 1)
+  expect(core.role).toBe('candidate')
 })
