@@ -27,10 +27,12 @@ const slowVariants: Readonly<Record<string, RegExp>> = {
   'e2e/interop/data-directory-transactions': /'apache' aborts/,
   'e2e/interop/kafka-versions': /3\.9/,
   'e2e/interop/revert-clients': /Java, classic protocol|Kafka Streams|aiokafka|sarama/,
-  'e2e/operations/drill': /the pair '(outbox|replay|reset-to-latest)'|is expanded with other fields/,
+  'e2e/operations/drill':
+    /the pair '(outbox|replay|reset-to-latest)'|is expanded with other fields/,
   'e2e/operations/drill-snapshots':
     /the change "(avro-union|avro-default|dead-letter)"|another partitioner|the snapshot avro/,
-  'e2e/operations/graduate': /a kill of the|three brokers move|a move is limited|settings that protect/,
+  'e2e/operations/graduate':
+    /a kill of the|three brokers move|a move is limited|settings that protect/,
   'e2e/registry/schema-clients': /confluentinc-schemaregistry|franz-go-sr/,
   'e2e/security/production-logins': /a steady identity/,
   'e2e/security/real-access': /partitioner=(murmur2|fnv1a)|repeats its first page/,
