@@ -4,7 +4,11 @@
  */
 import { plural } from '../../../base/format.ts'
 import type { Cluster } from '../../../client/cluster.ts'
-import { type FilterOption, FilterTally } from '../../../inspect/messages/filter-tally.ts'
+import {
+  type Filter,
+  type FilterOption,
+  FilterTally,
+} from '../../../inspect/messages/filter-tally.ts'
 import { recordOf } from '../../../inspect/messages/scan.ts'
 import { type MatchEvents, searchMatches } from '../../../inspect/messages/search.ts'
 import type { MessageQuery } from '../../../inspect/messages/types.ts'
@@ -31,13 +35,17 @@ interface Given {
   readonly signal: AbortSignal
 }
 
+const toFilter = (text: string, now: number): Filter => ({
+  option: 'where',
+  values: [text],
+  test: parseWhere(text, { now, name: '--where' }),
+})
+
 /** The condition that a search text such as `status=500` may stand for, if it's a valid one. */
-function listMeantConditions(text: string | undefined, now: number): string[] {
+function listMeantFilters(text: string | undefined, now: number): Filter[] {
   if (text === undefined || !/[=<>~]/.test(text)) return []
-  const condition = text.replace(/^(\$?\.)?/, '$$.')
   try {
-    parseWhere(condition, { now, name: '--where' })
-    return [condition]
+    return [toFilter(text.replace(/^(\$?\.)?/, '$$.'), now)]
   } catch (error) {
     if (error instanceof ConditionError) return []
     throw error
@@ -52,21 +60,14 @@ export async function explainNoMatch(
 ): Promise<Advice | null> {
   const { topic, since, until } = query
   const now = cluster.settings.host.clock.now()
-  const toFilter = (text: string) => ({
-    option: 'where' as const,
-    values: [text],
-    test: parseWhere(text, { now, name: '--where' }),
-  })
-  const filters = (filter.where ?? []).map(toFilter)
+  const filters = (filter.where ?? []).map((text) => toFilter(text, now))
   const tally = new FilterTally(filters, now)
-  const meant = listMeantConditions(filter.text, now).map(toFilter)
-  const meantTally = new FilterTally([...filters, ...meant], now)
+  const meant = listMeantFilters(filter.text, now)
   let isMeantFound = false
   const onMatches: MatchEvents['onMatches'] = async (matches) => {
     for (const match of matches) {
       const record = await decoder.decode(recordOf(topic, match))
-      tally.accepts(record)
-      isMeantFound ||= meant.length > 0 && meantTally.accepts(record)
+      if (tally.accepts(record)) isMeantFound ||= meant.some(({ test }) => test(record))
     }
   }
   const limit = filters.length + meant.length === 0 ? 1 : sampledRecords
