@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { appendCopied } from '../../src/log/append-copied.ts'
 import type { PartitionLog } from '../../src/log/partition-log.ts'
 import { KafkaError } from '../../src/protocol/errors.ts'
-import { append, contents, defaults, topicId, world } from './support.ts'
+import { append, batch, contents, defaults, topicId, world } from './support.ts'
 
 /** Two batches. The log starts in the middle of the first one. */
 async function cut(): Promise<{ log: PartitionLog; copy: PartitionLog }> {
@@ -33,4 +33,14 @@ test('a copy with records refuses a batch that overlaps them', async () => {
   append(copy, { records: ['a=1', 'b=2'] })
   expect(() => appendCopied(copy, read(log, 1n))).toThrow(KafkaError)
   expect(copy.logEndOffset).toBe(2n)
+})
+
+test.each([
+  ['no bytes', new Uint8Array(0), 'No complete batch'],
+  ['a batch that ends before its start', batch({ records: ['a=1'], baseOffset: 4n }), 'Unexpected'],
+])('an empty copy that is sent %s keeps its start', async (_why, bytes, message) => {
+  const { copy } = await cut()
+  copy.restartAt(5n)
+  expect(() => appendCopied(copy, bytes)).toThrow(message)
+  expect(copy).toMatchObject({ logStartOffset: 5n, logEndOffset: 5n })
 })

@@ -1,8 +1,10 @@
 /** What a log accepts, when it starts a new segment, and where a read ends. */
+
 import { expect, test } from 'vitest'
 import { checkIncoming } from '../../src/log/check-incoming.ts'
 import type { LogConfig } from '../../src/log/log-config.ts'
 import type { ReadOptions } from '../../src/log/read.ts'
+import { BatchScan } from '../../src/log/segments/batch-scan.ts'
 import { append, appendMarker, batch, defaults, marker, topicId, world } from './support.ts'
 
 const encode = (offset: number, at = 0) =>
@@ -109,4 +111,57 @@ test('a read lists exactly the aborted transactions that overlap it', async () =
       .join()
   })
   expect(listed).toEqual(['1', '2,1', '2,1,3', '2,1,3', '1,3', '3', ''])
+})
+
+const first = { records: ['k=v'], producerId: 1n, producerEpoch: 1, baseSequence: 0 }
+
+test.each([
+  ['a damaged retry', batch(first).fill(0xff, 17, 21), 'CORRUPT_MESSAGE'],
+  ['an older epoch', batch({ ...first, producerEpoch: 0 }), 'INVALID_PRODUCER_EPOCH'],
+  ['a write outside its transaction', batch({ ...first, baseSequence: 1 }), 'INVALID_TXN_STATE'],
+])('a leader neither appends nor acknowledges %s', async (_why, bytes, error) => {
+  const log = await createLog()
+  append(log, { ...first, transactional: true })
+  const options = { leaderEpoch: 0, origin: 'client', now: 1_800_000_000_000 } as const
+  expect(log.appendAsLeader(bytes, options)).toMatchObject({ ok: false, error })
+  expect(log.logEndOffset).toBe(1n)
+})
+
+test('records with one timestamp get a new segment when the offset index is full', async () => {
+  // 36 bytes hold four entries, and the first batch needs none.
+  const log = await createLog({ indexIntervalBytes: 0, segmentIndexBytes: 36 })
+  for (let count = 0; count < 6; count++) append(log, 'k=v')
+  expect([...log.store.segments].map(({ baseOffset }) => baseOffset)).toEqual([0n, 5n])
+})
+
+test('a log keeps an empty segment, even if its indexes have no room', async () => {
+  const log = await createLog({ segmentIndexBytes: 12 })
+  log.roll()
+  append(log, 'k=0')
+  append(log, 'k=1')
+  expect([...log.store.segments].map(({ baseOffset }) => baseOffset)).toEqual([0n, 1n])
+})
+
+test('a follower accepts a first batch that is too far from its empty segment', async () => {
+  const log = await createLog()
+  log.appendAsFollower(encode(2 ** 32))
+  expect(log.store.segments.active.baseOffset).toBe(2n ** 32n)
+})
+
+test.each([-1, 3])('a read stops before a batch with the magic byte %s', async (magic) => {
+  const log = await createLog()
+  log.appendAsFollower(encodeAll([0, 1, 2]))
+  log.store.segments.active.log.write(Buffer.of(magic), 2 * batchBytes + 16)
+  expect(Buffer.from(log.read(0n, everything).bytes)).toEqual(encodeAll([0, 1]))
+})
+
+test('a scan of a file that has shrunk returns no batch a second time', async () => {
+  const log = await createLog()
+  log.appendAsFollower(encodeAll([0, 1]))
+  const file = log.store.segments.active.log
+  const options = { start: 0, end: 2 * batchBytes, whole: true, chunkBytes: batchBytes }
+  const scan = new BatchScan(file, options)
+  expect(scan.next()).toBe(true)
+  file.truncate(batchBytes)
+  expect([scan.next(), scan.end, scan.fault]).toEqual([false, batchBytes, expect.any(String)])
 })

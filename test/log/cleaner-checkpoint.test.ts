@@ -95,3 +95,30 @@ test('a log that lost its end in a crash is compacted again from its new end', a
   expect(keyed(again)).toEqual([])
   await opened.logs.close({ brokerEpoch: 1n })
 })
+
+test('a truncation above the cleaner checkpoint does not raise it', async () => {
+  const { log, disk } = await begun()
+  const before = cleanerCheckpoint(disk)
+  fill(log, 5)
+  log.truncateTo(log.logEndOffset - 1n)
+  expect(cleanerCheckpoint(disk)).toBe(before)
+})
+
+test('a cleaner that finds the disk full backs off, and tries again until there is room', async () => {
+  const opened = await begun()
+  const { log, disk } = opened
+  append(log, 'k=new')
+  fill(log, 40)
+  let attempts = 0
+  disk.faults.refuse = ({ kind, path }) => {
+    if (kind !== 'write' || !path.endsWith('.log.cleaned')) return null
+    return ++attempts > 100 ? null : 'ENOSPC'
+  }
+  await compacted(opened)
+  expect(attempts).toBeGreaterThan(1)
+  expect(attempts).toBeLessThanOrEqual(8)
+  expect(keyed(log)).toEqual(['0 k=old', '41 k=new'])
+  disk.faults = {}
+  await compacted(opened)
+  expect(keyed(log)).toEqual(['41 k=new'])
+})

@@ -1,16 +1,21 @@
 /** Which records compaction and retention may remove. */
+
 import { expect, test } from 'vitest'
 import { clean } from '../../src/log/cleaner/clean.ts'
 import { cleanable, groupSegments, worthCleaning } from '../../src/log/cleaner/select.ts'
 import type { LogConfig } from '../../src/log/log-config.ts'
 import type { PartitionLog } from '../../src/log/partition-log.ts'
 import { advanceLogStart, findExpiredEnd } from '../../src/log/retention.ts'
+import { encodeBatch } from '../../src/protocol/batch/encode.ts'
+import { records } from '../../src/protocol/batch/reader.ts'
+import type { SimDisk } from '../sim/disk.ts'
 import {
   append,
   appendMarker,
   batch,
   contents,
   defaults,
+  failDirectory,
   listeningLogger,
   marker,
   play,
@@ -179,4 +184,99 @@ test('a producer snapshot is deleted with its segment, and survives its compacti
   expect(log.store.snapshots.offsets).toEqual([2n, 3n, 4n])
   await play(compact(log))
   expect(log.store.snapshots.offsets).toEqual([2n, 4n])
+})
+
+test.each([
+  ['uncommitted records', false, 1n, 1n],
+  ['an open transaction', true, 3n, 1n],
+  ['the active segment', false, 3n, 3n],
+])('the cleaner stops before %s', async (_why, transactional, highWatermark, end) => {
+  const log = await createLog({ compactionLagMinMs: 1 }, ['k=0'])
+  const producer = { producerId: 1n, producerEpoch: 0, transactional }
+  for (const baseSequence of [0, 1]) {
+    append(log, { ...producer, baseSequence, records: ['k=v'], at: 100 })
+    log.roll()
+  }
+  log.advanceHighWatermark(highWatermark)
+  expect(cleanable(log, undefined, 1000).firstUncleanableOffset).toBe(end)
+})
+
+test('compaction removes aborted transactions that span segments, and keeps them indexed', async () => {
+  const log = await createLog({}, ['a=0'])
+  const send = (producerId: bigint, baseSequence: number, record: string) =>
+    append(log, {
+      producerId,
+      producerEpoch: 0,
+      baseSequence,
+      transactional: true,
+      records: [record],
+    })
+  send(1n, 0, 'b=aborted')
+  log.roll()
+  send(1n, 1, 'a=aborted')
+  send(2n, 0, 'a=aborted')
+  log.roll()
+  for (const producerId of [2n, 1n]) appendMarker(log, marker('ABORT', { producerId }))
+  log.roll()
+  log.advanceHighWatermark(log.logEndOffset)
+  await play(compact(log))
+  expect(contents(log).filter((text) => / [ab]=/.test(text))).toEqual(['0 a=0'])
+  expect([...log.store.segments.first.transactionIndex.all()]).toMatchObject([
+    { producerId: 2n, firstOffset: 3n, lastOffset: 4n },
+    { producerId: 1n, firstOffset: 1n, lastOffset: 5n },
+  ])
+})
+
+test.each([
+  [false, 2],
+  [true, 1],
+])('an emptied batch only stays for a known producer (expired: %s)', async (isExpired, count) => {
+  const log = await createLog({}, [])
+  append(log, { records: ['k=0'], producerId: 1n, producerEpoch: 0, baseSequence: 0, at: 0 })
+  append(log, { records: ['k=1'], at: 0 })
+  log.roll()
+  log.advanceHighWatermark(2n)
+  log.producers.expire(1000, isExpired ? 1000 : 1001)
+  await play(compact(log))
+  expect(readAll(log)).toHaveLength(count)
+})
+
+const farApart = [5n, 7n, 2n ** 60n + 1n]
+
+test.each([
+  ['more than 2^53 ms apart', {}, farApart.slice(1)],
+  ['set by the broker', { timestampType: 'LogAppendTime', maxTimestamp: 9n }, [9n, 9n]],
+] as const)('a rewritten batch keeps timestamps that are %s', async (_why, fields, expected) => {
+  const log = await createLog({}, [])
+  const sent = [...'aab'].map((key, index) => {
+    return { key: Buffer.from(key), value: Buffer.from('v'), timestamp: farApart[index]! }
+  })
+  log.appendAsFollower(encodeBatch({ baseTimestamp: 5n, ...fields }, sent))
+  log.roll()
+  log.advanceHighWatermark(3n)
+  await play(compact(log))
+  expect([...records(readAll(log)[0]!)].map(({ timestamp }) => timestamp)).toEqual(expected)
+})
+
+test('a compaction touches no file after its directory has failed', async () => {
+  const log = await createLog()
+  const disk = log.store.context.disk as SimDisk
+  const work = compact(log)
+  while (!disk.names(log.directory).join().includes('.cleaned')) {
+    const step = work.next()
+    if (!step.done && 'wait' in step.value) await step.value.wait
+  }
+  failDirectory(log)
+  const { operations } = disk
+  expect([await play(work), disk.operations]).toEqual([null, operations])
+})
+
+test('retention dates records without timestamps by their file, and skips a failed log', async () => {
+  const log = await createLog({ cleanupPolicies: ['delete'], retentionMs: 100 }, [])
+  log.appendAsFollower(batch({ records: ['k=v'], at: -1 }))
+  log.store.context.disk.setModified(log.store.segments.first.log.path, 200)
+  const findEnd = () => findExpiredEnd(log, 400, (timestamp) => timestamp === 200)
+  expect(findEnd()).toBe(1n)
+  failDirectory(log)
+  expect(findEnd()).toBe(0n)
 })

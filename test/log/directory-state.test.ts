@@ -1,16 +1,26 @@
 /** The checkpoints of a log directory, and what changes when it fails. */
+
 import { expect, test, vi } from 'vitest'
 import { formatChecked, readChecked } from '../../src/log/directories/checked-json.ts'
 import { parseCheckpoint, readCheckpoint } from '../../src/log/directories/checkpoints.ts'
+import { readMetaProperties } from '../../src/log/directories/directory-files.ts'
 import type { LogManager } from '../../src/log/log-manager.ts'
 import type { PartitionLog } from '../../src/log/partition-log.ts'
+import { DamagedRecords } from '../../src/log/segments/damage.ts'
 import { SimDisk } from '../sim/disk.ts'
-import { append, defaults, topicId, world } from './support.ts'
+import {
+  append,
+  contents,
+  defaults,
+  failDirectory,
+  listeningLogger,
+  readAll,
+  topicId,
+  world,
+} from './support.ts'
 
 const directories = ['/a', '/b']
 const otherId = 'AAAAAAAAAAAAAAAAAAAAAQ'
-const fail = ({ store }: PartitionLog) =>
-  store.context.handleDiskError(Object.assign(new Error('EIO'), { code: 'EIO' }))
 
 test.each(['1\n1\nt 0 5\n', '0\n2\nt 0 5\n', '0\n1\nt 0 x\n'])(
   'the checkpoint %j is refused',
@@ -65,8 +75,8 @@ test('a failed directory is reported once and never written to again', async () 
   const names = disk.names('/b')
   expect(() => log.store.context.handleDiskError(new Error('a bug'))).toThrow('a bug')
   expect(logs.mayComeBack(otherId)).toBe(false)
-  fail(log)
-  fail(log)
+  failDirectory(log)
+  failDirectory(log)
   expect(onOffline).toHaveBeenCalledOnce()
   expect([good, bad, undefined, 'A'.repeat(22)].filter((id) => logs.mayComeBack(id))).toEqual([bad])
   expect(logs.directories().map(({ totalBytes }) => totalBytes > 0n)).toEqual([true, false])
@@ -97,9 +107,123 @@ test.each([
   const { logs } = await world(new SimDisk(), { directories })
   const log = logs.create('t', 0, topicId, defaults)
   logs.futures.begin(log, '/b')
-  fail(log)
+  failDirectory(log)
   const directoryId = logs.directories()[index]!.id
   expect(
     logs.futures.recover({ topic: 't', partition: 0, topicId: id, directoryId })?.directory,
   ).toBe(path)
+})
+
+test('a broker whose only directory for partitions has failed says so', async () => {
+  const { logs } = await world(new SimDisk(), { metadataDirectory: '/metadata' })
+  failDirectory(logs.create('t', 0, topicId, defaults))
+  // Otherwise the user would be told that the disk is full.
+  expect(logs.hasRoomForPartition()).toBe(true)
+  expect(() => logs.create('t', 1, topicId, defaults)).toThrow('all log directories have failed')
+})
+
+test('a new partition does not sync a failed directory for an earlier rename', async () => {
+  const { disk, logs } = await world(new SimDisk(), { directories })
+  const [failing] = [0, 1, 2].map((partition) => logs.create('t', partition, topicId, defaults))
+  logs.putAside('t', 2)
+  failDirectory(failing!)
+  const touched = new Set<string>()
+  disk.faults.observe = ({ path }) => void touched.add(path.slice(0, 2))
+  logs.create('t', 2, topicId, defaults)
+  expect([...touched]).toEqual(['/b'])
+})
+
+test('a second broker cannot use a directory that is locked', async () => {
+  const { disk } = await world(new SimDisk(), { directories: ['/b'] })
+  await expect(world(disk, { directories })).rejects.toThrow('/b is in use by process 1')
+})
+
+test('a directory from before directory IDs gets one, and keeps its cluster', async () => {
+  const disk = new SimDisk()
+  disk.makeDirectory('/data')
+  const text = `version=1\nnode.id=1\ncluster.id=${otherId}\n`
+  disk.writeFile('/data/meta.properties', Buffer.from(text))
+  await world(disk)
+  expect(readMetaProperties(disk, '/data')).toEqual({
+    clusterId: otherId,
+    nodeId: 1,
+    directoryId: expect.stringMatching(/^[\w-]{22}$/),
+  })
+})
+
+test('an empty log of an older topic is not given to a new topic with its name', async () => {
+  const { logs } = await world()
+  const log = logs.create('t', 0, topicId, defaults)
+  expect([logs.get('t', 0, otherId), log.topicId, log.closed]).toEqual([undefined, topicId, true])
+})
+
+test('the metadata log is found by its name, and each log is only loaded once', async () => {
+  const { logs } = await world()
+  const log = logs.create('t', 0, topicId, defaults)
+  await logs.load({ config: () => defaults })
+  expect(logs.get('t', 0)).toBe(log)
+  expect(logs.get('__cluster_metadata', 0)).toBe(logs.metadataLog())
+})
+
+test('an empty checkpoint file has no entries, as in Kafka', () => {
+  expect(parseCheckpoint('', 'file')).toEqual(new Map())
+})
+
+test('damage is logged once, until its own partition is created again', async () => {
+  const logger = listeningLogger()
+  const { logs } = await world(new SimDisk(), { logger })
+  const { store } = logs.create('t', 1, topicId, defaults)
+  const report = () => {
+    store.context.damaged(new DamagedRecords(store.segments.active, 0, 'a wrong checksum'))
+    return logger.lines.filter((line) => line.startsWith('error')).length
+  }
+  expect(report()).toBe(1)
+  logs.create('t', 10, topicId, defaults)
+  expect(report()).toBe(1)
+  logs.delete('t', 1)
+  logs.create('t', 1, otherId, defaults)
+  expect(report()).toBe(2)
+})
+
+test('the cleaner checkpoint moves with its log to another directory', async () => {
+  const { disk, logs: before } = await world(new SimDisk(), { directories })
+  append(before.create('t', 0, topicId, defaults), 'k=v')
+  await before.close({ brokerEpoch: 1n })
+  disk.writeFile('/a/cleaner-offset-checkpoint', Buffer.from('0\n1\nt 0 1\n'))
+  const { logs } = await world(disk, { directories })
+  const log = logs.get('t', 0)!
+  logs.futures.begin(log, '/b').appendAsFollower(readAll(log)[0]!)
+  logs.futures.replace(log)
+  const offsets = directories.map((path) => readCheckpoint(disk, path, 'cleaner').get('t-0'))
+  expect(offsets).toEqual([undefined, 1n])
+})
+
+test.each(['write', 'sync'])('a log stays where it is if a %s of its copy fails', async (step) => {
+  const { disk, logs } = await world(new SimDisk(), { directories })
+  const log = logs.create('t', 0, topicId, defaults)
+  append(log, 'k=v')
+  logs.futures.begin(log, '/b').appendAsFollower(readAll(log)[0]!)
+  disk.faults.refuse = ({ kind, path }) => (kind === step && path.startsWith('/b') ? 'EIO' : null)
+  expect(() => logs.futures.replace(log)).toThrow('the log directory /b failed')
+  expect(logs.directories().map(({ online }) => online)).toEqual([true, false])
+  expect(contents(logs.get('t', 0)!)).toEqual(['0 k=v'])
+})
+
+test('a start keeps only one of two future logs of a partition', async () => {
+  const options = { directories: ['/a', '/b', '/c'] }
+  const { disk, logs: before } = await world(new SimDisk(), options)
+  const log = before.create('t', 0, topicId, defaults)
+  for (const path of ['/b', '/c']) before.futures.begin(log, path)
+  const { logs, disk: after } = await world(disk.afterKill(), options)
+  expect(logs.directories().map(({ futures }) => futures.length)).toEqual([0, 1, 0])
+  expect(after.names('/c')).toContainEqual(expect.stringMatching(/^t-0\..*-delete$/))
+})
+
+test('a broker remembers only the last 10,000 requests for a directory', async () => {
+  const { futures } = (await world()).logs
+  for (let partition = 0; partition <= 10_000; partition++) futures.prefer('t', partition, '/b')
+  expect([0, 1].map((partition) => futures.takePreferred('t', partition))).toEqual([
+    undefined,
+    '/b',
+  ])
 })

@@ -1,9 +1,10 @@
 /** The room that a log directory leaves on its disk. */
+import { setImmediate } from 'node:timers/promises'
 import { expect, test, vi } from 'vitest'
 import { DiskSpace, reserveFile } from '../../src/log/directories/disk-space.ts'
 import { SimDisk } from '../sim/disk.ts'
 import { SeededRandom } from '../sim/random.ts'
-import { batch, defaults, topicId, world } from './support.ts'
+import { append, batch, defaults, topicId, world } from './support.ts'
 
 /** On a disk of this size, records leave 8000 bytes free, copies 4000 and state 1000. */
 const totalBytes = 64_000n
@@ -69,4 +70,30 @@ test('a new partition avoids a full disk', async () => {
   const { disk, logs } = await world(new SimDisk(), { directories: ['/a', '/b'] })
   disk.space = (path?: string) => ({ totalBytes, usableBytes: path === '/a' ? 0n : totalBytes })
   expect(logs.create('t', 0, topicId, defaults).directory).toBe('/b/t-0')
+})
+
+test('a write that is larger than the reserve is still refused', () => {
+  const disk = new SimDisk()
+  disk.makeDirectory('/data')
+  disk.writeFile(`/data/${reserveFile}`, Buffer.alloc(2000))
+  disk.space = () => ({ totalBytes, usableBytes: disk.stat(`/data/${reserveFile}`) ? 0n : 2000n })
+  const space = new DiskSpace({ disk, random: new SeededRandom(1) }, '/data', { removeNow() {} })
+  expect(space.admits(1001, 'state')).toBe(false)
+})
+
+test.each([
+  ['waits for file.delete.delay.ms on a disk with room', 1n << 30n, 1],
+  ['frees a full disk at once', 0n, 0],
+])('deleting a partition %s', async (_why, usableBytes, foldersLeft) => {
+  const { disk, logs: before } = await world()
+  append(before.create('t', 0, topicId, defaults), 'k=v')
+  await before.close({ brokerEpoch: 1n })
+  const { logs, clock } = await world(disk)
+  disk.space = () => ({ totalBytes: 1n << 31n, usableBytes })
+  disk.faults.refuse = ({ kind }) => (kind === 'write' && usableBytes === 0n ? 'ENOSPC' : null)
+  logs.delete('t', 0)
+  clock.advance(1)
+  await setImmediate()
+  expect(disk.names('/data').filter((name) => name.startsWith('t-0'))).toHaveLength(foldersLeft)
+  expect(logs.directories()[0]!.online).toBe(true)
 })

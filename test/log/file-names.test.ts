@@ -1,4 +1,5 @@
 import { expect, onTestFinished, test } from 'vitest'
+import { futureFolderFits, offsetOf } from '../../src/log/directories/names.ts'
 import { KafkaError } from '../../src/protocol/errors.ts'
 import { SimDisk } from '../sim/disk.ts'
 import { defaults, world } from './support.ts'
@@ -47,4 +48,19 @@ test.each([
   Object.assign(disk, { stat: fail, makeDirectory: fail })
   expect(logs.ignoresCase()).toBe(isProbed)
   expect(() => logs.create('orders', 0, ids[0], defaults)).toThrow(KafkaError)
+})
+
+test.each([
+  ['00000000000000000012.log', 12n],
+  ['backup-of-the-first-.log', null],
+  ['0x000000000000000012.log', null],
+])('the file %s is the segment at offset %s', (name, offset) => {
+  expect(offsetOf(name, '.log')).toBe(offset)
+})
+
+test.each([
+  [213, true],
+  [214, false],
+])('a topic name of %s characters fits a future log’s directory: %s', (length, fits) => {
+  expect(futureFolderFits('t'.repeat(length), 0)).toBe(fits)
 })

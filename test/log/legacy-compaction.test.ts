@@ -1,4 +1,5 @@
 /** Compaction of messages of magic 0 and 1 in data directories of an older Kafka. */
+
 import { gzipSync } from 'node:zlib'
 import { expect, test } from 'vitest'
 import { crc32 } from '../../src/base/checksum.ts'
@@ -6,6 +7,7 @@ import { clean } from '../../src/log/cleaner/clean.ts'
 import { cleanable } from '../../src/log/cleaner/select.ts'
 import type { LogConfig } from '../../src/log/log-config.ts'
 import type { PartitionLog } from '../../src/log/partition-log.ts'
+import { hasSavedRecords } from '../../src/log/saved-log.ts'
 import { batches } from '../../src/protocol/batch/layout.ts'
 import { records } from '../../src/protocol/batch/reader.ts'
 import { append, defaults, play, recordText, topicId, type World, world } from './support.ts'
@@ -142,4 +144,50 @@ test('a compressed message of magic 1 loses the old value of a key that was dele
   const cleanedUpTo = await compact(log)
   expect(cleanedUpTo).toBeGreaterThan(4n)
   expect(contents(log)).toEqual(['1 b=1', '4 a='])
+})
+
+test.each([0, 1])('compaction removes a message of magic %s without a key', async (magic) => {
+  const { log } = await opened()
+  copy(log, [message({ magic, offset: 0, key: null, value: '0' }), ...messages(magic, 1, ['a=1'])])
+  log.roll()
+  await compact(log)
+  expect(contents(log)).toEqual(['1 a=1'])
+})
+
+test('an old tombstone stays if the map was full before the cleaner reached it', async () => {
+  const { log } = await opened()
+  log.config = { ...config, segmentBytes: 1 << 20 }
+  const others = Array.from({ length: 1600 }, (_, index) => `${index}=xxx`)
+  copy(log, [Buffer.concat(messages(1, 0, ['a=1', ...others, 'a=']))])
+  log.roll()
+  expect(await compact(log)).toBeLessThan(1601n)
+  expect(contents(log)).toEqual(['0 a=1', '1601 a='])
+})
+
+test('messages without a leader epoch leave the known epochs alone', async () => {
+  const { log } = await opened()
+  append(log, 'a=1', { leaderEpoch: 3 })
+  copy(log, messages(1, 1, ['b=1']))
+  expect(log.epochs.all()).toEqual([{ epoch: 3, startOffset: 0n }])
+})
+
+test('recovery of old messages reports their gap, and misses no leader epochs', async () => {
+  const { disk, log } = await opened()
+  copy(log, [...messages(1, 0, ['a=1']), ...messages(1, 3, ['b='])])
+  log.roll()
+  await log.flush()
+  const { damage } = (await world(disk.afterKill())).logs.get('t', 0)!
+  expect(damage).toMatchObject({ missing: [{ from: 1n, to: 3n }], repairs: [] })
+})
+
+test('a log that lost an old message to compaction lacks its saved records', async () => {
+  const { log } = await opened()
+  const bytes = Buffer.concat(messages(1, 0, ['a=1', 'a=2']))
+  copy(log, [bytes])
+  log.roll()
+  const outline = { logStartOffset: 0n, logEndOffset: 2n, leaderEpoch: -1, sizeBytes: bytes.length }
+  const saved = { ...outline, batches: () => bytes }
+  expect(hasSavedRecords(log, saved)).toBe(true)
+  await compact(log)
+  expect(hasSavedRecords(log, saved)).toBe(false)
 })

@@ -69,3 +69,15 @@ test.each([
 ])('a start does not warn if $what', async ({ prepare }) => {
   expect(await opened(await prepare())).not.toContain('registered')
 })
+
+test('a snapshot that ends at the registration does not excuse a shortened log', async () => {
+  const disk = await stopped({ lost: 2, leaderId: 1 })
+  disk.writeFile(`${folder}/00000000000000000003-0000000001.checkpoint`, Buffer.from('x'))
+  await expect(opened(disk)).rejects.toThrow(says)
+})
+
+test('a start without quorum-state only warns of a shortened metadata log', async () => {
+  const disk = await stopped({ lost: 2, leaderId: 1 })
+  disk.remove(`${folder}/quorum-state`)
+  expect(await opened(disk)).toContain(`warn: ${folder} ${says}`)
+})

@@ -44,3 +44,15 @@ test.each([
   await sync
   expect(pool.openCount).toBe(countAfter)
 })
+
+test('a pool closes half of its files when the process is near its limit', () => {
+  const disk = new SimDisk()
+  const open = disk.open.bind(disk)
+  disk.open = (path, mode) => Object.assign(open(path, mode), { isNearLimit: path === '/f' })
+  const pool = new OpenFiles(disk, 100)
+  const counts = [...'abcdef'].map((name) => {
+    pool.file(`/${name}`).write(Uint8Array.of(1), 0)
+    return pool.openCount
+  })
+  expect(counts).toEqual([1, 2, 3, 4, 5, 3])
+})

@@ -1,8 +1,10 @@
 /** What recovery keeps, reports as missing and sets aside, for files that are written here. */
+
 import { expect, test } from 'vitest'
 import { offsetName } from '../../src/log/directories/names.ts'
 import { type LoadOptions, loadPartition } from '../../src/log/recovery/load.ts'
 import { findMissingEnd } from '../../src/log/recovery/missing-records.ts'
+import { setAsideBytesMax } from '../../src/log/recovery/set-aside.ts'
 import { DamagedMetadata } from '../../src/log/segments/damage.ts'
 import { batch, contents, defaults, topicId, world } from './support.ts'
 
@@ -52,6 +54,8 @@ const misplacedEntry = Buffer.from([0, 0, 0, 1, 0, 0, 0, 30])
 const misindexed = { '0.log': [0, 1], '0.index': [misplacedEntry], '0.timeindex': [] }
 const emptied = { '0.log': [], '0.timeindex': [Buffer.alloc(12).fill(1, 7, 8)] }
 const apart = { '0.log': [0], '3.log': [3] }
+const reverted = Buffer.from(batch({ records: [], baseOffset: 3n, lastOffsetDelta: 0 }))
+const fromZero = { logStartOffset: 0n }
 type Row = [why: string, Files, Partial<LoadOptions>, end: bigint, missing: string[], number[]?]
 
 test.each<Row>([
@@ -109,6 +113,18 @@ test.each<Row>([
   ['a wrong index and a gap', { ...apart, ...misindexed }, flushed(4n), 4n, ['2..3 compacted']],
   ['an emptied segment', { ...apart, ...emptied }, { ...flushed(4n), ...compacted }, 4n, ['0..3']],
   ['an empty cleaned segment', { ...apart, '0.log': [] }, { ...flushed(4n), ...compacted }, 4n, []],
+  ['a torn write before another one', { '0.log': [0, overlong(1), torn(2)] }, {}, 1n, []],
+  ['a lost first segment', { '3.log': [3] }, fromZero, 4n, ['0..3 wrong-checkpoint']],
+  ['a first segment with an index', { '0.timeindex': [], '3.log': [3] }, fromZero, 4n, ['0..3']],
+  [
+    'a lost first segment and a later one',
+    { '3.log': [3], '4.timeindex': [], '6.log': [6] },
+    { ...fromZero, ...compacted },
+    7n,
+    ['0..3 wrong-checkpoint', '4..6'],
+  ],
+  ['a reverted range', { ...apart, '3.log': [reverted] }, flushed(4n), 4n, []],
+  ['a gap before an empty segment', { ...apart, '3.log': [] }, flushed(3n), 3n, ['1..3 compacted']],
   ['a lost end', { '0.log': [0] }, flushed(3n), 1n, ['1..3']],
   ['a gap and a lost end', skipping, flushed(6n), 4n, ['1..3 compacted', '4..6']],
   ['an end before the start', { '0.log': [0] }, { logStartOffset: 5n }, 5n, ['0..1'], [0]],
@@ -186,4 +202,53 @@ test.each([true, false])('loading an empty log keeps no file open (clean: %s)', 
   }
   expect(await countOpen({ '0.log': [] })).toBe(0)
   expect(await countOpen({ '0.log': [0] })).toBeGreaterThan(0)
+})
+
+test.each([
+  ['before an unfinished segment is completed', '3.log.cleaned', ['0', '2', '3']],
+  ['of an unfinished segment is dropped', '1.index.cleaned', ['0', '1', '2', '3']],
+])('a swap %s, and other segments stay', async (_why, unfinished, offsets) => {
+  const files = { '0.log': [0], '1.log': [1, 2], '1.log.swap': [2], '3.log': [3] }
+  const { log } = await recover({ ...files, [unfinished]: [] }, compacted)
+  expect(contents(log)).toEqual(offsets.map((offset) => `${offset} k=v`))
+})
+
+test.each<[string, Partial<LoadOptions>, string]>([
+  ['whose records are all deleted', { logStartOffset: 2n, clean: true }, '0\n1\n3 2\n'],
+  ['with an outdated .txnindex checksum', { abortedChecksums: { 0: 1 } }, '0\n1\n3 0\n'],
+])('recovery reports no repair of a log %s', async (_why, options, epochs) => {
+  const files = { '0.log': [0, 1], '2.log': [] }
+  const { log } = await recover(files, { ...flushed(2n), ...options }, epochs)
+  expect(log.damage.repairs.filter((name) => !name.includes('indexes'))).toEqual([])
+})
+
+test.each([
+  [at(0).length * 2 + 1, 'the bytes that were cut are in', [0, 0, 1]],
+  [at(0).length - 1, 'only the start of', [0, 0]],
+  [0, "aren't kept, because /data already keeps", [0]],
+])('setting aside with %s bytes left says "%s"', async (roomBytes, message, copies) => {
+  const { disk, log, listCopies } = await recover({ '0.log': [0], '1.log': [1] })
+  const earlier = `/data/u-0.${'0'.repeat(32)}-stray`
+  const copy = `${earlier}/${offsetName(0n)}.log`
+  disk.makeDirectory(earlier)
+  for (const path of [`${earlier}/set-aside`, copy]) disk.writeFile(path, new Uint8Array(0))
+  const stat = disk.stat.bind(disk)
+  disk.stat = (path) =>
+    path === copy ? { ...stat(path)!, size: setAsideBytesMax - roomBytes } : stat(path)
+  expect(log.setAside(0n)).toContain(message)
+  expect(listCopies()).toEqual(copies)
+})
+
+test('setting aside leaves no partial copy on a full disk, and fails on a broken one', async () => {
+  const { disk, log, listCopies } = await recover({ '0.log': [0], '1.log': [1] })
+  const refuseSecond = (code: string) => {
+    disk.faults.refuse = ({ kind, path }) =>
+      kind === 'write' && path.endsWith('1.log') ? code : null
+  }
+  refuseSecond('ENOSPC')
+  expect(log.setAside(0n)).toContain("aren't kept, because the disk is full")
+  expect([listCopies(), log.offline]).toEqual([[], false])
+  refuseSecond('EIO')
+  expect(() => log.setAside(0n)).toThrow('EIO')
+  expect(log.offline).toBe(true)
 })

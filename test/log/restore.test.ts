@@ -1,8 +1,20 @@
 /** A rollback restores a log from a checkpoint. */
+
 import { expect, test } from 'vitest'
 import type { PartitionLog } from '../../src/log/partition-log.ts'
-import { isAsSaved, type SavedLog, savedBatches } from '../../src/log/saved-log.ts'
-import { append, defaults, readAll, topicId, type World, world } from './support.ts'
+import { removeRange } from '../../src/log/remove-range.ts'
+import { hasSavedRecords, isAsSaved, type SavedLog, savedBatches } from '../../src/log/saved-log.ts'
+import {
+  append,
+  appendMarker,
+  contents,
+  defaults,
+  marker,
+  readAll,
+  topicId,
+  type World,
+  world,
+} from './support.ts'
 
 function save(log: PartitionLog): SavedLog {
   const { logStartOffset, logEndOffset } = log
@@ -31,6 +43,7 @@ const changes: { what: string; keepsLog: boolean; change: (log: PartitionLog) =>
       for (let i = 0; i < 20; i++) append(log, `k=new ${i}`)
     },
   },
+  { what: 'a truncation', keepsLog: false, change: (log) => log.truncateTo(3n) },
   { what: 'deleted records', keepsLog: false, change: (log) => log.advanceLogStartOffset(5n) },
   {
     what: 'different records at the same offsets',
@@ -116,4 +129,41 @@ test('a crash after a rollback has begun brings no deleted records back', async 
   expect(await startAfterCrash()).toBe(2n)
   logs.restore(log, saved)
   expect(await startAfterCrash()).toBe(2n)
+})
+
+const producer = { producerId: 5n, producerEpoch: 0, transactional: true }
+const remove = (log: PartitionLog, from: bigint) => removeRange(log, { from, to: 5n }, new Map())
+
+test.each<[string, (log: PartitionLog) => void, boolean]>([
+  ['nothing', () => {}, true],
+  ['later appends', (log) => append(log, 'k=new'), true],
+  ['the removal of only a marker', (log) => remove(log, 4n), true],
+  ['the removal of a record', (log) => remove(log, 3n), false],
+  ['a deletion', (log) => log.advanceLogStartOffset(2n), false],
+  ['a truncation of only a marker', (log) => log.truncateTo(4n), false],
+  [
+    'another leader’s records of the same size',
+    (log) => {
+      log.truncateTo(4n)
+      appendMarker(log, marker('ABORT', producer), 1)
+    },
+    false,
+  ],
+])('a log knows whether it has its saved records after %s', async (_why, change, expected) => {
+  const { logs, log: original } = await started(3)
+  append(original, { ...producer, baseSequence: 0, records: ['k=3'] })
+  appendMarker(original, marker('COMMIT', producer))
+  // This replica hasn't learned yet that the first record was deleted.
+  const log = logs.create('u', 0, topicId, defaults)
+  log.appendAsFollower(Buffer.concat(readAll(original)))
+  for (const replica of [original, log]) replica.advanceHighWatermark(5n)
+  original.advanceLogStartOffset(1n)
+  change(log)
+  expect(hasSavedRecords(log, save(original))).toBe(expected)
+})
+
+test('removing a range keeps the later records of its segment', async () => {
+  const { log } = await started(3)
+  removeRange(log, { from: 1n, to: 2n }, new Map())
+  expect(contents(log)).toEqual(['0 k=0', '2 k=2'])
 })

@@ -187,3 +187,8 @@ export async function play(work: Generator<Work, Cleaned | null>): Promise<Clean
     if ('wait' in value) await value.wait
   }
 }
+
+/** Takes the log's directory offline, as an I/O error does. */
+export function failDirectory({ store }: PartitionLog): void {
+  store.context.handleDiskError(Object.assign(new Error('EIO'), { code: 'EIO' }))
+}

@@ -67,6 +67,12 @@ test.each<Case>([
     tries: [[8, 'taken']],
   },
   {
+    why: 'a late batch of an older epoch does not hold up the new epoch',
+    isFromZero: false,
+    held: [[8, 1], [3]],
+    tries: [[8, 'taken', 1]],
+  },
+  {
     why: 'a new epoch clears the held batches of the old one',
     isFromZero: false,
     held: [[3], [8, 1]],
@@ -89,4 +95,12 @@ test('held batches that are not sent again expire after producer.id.expiration.m
   expect(outcome(log, sent(4))).toBe(outOfOrder)
   log.producers.expire(now + 1000, 1000)
   expect(outcome(log, sent(4))).toBe('taken')
+})
+
+test('a known producer continues its sequence while its next batch is held', async () => {
+  const { logs } = await world()
+  const log = logs.create('t', 0, topicId, defaults)
+  expect(outcome(log, sent(0))).toBe('taken')
+  log.producers.hold(sent(1), { isFromZero: true, now })
+  expect([outcome(log, sent(2)), outcome(log, sent(1))]).toEqual([outOfOrder, 'taken'])
 })

@@ -78,3 +78,20 @@ test.each([
   const fault = stateAfter(...log).fault(batch, 0, { ...place, transactionVersion })
   expect(fault?.error ?? null).toBe(error)
 })
+
+const commit = endTxnRecord('COMMIT', 0)
+
+test.each([
+  ['has no key', [{ ...commit, key: null }]],
+  ['has no value', [{ ...commit, value: null }]],
+  ['is of another type', [{ ...commit, key: Uint8Array.of(0, 0, 0, 2) }]],
+  ['was removed by compaction', []],
+])('a control record that %s is accepted and ends no transaction', (_why, records) => {
+  const fields = { ...transactional, producerEpoch: 0, control: true, lastOffsetDelta: 0 }
+  const batch = encodeBatch({ ...fields, baseOffset: 3n }, records)
+  const state = stateAfter(...open)
+  const place = { topicPartition: 't-0', offset: 3n, origin: 'coordinator' as const }
+  expect(state.fault(batch, 0, { ...place, transactionVersion: 2 })).toBeNull()
+  expect(state.apply(batch, 0)).toBeNull()
+  expect(state.isInTransaction(7n, 1)).toBe(true)
+})

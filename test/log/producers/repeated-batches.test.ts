@@ -128,3 +128,28 @@ test.each([
     )
   },
 )
+
+test('a log recognizes a producer’s last batch after its records were deleted', async () => {
+  const opened = await world(undefined, { config: () => config })
+  const before = opened.logs.create('t', 0, topicId, config)
+  send(before, { sequence: 0 })
+  before.roll()
+  before.advanceHighWatermark(1n)
+  before.advanceLogStartOffset(1n)
+  before.dropSegments([before.store.segments.first])
+  const log = (await restarts['a clean stop']!(opened)).logs.get('t', 0)!
+  expect(send(log, { sequence: 5 })).toMatchObject({ error: 'OUT_OF_ORDER_SEQUENCE_NUMBER' })
+  expect(send(log, { sequence: 0 })).toMatchObject({ duplicate: true, baseOffset: 0n })
+})
+
+test('a start replaces a damaged producer snapshot with the records', async () => {
+  const { disk, logs } = await world(undefined, { config: () => config })
+  const before = logs.create('t', 0, topicId, config)
+  for (const sent of inOrder) send(before, sent)
+  await logs.close({ brokerEpoch: 1n })
+  const path = before.store.snapshots.path(24n)
+  disk.writeFile(path, Buffer.from(disk.readFile(path)).fill(0xff, 12, 14))
+  const log = (await world(disk, { config: () => config })).logs.get('t', 0)!
+  expect(send(log, inOrder.at(-1)!)).toMatchObject({ duplicate: true, baseOffset: 22n })
+  expect(disk.stat(path)).toBeNull()
+})

@@ -1,0 +1,44 @@
+/** Retention removes a few segments in each turn of the event loop, and a log may change meanwhile. */
+import { expect, test } from 'vitest'
+import { segmentsPerTurnMax } from '../../src/log/maintenance.ts'
+import type { PartitionLog } from '../../src/log/partition-log.ts'
+import { append, defaults, topicId, type World, world } from './support.ts'
+
+const waiting = 5
+
+test.each<[string, (log: PartitionLog, opened: World) => unknown, number]>([
+  ['removes the rest in the next turn', (_log, { clock }) => clock.advance(0), 0],
+  [
+    'removes no more in this turn if it runs again',
+    (_log, { logs }) => logs.applyRetention(),
+    waiting,
+  ],
+  [
+    'leaves the rest of a log that is being compacted',
+    (log, { clock }) => {
+      log.compacting = true
+      clock.advance(0)
+    },
+    waiting,
+  ],
+  [
+    'removes nothing after the broker has stopped',
+    async (_log, { logs, clock }) => {
+      await logs.close({ brokerEpoch: 1n })
+      clock.advance(0)
+    },
+    waiting,
+  ],
+])('retention %s', async (_why, next, left) => {
+  const opened = await world()
+  const log = opened.logs.create('t', 0, topicId, { ...defaults, retentionBytes: 0 })
+  for (let count = 0; count < segmentsPerTurnMax + waiting; count++) {
+    append(log, 'k=v')
+    log.roll()
+  }
+  log.advanceHighWatermark(log.logEndOffset)
+  opened.logs.applyRetention()
+  expect(log.store.segments.count).toBe(waiting + 1)
+  await next(log, opened)
+  expect(log.store.segments.count).toBe(left + 1)
+})
