@@ -40,6 +40,7 @@ import { batch } from '../log/support.ts'
 
 const zeroUuid = 'AAAAAAAAAAAAAAAAAAAAAA'
 const topicId = 'topictopictopictopicAA'
+const notRequested = -(2 ** 31)
 
 /** A cluster with the topic `t`. */
 const image = emptyImage()
@@ -96,6 +97,8 @@ interface Options {
   isFromQuorum?: boolean
   /** The value of `group.coordinator.rebalance.protocols`. */
   protocols?: readonly string[]
+  /** Every other boolean setting is true. */
+  disabled?: string
   response?: object
 }
 
@@ -109,7 +112,10 @@ function ask(api: AnyApi, request: object, needs: readonly Need[], options: Opti
     access: accessWith(needs),
     apiVersion: version,
     image,
-    settings: { get: (name: string) => (name.endsWith('.protocols') ? protocols : true) as never },
+    settings: {
+      get: (name: string) =>
+        (name.endsWith('.protocols') ? protocols : name !== options.disabled) as never,
+    },
     isFromQuorum,
   }
   const answer = authorizeAndHandle(api, asked, (allowed) => {
@@ -286,6 +292,22 @@ describe('a client that lacks one right is refused, and one that has all is serv
       request: { key: 'x', keyType: 1 },
       options: { version: 3 },
       needs: [['DESCRIBE TRANSACTIONAL_ID x', X]],
+    },
+    {
+      name: 'FindCoordinator',
+      request: { coordinatorKeys: [`g:${topicId}:0`], keyType: 2 },
+      needs: [[`CLUSTER_ACTION ${cluster}`, C]],
+    },
+    {
+      name: 'SyncGroup',
+      request: { groupId: 'g', protocolType: null, protocolName: null },
+      options: { version: 4 },
+      needs: [['READ GROUP g', G]],
+    },
+    {
+      name: 'StreamsGroupHeartbeat',
+      request: { groupId: 'g', topology: null },
+      needs: [['READ GROUP g', G]],
     },
     { name: 'JoinGroup', request: { groupId: 'g' }, needs: [['READ GROUP g', G]] },
     {
@@ -507,6 +529,85 @@ describe('a client that lacks one right is refused, and one that has all is serv
   })
 })
 
+const unknownId = 'unknownunknownunknownA'
+const reading = (name: string) => ({ groupId: 'g', topology: topology({ 0: { reads: [name] } }) })
+const twice = (topic: object) => ({ topics: [topic, topic] })
+
+// Kafka validates these before it authorizes them, so the client gets the handler's error.
+test.each<[name: string, why: string, request: object, needs?: Need[], options?: Options]>([
+  ['FindCoordinator', 'an unknown key type', { coordinatorKeys: ['g'], keyType: 9 }],
+  ['DescribeConfigs', 'an unknown type', { resources: [{ resourceType: 99, resourceName: 't' }] }],
+  ['DescribeProducers', 'an invalid name', { topics: [{ name: 'a b', partitionIndexes: [0] }] }],
+  ['ShareFetch', 'no group', { groupId: null }],
+  ['ShareAcknowledge', 'an empty group ID', { groupId: '' }],
+  ['StreamsGroupHeartbeat', 'an internal topic', reading('__consumer_offsets'), ['READ GROUP g']],
+  ['StreamsGroupHeartbeat', 'an invalid name', reading('a b'), ['READ GROUP g']],
+  [
+    'OffsetCommit',
+    'an unknown topic ID',
+    { groupId: 'g', topics: [{ ...committed.topics[0], name: '', topicId: unknownId }] },
+    ['READ GROUP g'],
+    { version: 10 },
+  ],
+  ['Metadata', 'neither a name nor an ID', { topics: [{ name: null, topicId: zeroUuid }] }],
+  ['CreateTopics', 'the metadata topic', { topics: [{ name: '__cluster_metadata' }] }],
+  ['DeleteTopics', 'both a name and an ID', { topics: [{ name: 't', topicId }] }],
+  ['DeleteTopics', 'a repeated name', twice({ name: 't', topicId: zeroUuid })],
+  ['DeleteTopics', 'a repeated ID', twice({ name: null, topicId })],
+  ['DeleteTopics', 'an unknown ID', { topics: [{ name: null, topicId: unknownId }] }],
+  [
+    'DeleteTopics',
+    'deletion turned off',
+    { topics: [{ name: 't', topicId: zeroUuid }] },
+    [],
+    { disabled: 'delete.topic.enable' },
+  ],
+])(
+  '%s with %s is left to its handler to refuse',
+  (name, _why, request, needs = [], options = {}) => {
+    const { answer, handled } = ask(api(name), request, needs, options)
+    expect(errorsIn(answer)).toEqual([])
+    expect(handled).toMatchObject(request)
+  },
+)
+
+test.each([
+  ['names no owner', { ownerPrincipalType: null, ownerPrincipalName: null }, true],
+  ['names itself', { ownerPrincipalType: 'User', ownerPrincipalName: 'ann' }, true],
+  [
+    'names a group called like it',
+    { ownerPrincipalType: 'Group', ownerPrincipalName: 'ann' },
+    false,
+  ],
+])('a client without ACLs only gets a token of its own: it %s', (_why, request, isServed) => {
+  expect(ask(api('CreateDelegationToken'), request, []).handled !== null).toBe(isServed)
+})
+
+test.each([
+  ['asks for', 0xfff, (1 << aclOperations.READ) | (1 << aclOperations.DESCRIBE)],
+  ['does not ask for', notRequested, notRequested],
+])(
+  'DescribeGroups serves the allowed groups to a client that %s its operations',
+  (_why, authorizedOperations, expected) => {
+    const group = {
+      groupId: 'g',
+      errorCode: 0,
+      groupState: 'Empty',
+      protocolType: '',
+      protocolData: '',
+      members: [],
+    }
+    const response = { groups: [{ ...group, authorizedOperations }] }
+    const request = { groups: ['hidden', 'g'] }
+    const { answer, handled } = ask(api('DescribeGroups'), request, ['READ GROUP g'], { response })
+    expect(handled?.groups).toEqual(['g'])
+    expect(answer.groups).toMatchObject([
+      { groupId: 'g', errorCode: 0, authorizedOperations: expected },
+      { groupId: 'hidden', errorCode: 30 },
+    ])
+  },
+)
+
 describe('names that a client may not see are left out without an error', () => {
   test('ListGroups shows the groups that it may describe, or all with DESCRIBE on the cluster', () => {
     const group = (groupId: string) => ({
@@ -561,13 +662,12 @@ describe('Metadata', () => {
   })
 
   test('by id, the name stays hidden, and an unknown id has its own error', () => {
-    const unknown = 'unknownunknownunknownA'
     const { answer, handled } = ask(
       metadata,
-      { topics: [topic(null, topicId), topic(null, unknown)] },
+      { topics: [topic(null, topicId), topic(null, unknownId)] },
       [],
     )
-    expect(handled?.topics).toEqual([topic(null, unknown)])
+    expect(handled?.topics).toEqual([topic(null, unknownId)])
     expect(answer.topics).toMatchObject([{ errorCode: 29, name: null, topicId }])
   })
 
@@ -596,6 +696,13 @@ describe('Metadata', () => {
       response,
     })
     expect(answer.topics).toMatchObject([{ name: 'x', errorCode: 29 }])
+  })
+
+  test('an unknown topic ID is not given the operations of the wildcard', () => {
+    const unknown = { ...described(''), name: null, errorCode: 100, topicAuthorizedOperations: 0 }
+    const request = { topics: [topic(null, unknownId)] }
+    const { answer } = ask(metadata, request, ['READ TOPIC *'], { response: { topics: [unknown] } })
+    expect(answer.topics).toEqual([unknown])
   })
 
   test('the authorized operations are those of the client', () => {

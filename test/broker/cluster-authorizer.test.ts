@@ -74,3 +74,16 @@ test('other nodes are super users only while they are trusted', () => {
     expect(clients.map((mayRead) => mayRead())).toEqual([true, trusted !== null, false])
   }
 })
+
+test('the authorizer remembers at most 10,000 clients', () => {
+  const { logger, connect } = createAuthorizer()
+  const countRefusals = () => {
+    expect(connect('ann')()).toBe(false)
+    return logger.lines.length
+  }
+  expect(countRefusals()).toBe(1)
+  for (let index = 1; index < 10_000; index++) connect(`user${index}`)
+  expect(countRefusals()).toBe(1)
+  connect('one more')
+  expect(countRefusals()).toBe(2)
+})

@@ -331,3 +331,45 @@ test("the authorizer decides random entries by Kafka's rules, also after changes
     { numRuns: 500, seed: 7 },
   )
 })
+
+test('a wildcard allows some topic even if a DENY has the prefix *, until it is removed', () => {
+  const authorizer = authorizerWith(
+    [
+      'ALLOW User:ann WRITE TOPIC LITERAL *',
+      'DENY User:ann WRITE TOPIC PREFIXED *',
+      // This covers the name that Kafka tries first.
+      'DENY User:ann WRITE TOPIC PREFIXED hard',
+    ].map(acl),
+  )
+  const access = authorizer.accessOf(client('ann'))
+  const ask = () => (['WRITE', 'READ'] as const).map((name) => access.allowsWithAny(name, 'TOPIC'))
+  expect([ask(), ask()]).toEqual([
+    [true, false],
+    [true, false],
+  ])
+  authorizer.acls.remove('0')
+  authorizer.version++
+  expect(ask()).toEqual([false, false])
+})
+
+test('a client’s decisions are dropped after 10,000 resources, and made again', () => {
+  const refused: string[] = []
+  const access = authorizerWith([]).accessOf(client('ann'), ({ resourceName }) => {
+    refused.push(resourceName)
+  })
+  for (let index = 0; index < 10_000; index++) {
+    access.allows('READ', 'TOPIC', 'first')
+    access.allows('READ', 'TOPIC', `other${index}`, { quiet: true })
+  }
+  expect(refused).toEqual(['first', 'first'])
+})
+
+test('a client’s refusals stop filling the log after 10,000', () => {
+  let count = 0
+  const access = authorizerWith([]).accessOf(client('ann'), () => count++)
+  for (let index = 0; index < 5001; index++) {
+    for (const operation of ['READ', 'WRITE'] as const)
+      access.allows(operation, 'TOPIC', `${index}`)
+  }
+  expect(count).toBe(10_000)
+})
