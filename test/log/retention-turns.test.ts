@@ -1,4 +1,4 @@
-/** Retention removes a few segments in each turn of the event loop, and a log may change meanwhile. */
+/** Retention removes a few segments in each turn, and a log may change between two turns. */
 import { expect, test } from 'vitest'
 import { segmentsPerTurnMax } from '../../src/log/maintenance.ts'
 import type { PartitionLog } from '../../src/log/partition-log.ts'
