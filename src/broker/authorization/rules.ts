@@ -112,6 +112,7 @@ import { code } from '../../protocol/errors.ts'
 import { topicNameFault } from '../../protocol/names.ts'
 import { anonymous, principalText } from '../../protocol/principal.ts'
 import type { AnyApi } from '../../protocol/schema.ts'
+import { lacksProtocol } from '../handlers/sync-group.ts'
 import { alterableResource, describableResource, refusedResource } from './config-rules.ts'
 import {
   mayCommitOffsets,
@@ -372,12 +373,9 @@ export const rules: ReadonlyMap<number, AnyRule> = new Map([
   entry(findCoordinator, mayFindCoordinator),
   entry(joinGroup, readsGroup(joinGroup)),
   // As in Kafka, a member that names no protocol is told so before anything else.
-  entry(syncGroup, (asked) => {
-    const { apiVersion, request } = asked
-    const isIncomplete =
-      apiVersion >= 5 && (request.protocolType === null || request.protocolName === null)
-    return isIncomplete ? null : readsGroup(syncGroup)(asked)
-  }),
+  entry(syncGroup, (asked) =>
+    lacksProtocol(asked.request, asked.apiVersion) ? null : readsGroup(syncGroup)(asked),
+  ),
   entry(heartbeat, readsGroup(heartbeat)),
   entry(leaveGroup, readsGroup(leaveGroup)),
   entry(streamsGroupHeartbeat, mayJoinStreamsGroup),
