@@ -3,7 +3,7 @@ import type { MetadataQuorum } from '../../src/broker/quorum/metadata-quorum.ts'
 import { HostedReplica } from '../../src/broker/replication/hosted-replica.ts'
 import { InSyncProposals } from '../../src/broker/replication/in-sync-proposals.ts'
 import { alterPartition } from '../../src/protocol/apis/alter-partition.ts'
-import { KafkaError } from '../../src/protocol/errors.ts'
+import { code, KafkaError } from '../../src/protocol/errors.ts'
 import type { RequestOf, ResponseOf } from '../../src/protocol/schema.ts'
 import { append, defaults, listeningLogger, world } from '../log/support.ts'
 import { Cluster, uuid } from '../metadata/cluster.ts'
@@ -84,3 +84,22 @@ test('a leader repeats a proposal until a response has its partition', async () 
   expect(requests).toBe(3)
   expect(cluster.partition('t').isr).toEqual([1, 2])
 })
+
+test.each([
+  ['the whole request', 'NOT_CONTROLLER', 'NONE', 2, [1, 2]],
+  ['the partition, with an unknown outcome', 'NONE', 'REQUEST_TIMED_OUT', 2, [1, 2]],
+  ['the partition, which newer metadata will settle', 'NONE', 'INVALID_UPDATE_VERSION', 1, [1]],
+] as const)(
+  'a proposal stays in force after an error for %s',
+  async (_, whole, own, count, isr) => {
+    let isFirst = true
+    const { cluster, hosted, requests } = await proposed((request, cluster) => {
+      if (!isFirst) return cluster.ask(alterPartition, request)
+      isFirst = false
+      const partitions = [{ partitionIndex: 0, errorCode: code(own) }]
+      return { errorCode: code(whole), topics: [{ ...request.topics[0], partitions }] } as Response
+    })
+    expect([requests, cluster.partition('t').isr]).toEqual([count, isr])
+    expect(hosted.state.proposed).toEqual([1, 2])
+  },
+)

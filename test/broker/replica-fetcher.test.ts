@@ -1,5 +1,6 @@
 /** A follower uses a response only if it fits the log, which may have changed since the request. */
 import { expect, test } from 'vitest'
+import { deferred } from '../../src/base/deferred.ts'
 import { Settings } from '../../src/broker/configs/settings.ts'
 import { HostedReplica } from '../../src/broker/replication/hosted-replica.ts'
 import {
@@ -75,7 +76,7 @@ const listed = (offset: bigint): Partial<Listed> => ({
 
 /** A replica with three records follows broker 2. The test answers its requests. */
 async function follower(epochs = [0, 0, 0]) {
-  const { logs, clock } = await world()
+  const { logs, clock, disk } = await world()
   const log = logs.create('t', 0, topicId, defaults)
   for (const leaderEpoch of epochs) append(log, 'k=v', { leaderEpoch })
   const hosted = new HostedReplica(1, log)
@@ -89,6 +90,7 @@ async function follower(epochs = [0, 0, 0]) {
   const image = emptyImage()
   const settings = new Settings({ brokerId: 1, fixed: new Map(), image: () => image })
   const of = { brokerId: 1, clock, settings }
+  const logger = listeningLogger()
   const fetcher = new ReplicaFetcher({
     ...of,
     leaderId: 2,
@@ -96,7 +98,7 @@ async function follower(epochs = [0, 0, 0]) {
     connections,
     isCreating: () => link.isCreating,
     beforeTruncation: () => {},
-    logger: listeningLogger(),
+    logger,
     throttle: new ReplicationThrottle({ ...of, side: 'follower', image: () => image }),
   })
   const assign = (leaderId: number, leaderEpoch: number) =>
@@ -119,7 +121,7 @@ async function follower(epochs = [0, 0, 0]) {
   assign(2, Math.max(...epochs))
   fetcher.add(hosted)
   await settled()
-  return { fetcher, hosted, log, requests, assign, logs, clock, link, image }
+  return { fetcher, hosted, log, requests, assign, logs, clock, link, image, disk, logger }
 }
 
 const settled = () => new Promise((resolve) => setImmediate(resolve))
@@ -174,6 +176,11 @@ test.each([
     end: 3n,
   },
   {
+    what: 'has been repaired in the same epoch',
+    happens: ({ log }: Awaited<ReturnType<typeof follower>>) => log.truncateDamaged(2n),
+    end: 2n,
+  },
+  {
     what: 'has become the leader',
     happens: ({ fetcher, hosted, assign }: Awaited<ReturnType<typeof follower>>) => {
       fetcher.remove(hosted)
@@ -195,6 +202,16 @@ test.each([
   late.requests[1]!.answer(listed(1n))
   await settled()
   expect(late.log.logEndOffset).toBe(end)
+
+  const latest = await follower()
+  for (const response of [outOfRange, listed(9n)]) {
+    latest.requests.at(-1)!.answer(response)
+    await settled()
+  }
+  happens(latest)
+  latest.requests[2]!.answer(listed(8n))
+  await settled()
+  expect(latest.log.logEndOffset).toBe(end)
 })
 
 test('a follower retries soon after a passing error, and later after another one', async () => {
@@ -374,4 +391,102 @@ test.each([
   clock.advance(20_000)
   await settled()
   expect(requests).toHaveLength(rates.length + 1)
+})
+
+test.each([
+  [
+    'an error',
+    { topics: [{ partitions: [{ errorCode: code('OFFSET_NOT_AVAILABLE'), offset: 0n }] }] },
+  ],
+  ['no partition', { topics: [] }],
+])(
+  'a follower that asks for the end of its leader and gets %s keeps its log',
+  async (_, response) => {
+    const { requests, log, clock } = await follower()
+    for (const answer of [outOfRange, response]) {
+      requests.at(-1)!.answer(answer)
+      await settled()
+    }
+    clock.advance(50)
+    await settled()
+    expect(requests.map(({ api }) => api)).toEqual(['Fetch', 'ListOffsets', 'Fetch'])
+    expect(log.logEndOffset).toBe(3n)
+  },
+)
+
+test("a follower skips a partition that it didn't ask for, and uses the rest", async () => {
+  const { requests, log } = await follower()
+  const response = fetchedWith({ records: batchAt(3n) })
+  const { partitions } = response.responses![0]!
+  partitions.unshift({ ...partitions[0]!, partitionIndex: 9 })
+  requests[0]!.answer({ ...response, sessionId: 7 })
+  await settled()
+  expect([log.logEndOffset, requests[1]?.request.sessionEpoch]).toEqual([4n, 0])
+})
+
+test('with flush.messages=1, a follower only reports records once they are on disk', async () => {
+  const { requests, log, disk } = await follower()
+  const { promise, resolve } = deferred<void>()
+  log.config = { ...defaults, flushMessages: 1 }
+  disk.syncing = () => promise
+  requests[0]!.answer(fetchedWith({ records: batchAt(3n) }))
+  await settled()
+  expect(requests).toHaveLength(1)
+  resolve()
+  await expect.poll(() => requests, { interval: 1 }).toHaveLength(2)
+  expect(requests[1]!.request.topics[0]!.partitions).toMatchObject([{ fetchOffset: 4n }])
+})
+
+test.each([
+  ['flush', 'sync', fetchedWith({ records: batchAt(3n) })],
+  ['truncation', 'truncate', diverging],
+])(
+  'a follower whose %s fails reports that replica, and fetches no more',
+  async (_, failing, response) => {
+    const { requests, log, disk, clock, logger } = await follower()
+    log.config = { ...defaults, flushMessages: 1 }
+    disk.faults = { refuse: ({ kind }) => (kind === failing ? 'EIO' : null) }
+    requests[0]!.answer(response)
+    await expect
+      .poll(() => logger.lines.at(-1), { interval: 1 })
+      .toMatch(/cannot follow.*"t-0".*KAFKA_STORAGE_ERROR/)
+    clock.advance(5000)
+    await settled()
+    expect([log.offline, requests.length]).toEqual([true, 1])
+  },
+)
+
+test('a replica that replaces another of its partition stays in the session', async () => {
+  const { requests, fetcher, log } = await follower()
+  const successor = new HostedReplica(1, log)
+  requests[0]!.answer({ errorCode: 0, sessionId: 7, responses: [] })
+  fetcher.add(successor)
+  await settled()
+  expect(requests[1]!.request).toMatchObject({
+    sessionEpoch: 1,
+    topics: [{}],
+    forgottenTopicsData: [],
+  })
+  requests[1]!.answer({ ...fetchedWith({ records: batchAt(3n) }), sessionId: 7 })
+  await settled()
+  expect(successor.state.logEndOffset).toBe(4n)
+})
+
+test.each<[string, (replica: Awaited<ReturnType<typeof follower>>) => unknown, object]>([
+  ['end', ({ log }) => append(log, 'k=v'), { fetchOffset: 4n }],
+  ['leader epoch', ({ assign }) => assign(2, 1), { currentLeaderEpoch: 1 }],
+  ['start', ({ log }) => log.advanceLogStartOffset(1n), { logStartOffset: 1n }],
+])('a follower tells its session when only its %s has changed', async (_, change, expected) => {
+  const replica = await follower()
+  const { requests, hosted } = replica
+  requests[0]!.answer({ ...fetchedWith({ highWatermark: 3n }), sessionId: 7 })
+  await settled()
+  change(replica)
+  hosted.notify()
+  requests[1]!.answer({ errorCode: 0, sessionId: 7, responses: [] })
+  await settled()
+  expect(requests[2]!.request).toMatchObject({
+    sessionEpoch: 2,
+    topics: [{ partitions: [expected] }],
+  })
 })

@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest'
 import {
   type Assignment,
   highWatermarkOf,
+  lowWatermarkOf,
   minInSync,
   newPartition,
   type PartitionEffect,
@@ -9,6 +10,7 @@ import {
 } from '../../src/partition/partition.ts'
 import type { Partition } from '../../src/partition/partition-state.ts'
 import { proposalOutcome } from '../../src/partition/proposal.ts'
+import { caughtUp } from './follower.ts'
 
 test.each([
   { current: 5n, ends: [9n, 7n, 8n], expected: 7n, why: 'the slowest in-sync replica decides' },
@@ -249,4 +251,108 @@ test('a rollback acknowledges what waits for replicas, and then sets the high wa
   const next = assignment({ leaderEpoch: 1, partitionEpoch: 1 })
   step(partition, { kind: 'assigned', assignment: next, logEndOffset: 4n }, 2)
   expect(partition).toMatchObject({ highWatermark: 4n, epochStartOffset: 4n, logEndOffset: 4n })
+})
+
+const reassign = (partition: Partition, given: Partial<Assignment>) => {
+  const { logEndOffset, partitionEpoch } = partition
+  const next = assignment({ partitionEpoch: partitionEpoch + 1, ...given })
+  return step(partition, { kind: 'assigned', assignment: next, logEndOffset }, 1000)
+}
+
+test.each([
+  ['a follower whose ISR changes', { leaderId: 2 }, { leaderId: 2, inSync: [2] }, []],
+  [
+    'a follower in a new epoch',
+    { leaderId: 2 },
+    { leaderId: 2, leaderEpoch: 1 },
+    ['began-following'],
+  ],
+  [
+    'a new follower in the same epoch',
+    { leaderId: 2, replicas: [2] },
+    { leaderId: 2 },
+    ['began-following'],
+  ],
+  ['a leader whose ISR changes', {}, { inSync: [1, 2] }, []],
+  ['a leader in a new epoch', {}, { leaderEpoch: 1 }, ['began-leading']],
+  ['a new leader in the same epoch', { leaderId: -1 }, {}, ['began-leading']],
+])(
+  'a replica only begins its role if the role or the epoch is new: %s',
+  (_, before, after, kinds) => {
+    expect(reassign(leader(before), after).map(({ kind }) => kind)).toEqual(kinds)
+  },
+)
+
+test.each([
+  ['a leader ignores a former leader', {}, { kind: 'leader-watermark', highWatermark: 5n }],
+  ['a follower ignores a fetch', { leaderId: 2 }, fetchedBy(3, 5n)],
+  ['a follower proposes nothing', { leaderId: 2 }, { kind: 'check-in-sync' }],
+  ["a leader ignores a fetch by a broker that isn't a replica", {}, fetchedBy(4, 5n)],
+  ['a leader ignores its repeated fetch too', {}, { kind: 'fetched-again', replicaId: 4 }],
+] as const)('an event for another role changes nothing: %s', (_, given, event) => {
+  const partition = leader(given, 5n)
+  const before = structuredClone(partition)
+  expect(step(partition, event, 50_000)).toEqual([])
+  expect(partition).toEqual(before)
+})
+
+test('a leader no longer waits for a joining follower that a reassignment has removed', () => {
+  const partition = leader({ inSync: [1, 2] })
+  step(partition, fetchedBy(3, 0n), 1000)
+  step(partition, { kind: 'appended', logEndOffset: 5n }, 1000)
+  step(partition, fetchedBy(2, 5n), 1000)
+  expect(watermarks(reassign(partition, { inSync: [1, 2] }))).toEqual([])
+  expect(watermarks(reassign(partition, { inSync: [1, 2], replicas: [1, 2] }))).toEqual([5n])
+})
+
+test.each([
+  ['an eligible follower', fetchedBy(2, 5n, 9n), 1],
+  ['a follower that names no broker epoch, as before KIP-903', fetchedBy(2, 5n, -1n), 1],
+  ['a fenced follower', { ...fetchedBy(2, 5n, 9n), eligible: false }, 0],
+])('a leader only proposes a follower that may be in sync: %s', (_, fetch, count) => {
+  const partition = leader({ inSync: [1] }, 5n)
+  step(partition, fetchedBy(2, 0n, 9n), 1001)
+  expect(proposals(step(partition, fetch, 1002))).toHaveLength(count)
+})
+
+const fetchedAgain = { kind: 'fetched-again', replicaId: 2 } as const
+
+test.each([
+  ['repeats a fetch at the end of the log', 5n, fetchedAgain, []],
+  ['repeats a fetch that was behind', 4n, fetchedAgain, [{ inSync: [1] }]],
+  ['has what the leader had at its last fetch', 3n, fetchedBy(2, 5n), []],
+  ['has less than that', 3n, fetchedBy(2, 4n), [{ inSync: [1] }]],
+])('whether a follower stays in sync if it %s', (_, firstOffset, second, expected) => {
+  const partition = leader({ replicas: [1, 2], inSync: [1, 2] }, 5n)
+  step(partition, fetchedBy(2, firstOffset), second === fetchedAgain ? 2000 : 8000)
+  step(partition, { kind: 'appended', logEndOffset: 9n }, 8000)
+  step(partition, second, 9000)
+  expect(proposals(step(partition, { kind: 'check-in-sync' }, 15_000))).toMatchObject(expected)
+})
+
+test("a follower that left the ISR doesn't hold back the high watermark by repeating its fetch", () => {
+  const partition = leader({ replicas: [1, 2], inSync: [1, 2] })
+  step(partition, fetchedBy(2, 0n), 1000)
+  reassign(partition, { replicas: [1, 2], inSync: [1] })
+  step(partition, fetchedAgain, 1001)
+  expect(watermarks(step(partition, { kind: 'appended', logEndOffset: 5n }, 1002))).toEqual([5n])
+})
+
+test.each([
+  [7n, 5n],
+  [3n, 3n],
+])('a follower that truncates to %i has the high watermark %i', (logEndOffset, expected) => {
+  const partition = leader({ leaderId: 2 }, 9n)
+  step(partition, { kind: 'leader-watermark', highWatermark: 5n }, 1000)
+  step(partition, { kind: 'truncated', logEndOffset }, 1000)
+  expect(partition.highWatermark).toBe(expected)
+})
+
+test.each([
+  ['the lowest start of a live follower', 3n, true, 3n],
+  ["the leader's start, if that follower is down", 3n, false, 5n],
+  ["the leader's start, if that is lower", 7n, true, 5n],
+])('the low watermark is %s', (_, logStartOffset, isAlive, expected) => {
+  const followers = new Map([[2, { ...caughtUp, logStartOffset }]])
+  expect(lowWatermarkOf({ followers }, 5n, () => isAlive)).toBe(expected)
 })
