@@ -165,3 +165,14 @@ test('a scan of a file that has shrunk returns no batch a second time', async ()
   file.truncate(batchBytes)
   expect([scan.next(), scan.end, scan.fault]).toEqual([false, batchBytes, expect.any(String)])
 })
+
+test.each([
+  [true, 'fulfilled'],
+  [false, 'rejected'],
+])('a closed log only confirms a flush that is complete: %s', async (isFlushed, status) => {
+  const log = await createLog()
+  append(log, 'k=v')
+  if (isFlushed) await log.flush()
+  log.close()
+  expect(await Promise.allSettled([log.flush()])).toMatchObject([{ status }])
+})

@@ -96,3 +96,13 @@ test.each([
   await logs.close({ brokerEpoch: 1n })
   expect((await start(disk)).get('t', 0)!.store.snapshots.offsets).toEqual(offsets)
 })
+
+test('a start misses no records with a segment that was empty at the stop', async () => {
+  const { disk, logs } = await world()
+  // The batch is too far from the empty first segment, so it gets its own.
+  const bytes = batch({ records: ['k=v'], baseOffset: 2n ** 32n, partitionLeaderEpoch: 0 })
+  logs.create('t', 0, topicId, config).appendAsFollower(bytes)
+  await logs.close({ brokerEpoch: 1n })
+  disk.remove(segmentAt(0n))
+  expect((await start(disk)).get('t', 0)!.damage.missing).toEqual([])
+})

@@ -1,8 +1,6 @@
 /** Compaction of messages of magic 0 and 1 in data directories of an older Kafka. */
 
-import { gzipSync } from 'node:zlib'
 import { expect, test } from 'vitest'
-import { crc32 } from '../../src/base/checksum.ts'
 import { clean } from '../../src/log/cleaner/clean.ts'
 import { cleanable } from '../../src/log/cleaner/select.ts'
 import type { LogConfig } from '../../src/log/log-config.ts'
@@ -10,6 +8,7 @@ import type { PartitionLog } from '../../src/log/partition-log.ts'
 import { hasSavedRecords } from '../../src/log/saved-log.ts'
 import { batches } from '../../src/protocol/batch/layout.ts'
 import { records } from '../../src/protocol/batch/reader.ts'
+import { message, messages, startMs, wrapper } from '../support/legacy-messages.ts'
 import { append, defaults, play, recordText, topicId, type World, world } from './support.ts'
 
 const retentionMs = 86_400_000
@@ -18,49 +17,6 @@ const config: LogConfig = {
   segmentBytes: 250,
   cleanupPolicies: ['compact'],
   deleteRetentionMs: retentionMs,
-}
-const startMs = 1_700_000_000_000
-const gzipId = 1
-
-interface Message {
-  readonly magic: number
-  readonly offset: number
-  readonly key: string | null
-  /** The value, or null for a tombstone. */
-  readonly value: Uint8Array | string | null
-  readonly codecId?: number
-}
-
-function message({ magic, offset, key, value, codecId = 0 }: Message): Buffer {
-  const field = (content: Uint8Array | string | null) => {
-    const bytes = content === null ? Buffer.alloc(0) : Buffer.from(content)
-    const size = Buffer.alloc(4)
-    size.writeInt32BE(content === null ? -1 : bytes.length)
-    return Buffer.concat([size, bytes])
-  }
-  const time = Buffer.alloc(magic === 1 ? 8 : 0)
-  if (magic === 1) time.writeBigInt64BE(BigInt(startMs))
-  const body = Buffer.concat([Buffer.from([magic, codecId]), time, field(key), field(value)])
-  const head = Buffer.alloc(16)
-  head.writeBigInt64BE(BigInt(offset))
-  head.writeInt32BE(4 + body.length, 8)
-  head.writeUInt32BE(crc32(body), 12)
-  return Buffer.concat([head, body])
-}
-
-/** `a=1` is key a with value 1, and `a=` is a tombstone. */
-function messages(magic: number, offset: number, texts: readonly string[]): Buffer[] {
-  return texts.map((text, i) => {
-    const [key, value] = text.split('=') as [string, string]
-    return message({ magic, offset: offset + i, key, value: value === '' ? null : value })
-  })
-}
-
-/** Compresses messages together. */
-function wrapper(magic: number, offset: number, texts: readonly string[]): Buffer {
-  const inner = Buffer.concat(messages(magic, magic === 1 ? 0 : offset, texts))
-  const last = offset + texts.length - 1
-  return message({ magic, offset: last, key: null, value: gzipSync(inner), codecId: gzipId })
 }
 
 async function opened(): Promise<World & { log: PartitionLog }> {
