@@ -1,62 +1,12 @@
 import { describe, expect, test, vi } from 'vitest'
-import type { ConsumerOptions } from '../../src/client/consumer/settings.ts'
 import { Consumer } from '../../src/client/consumer.ts'
 import { fetch } from '../../src/protocol/apis/fetch.ts'
 import { offsetForLeaderEpoch } from '../../src/protocol/apis/offset-for-leader-epoch.ts'
-import { controlKey } from '../../src/protocol/batch/control.ts'
-import { encodeBatch } from '../../src/protocol/batch/encode.ts'
 import type { BatchFields } from '../../src/protocol/batch/fields.ts'
 import { recordValue } from '../../src/protocol/batch/reader.ts'
-import { endOffset, ScriptedCluster, type ScriptedPartition } from './support/scripted-cluster.ts'
+import { append, at, begin } from './support/lone-consumer.ts'
+import type { ScriptedPartition } from './support/scripted-cluster.ts'
 import { pass, play } from './support/time.ts'
-
-const bytes = (text: string) => Buffer.from(text)
-
-/** A batch at the end of the log. */
-function append(partition: ScriptedPartition, values: readonly string[], fields: BatchFields = {}) {
-  const batch = encodeBatch(
-    {
-      baseOffset: endOffset(partition),
-      partitionLeaderEpoch: partition.leaderEpoch,
-      baseTimestamp: 1n,
-      ...fields,
-    },
-    fields.control === true
-      ? [{ key: controlKey(values[0] === 'COMMIT' ? 'COMMIT' : 'ABORT'), value: Buffer.alloc(6) }]
-      : values.map((value) => ({ key: null, value: bytes(value) })),
-  )
-  partition.batches.push(batch)
-}
-
-async function begin(
-  leaders: readonly number[],
-  options: ConsumerOptions = {},
-  { brokers = 1 }: { brokers?: number } = {},
-) {
-  const cluster = await ScriptedCluster.start(brokers)
-  const partitions = cluster.addTopic('t', leaders)
-  const consumer = new Consumer(cluster.options(), { autoOffsetReset: 'earliest', ...options })
-  const assign = () => consumer.assign(leaders.map((_, partition) => ({ topic: 't', partition })))
-  /** Values of the next `count` records, or of those that come within a second. */
-  const read = (count: number, timeoutMs = 1000) =>
-    play(
-      cluster.clock,
-      (async () => {
-        const values: string[] = []
-        while (values.length < count) {
-          const run = await consumer.poll(timeoutMs)
-          if (run === null) break
-          while (values.length < count && run.next()) {
-            values.push(Buffer.from(recordValue(run.cursor)!).toString())
-          }
-        }
-        return values
-      })(),
-    )
-  return { cluster, partitions, consumer, assign, read }
-}
-
-const at = (partition = 0) => ({ topic: 't', partition })
 
 describe('a consumer', () => {
   test('reads all records, in the order of each partition', async () => {

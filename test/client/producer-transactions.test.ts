@@ -42,3 +42,16 @@ test.each<ErrorName>([
   expect(failures.map((each) => each.error.error)).toEqual([error])
   producer.cluster.close()
 })
+
+test('a transactional producer names the transaction.version that it needs', async () => {
+  const cluster = await ScriptedCluster.start(1)
+  const producer = new Producer(cluster.options(), { transactionalId: 'one' })
+  await expect(play(cluster.clock, producer.initTransactions())).rejects.toThrow(
+    'require transaction.version=2; the cluster has 0',
+  )
+  expect(cluster.brokers.get(1)!.requests).not.toContain('InitProducerId')
+  expect(() => new Producer(producer.cluster, { transactionalId: 'one', acks: 1 })).toThrow(
+    'Cannot set a transactional.id without also enabling idempotence.',
+  )
+  producer.cluster.close()
+})

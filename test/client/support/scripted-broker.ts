@@ -1,4 +1,5 @@
 import type { Address, Net, ServerSocket, Socket } from '../../../src/host/net.ts'
+import { apiVersions } from '../../../src/protocol/apis/api-versions.ts'
 import { apiByKey } from '../../../src/protocol/apis/index.ts'
 import {
   decodeFrom,
@@ -8,7 +9,7 @@ import {
 } from '../../../src/protocol/codec.ts'
 import { requestHeader, responseHeader } from '../../../src/protocol/headers.ts'
 import { Reader } from '../../../src/protocol/reader.ts'
-import type { AnyApi, RequestOf, SentResponseOf } from '../../../src/protocol/schema.ts'
+import type { AnyApi, RequestOf, ResponseOf, SentResponseOf } from '../../../src/protocol/schema.ts'
 import { Writer } from '../../../src/protocol/writer.ts'
 import { FrameReader, framePrefix } from '../../../src/wire/frames.ts'
 
@@ -48,6 +49,32 @@ export class ScriptedBroker {
   ): this {
     this.#scripts.set(api.key, script as Script)
     return this
+  }
+
+  /** Changes the responses of the API's current script. `count` is the number of earlier ones. */
+  edit<A extends AnyApi>(
+    api: A,
+    change: (
+      response: ResponseOf<A>,
+      asked: { request: RequestOf<A>; call: Call; count: number },
+    ) => unknown,
+  ): this {
+    const script = this.#scripts.get(api.key)!
+    let count = 0
+    this.#scripts.set(api.key, async (request, call) => {
+      const response = (await script(request, call)) as ResponseOf<A>
+      await change(response, { request, call, count: count++ })
+      return response
+    })
+    return this
+  }
+
+  /** Offers no newer version of the API. With −1, the broker lacks it. */
+  limit({ key }: AnyApi, versionMax: number): this {
+    return this.edit(apiVersions, (response) => {
+      response.apiKeys.find(({ apiKey }) => apiKey === key)!.maxVersion = versionMax
+      response.apiKeys = response.apiKeys.filter(({ maxVersion }) => maxVersion >= 0)
+    })
   }
 
   scriptOf(api: AnyApi): Script | undefined {
