@@ -27,6 +27,7 @@ export interface Findings {
 }
 
 const nothing: Findings = { log: undefined, missing: [], repairs: [], keptCopy: null }
+const unidentified = `${partitionMetadataFile} is missing or damaged`
 
 export function inspectReplica(logs: LogManager, replica: Inspected, lastRun?: LastRun): Findings {
   const findings = inspectFiles(logs, replica)
@@ -145,7 +146,8 @@ function findReplacedLog(
   replica: Inspected,
 ): MissingRecords[] {
   const { assignment, brokerId, topicId } = replica
-  const reason = 'its directory belongs to another topic with the same name'
+  const reason =
+    log.topicId === '' ? unidentified : 'its directory belongs to another topic with the same name'
   const known = logs.findMissingLog(log.name, topicId)
   if (logs.findLastStop(log.name) !== null) return known === null ? [] : [{ ...known, reason }]
   // Checkpoints have no topic IDs. One that fits this directory is about the earlier topic.
@@ -175,7 +177,6 @@ const reservedDirectory = /^A{20}/
 function putUnidentifiedAside(logs: LogManager, log: PartitionLog, replica: Inspected): Findings {
   const { logStartOffset: from, logEndOffset, highWatermark, directory } = log
   const to = replica.assignment.replicas.length === 1 ? logEndOffset : highWatermark
-  const reason = `${partitionMetadataFile} is missing or damaged`
   const stray = logs.putAside(replica.topic, replica.partition)
   const restoring =
     replica.assignment.replicas.length === 1
@@ -183,7 +184,7 @@ function putUnidentifiedAside(logs: LogManager, log: PartitionLog, replica: Insp
       : ''
   return {
     ...nothing,
-    missing: [{ from, to: to > from ? to : null, reason }],
+    missing: [{ from, to: to > from ? to : null, reason: unidentified }],
     keptCopy: stray && `the records are in ${stray}${restoring}`,
   }
 }

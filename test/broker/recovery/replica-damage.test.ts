@@ -99,6 +99,7 @@ test("an emptied log without a topic ID doesn't start over at offset 0 in silenc
   broker.files.logs.applyRetention()
   await broker.restart(removeTopicId, {}, 'crash')
   expect(broker.listIncidents()).toEqual(['loss 0..?'])
+  expect(broker.listTexts()[0]).toContain('partition.metadata is missing')
 })
 
 test("another topic's records don't count in an election", async () => {
