@@ -430,6 +430,20 @@ describe.skipIf(!had.ok)(`to Apache Kafka${missing}`, () => {
 
   test.runIf(runsAll)('three brokers move away and back', long, () => thereAndBack('apache', 3))
 
+  test.runIf(runsAll)('three brokers move after a recovery of their quorum', long, async () => {
+    const scene = sceneWith('apache')
+    await scene.startCluster('--brokers 3')
+    await scene.sh('topics --create --topic bills --partitions 3 --replication-factor 3')
+    await scene.sh('seq 100 | console-producer --topic bills && jackdaw kill 1 2 3 --hard')
+    await scene.sh('rm "$JACKDAW_HOME"/data/1/__cluster_metadata-0/quorum-state')
+    await scene.sh('jackdaw start 1 2 --force-quorum && jackdaw start 3')
+    await scene.session.until('jackdaw status', (stdout) => /^healthy/m.test(stdout))
+    await scene.graduate(`${scene.describeNodes([4, 5, 6])} --yes`)
+    const address = scene.addressOf(4)
+    expect(await placement(scene, at(address))).toEqual(onlyOn('4,5,6'))
+    expect(Number(await scene.sh(`jackdaw consume bills --to end -b ${address} | wc -l`))).toBe(100)
+  })
+
   test.runIf(runsAll)('a secured cluster moves without an open door', long, () => secured('apache'))
 
   test.runIf(runsAll).each(['command', 'broker', 'node'] as const)(
