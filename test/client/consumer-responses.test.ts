@@ -1,11 +1,15 @@
 /** Where a consumer continues, and what it throws, after the less usual responses of a broker. */
+
 import { describe, expect, test } from 'vitest'
 import { zeroUuid } from '../../src/base/uuid.ts'
+import { RecordRun } from '../../src/client/consumer/record-run.ts'
+import { pause } from '../../src/host/clock.ts'
 import { fetch } from '../../src/protocol/apis/fetch.ts'
 import { listOffsets } from '../../src/protocol/apis/list-offsets.ts'
 import { metadata } from '../../src/protocol/apis/metadata.ts'
 import { offsetForLeaderEpoch } from '../../src/protocol/apis/offset-for-leader-epoch.ts'
 import { controlKey } from '../../src/protocol/batch/control.ts'
+import { RecordCursor } from '../../src/protocol/batch/cursor.ts'
 import { encodeBatch } from '../../src/protocol/batch/encode.ts'
 import { code } from '../../src/protocol/errors.ts'
 import type { ResponseOf } from '../../src/protocol/schema.ts'
@@ -67,7 +71,7 @@ test('a consumer names a topic whose ID the metadata lacks', async () => {
       for (const topic of topics) topic.topicId = zeroUuid
     })
     .on(fetch, async ({ topics }) => {
-      await new Promise<void>((resolve) => cluster.clock.schedule(20, resolve))
+      await pause(cluster.clock, 20)
       const partitions = [{ ...partition, abortedTransactions: null }]
       return { sessionId: 0, responses: [{ topic: topics[0]!.topic, partitions }] }
     })
@@ -305,4 +309,28 @@ test('a consumer without a group continues in a topic that stale metadata left o
   cluster.topics.set('t', topic)
   append(partitions[0]!, ['b'])
   expect(await read(1)).toEqual(['b'])
+})
+
+test('a consumer without a group starts anew in a topic that vanished before it had a position', async () => {
+  const { cluster, partitions, consumer, read } = await begin([-1], quick)
+  append(partitions[0]!, ['a'])
+  consumer.follow({ topics: ['t'] })
+  await read(1, 20)
+  const topic = cluster.topics.get('t')!
+  cluster.topics.delete('t')
+  await play(cluster.clock, consumer.cluster.refresh())
+  await read(1, 5)
+  expect(consumer.assignment()).toEqual([])
+  partitions[0]!.leader = 1
+  cluster.topics.set('t', topic)
+  expect(await read(1)).toEqual(['a'])
+})
+
+test('an old message is never transactional, whatever its timestamp', () => {
+  const bytes = messages(1, 0, ['k=v'])[0]!
+  // A batch of magic 2 has its attributes here.
+  bytes.fill(0x10, 21, 23)
+  const fetched = { ...at(), bytes, startOffset: 0n, aborted: null, checkCrcs: false }
+  const run = new RecordRun(fetched, new RecordCursor())
+  expect([run.next(), run.isTransactional]).toEqual([true, false])
 })

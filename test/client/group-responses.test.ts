@@ -1,7 +1,9 @@
 /** What a member of a group does after the less usual responses of its coordinator. */
+
 import { describe, expect, test } from 'vitest'
 import type { ConsumerOptions } from '../../src/client/consumer/settings.ts'
 import { Consumer } from '../../src/client/consumer.ts'
+import { pause } from '../../src/host/clock.ts'
 import { consumerGroupHeartbeat } from '../../src/protocol/apis/consumer-group-heartbeat.ts'
 import { heartbeat } from '../../src/protocol/apis/heartbeat.ts'
 import { joinGroup } from '../../src/protocol/apis/join-group.ts'
@@ -132,6 +134,28 @@ test('a consumer starts at the committed offset of each topic, unless it has sou
   expect(lookups).toEqual([])
 })
 
+test.each([{}, modern])(
+  'poll throws the error of a rebalance listener as it is (%o)',
+  async (options) => {
+    const { consumer, pollUntil } = await createMember(options)
+    const error = new TypeError('a bug in the application')
+    consumer.subscribe({ topics: ['t'] }, { assigned: () => Promise.reject(error) })
+    await expect(pollUntil(never)).rejects.toBe(error)
+  },
+)
+
+test('an automatic commit that is retried leaves out a partition that was given up', async () => {
+  const member = await createMember({ enableAutoCommit: true, autoCommitIntervalMs: 300 })
+  const { clock, consumer, groups } = member
+  consumer.assign([at, { topic: 't', partition: 1 }])
+  let failures = 0
+  groups.refuses = (api) => api === 'OffsetCommit' && failures++ === 0
+  await member.pollUntil(() => failures > 0)
+  consumer.assign([at])
+  await pass(clock, 200)
+  expect([...groups.committed('g', 't').keys()]).toEqual([0])
+})
+
 describe('a member of the classic protocol', () => {
   test.each<[ErrorName, events: string[], keepsId: boolean]>([
     ['REBALANCE_IN_PROGRESS', ['assigned 0'], true],
@@ -181,6 +205,33 @@ describe('a member of the classic protocol', () => {
     await expect(join()).rejects.toThrow('the group chose the assignor range')
   })
 
+  test('reports no empty assignment before it throws for a refused topic', async () => {
+    const { broker, events, join } = await createMember()
+    broker.edit(metadata, ({ topics }) => {
+      const refused = { errorCode: code('TOPIC_AUTHORIZATION_FAILED'), partitions: [] }
+      for (const topic of topics) Object.assign(topic, refused)
+    })
+    await expect(join()).rejects.toThrow('Not authorized to access topics: [t]')
+    expect(events).toEqual([])
+  })
+
+  test('ignores the late error of a heartbeat from before its last join', async () => {
+    const { clock, broker, events, join, subscribe, pollUntil } = await createMember()
+    await join()
+    let isAsked = false
+    broker.edit(heartbeat, async (response, { count }) => {
+      if (count > 0) return
+      isAsked = true
+      response.errorCode = code('ILLEGAL_GENERATION')
+      await pause(clock, 100)
+    })
+    await pollUntil(() => isAsked)
+    subscribe('t', 'missing')
+    const end = clock.monotonic() + 300
+    await pollUntil(() => clock.monotonic() > end)
+    expect(events).toEqual(['assigned 6', 'assigned 0'])
+  })
+
   test('refuses an unknown assignor', async () => {
     const { subscribe } = await createMember({ assignors: ['random'] })
     expect(() => subscribe('t')).toThrow('unknown assignor random; the supported ones are range')
@@ -219,7 +270,7 @@ describe('a member of the classic protocol', () => {
 
   test('takes no partitions if it is closed while it waits for them', async () => {
     const { clock, broker, consumer, events } = await createMember()
-    broker.edit(syncGroup, () => new Promise<void>((resolve) => clock.schedule(50, resolve)))
+    broker.edit(syncGroup, () => pause(clock, 50))
     const shared = new Consumer(consumer.cluster, { groupId: 'g' })
     shared.subscribe({ topics: ['t'] }, { assigned: () => void events.push('assigned') })
     while (!broker.requests.includes('SyncGroup')) await play(clock, shared.poll(10))
@@ -293,6 +344,29 @@ describe('a member of the consumer protocol', () => {
     const sent = member.watch(consumerGroupHeartbeat)
     await member.close()
     expect(sent.map(({ memberEpoch }) => memberEpoch)).toEqual(epochs)
+  })
+
+  test('applies an assignment that arrives while its listener is still busy', async () => {
+    const { cluster, clock, broker, consumer, own } = await createMember(modern)
+    const topicPartitions = [{ topicId: cluster.topics.get('t')!.id, partitions: [0] }]
+    broker.edit(consumerGroupHeartbeat, (response, { count }) => {
+      response.heartbeatIntervalMs = 20
+      if (count > 0) response.assignment = count === 1 ? { topicPartitions } : null
+    })
+    consumer.subscribe({ topics: ['t'] }, { assigned: () => pause(clock, 100) })
+    await own(1)
+    expect(consumer.assignment()).toEqual([at])
+  })
+
+  test('sends no heartbeat after it has left, even if its listener was still busy', async () => {
+    const { clock, consumer: owner, watch } = await createMember()
+    const consumer = new Consumer(owner.cluster, { groupId: 'g', ...modern })
+    consumer.subscribe({ topics: ['t'] }, { assigned: () => pause(clock, 100) })
+    while (consumer.assignment().length === 0) await play(clock, consumer.poll(10))
+    const sent = watch(consumerGroupHeartbeat)
+    await play(clock, consumer.close())
+    await pass(clock, 200)
+    expect(sent.map(({ memberEpoch }) => memberEpoch)).toEqual([-1])
   })
 
   test('takes a newly subscribed topic once the metadata has its name', async () => {

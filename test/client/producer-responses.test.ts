@@ -198,3 +198,21 @@ test('lost connections are not blamed on a size close to one that was answered',
   for (let count = 0; count < 10; count++) sizes.noteLoss({} as never, 900)
   expect([sizes.isHopeless(900), sizes.isHopeless(901)]).toEqual([false, true])
 })
+
+test('onFailure may append records, and is not called again before it returns', async () => {
+  const calls: string[] = []
+  const { cluster, partition, producer, open } = await begin({
+    batchSize: 0,
+    deliveryTimeoutMs: 100,
+    onFailure({ ranges: [range] }) {
+      calls.push(`start ${range!.first}`)
+      if (range!.first === 0) topic.append(1, null, Buffer.from('again'))
+      calls.push(`end ${range!.first}`)
+    },
+  })
+  partition.leader = -1
+  const topic = await open()
+  for (const value of 'ab') topic.append(1, null, Buffer.from(value))
+  await play(cluster.clock, producer.flush())
+  expect(calls).toEqual(['start 0', 'end 0', 'start 1', 'end 1'])
+})
