@@ -26,6 +26,12 @@ export class Reader {
   readonly parts: readonly Part[]
   /** A single partition's own trail serves as the sum. */
   readonly #sum: Trail | null
+  /** The brokers and topics from which the current member has been seen to get records. */
+  #reached = {
+    memberId: null as string | null,
+    brokerIds: new Set<number | null>(),
+    topics: new Set<string>(),
+  }
 
   constructor(parts: readonly Part[]) {
     this.parts = parts
@@ -33,8 +39,9 @@ export class Reader {
   }
 
   /** Call it after the partitions' trails have got the sample. */
-  add(at: number, hasMembers: boolean): void {
+  add(at: number, hasMembers: boolean, coordinatorId: number | null): void {
     if (this.#sum === null) return
+    this.#addReached(at, coordinatorId)
     const sum = { at, committed: 0, end: 0, lag: 0, hasMembers, isReset: false }
     for (const { trail } of this.parts) {
       const { committed, end, lag }: Observation = trail.last!
@@ -44,6 +51,21 @@ export class Reader {
       sum.isReset ||= trail.resetAt === at
     }
     this.#sum.add(sum)
+  }
+
+  #addReached(at: number, coordinatorId: number | null): void {
+    const memberId = this.parts[0]!.row.consumerId
+    if (memberId !== this.#reached.memberId) {
+      // A commit in this sample may be that of the previous owner.
+      this.#reached = { memberId, brokerIds: new Set(), topics: new Set() }
+      return
+    }
+    const { brokerIds, topics } = this.#reached
+    for (const { row, trail } of this.parts) {
+      if (trail.committedAt !== at) continue
+      brokerIds.add(row.leaderId).add(coordinatorId)
+      topics.add(row.topic)
+    }
   }
 
   addHistory(findHistory: (row: LagRow) => PartHistory | undefined, since: number): void {
@@ -83,7 +105,7 @@ export class Reader {
       this.parts.every(({ trail }) => trail.gapsMs.length < 2)
     if (sum === null || isEarly) return { outlook: null, isParallel: false }
     const drainedInMs = isMember
-      ? this.#passesOver(outlooks)
+      ? this.#passesOver(outlooks) || !this.#reachesAll(outlooks)
         ? null
         : sum.drainedInMs
       : findLongestMs(outlooks)
@@ -100,6 +122,15 @@ export class Reader {
       longestMs = Math.max(longestMs, Math.max(waitedMs, ...gapsMs) - spreadMs)
     }
     return longestMs <= 1.25 * shortestMs
+  }
+
+  /** Whether there is evidence that the member gets the records of each partition with lag. */
+  #reachesAll(outlooks: readonly (Outlook | null)[]): boolean {
+    const { brokerIds, topics } = this.#reached
+    return this.parts.every(({ row }, index) => {
+      if (row.unread === 0n || (outlooks[index]?.course.recent.read ?? 0) > 0) return true
+      return row.isFetched ?? (brokerIds.has(row.leaderId) && topics.has(row.topic))
+    })
   }
 
   /** Whether a partition that stands still waits for more than its turn. */

@@ -80,7 +80,8 @@ export class GroupTracker {
     this.#readers = [...byOwner.values()].map((rows) =>
       findReader(rows.map((row) => partitions.get(row)!)),
     )
-    for (const reader of this.#readers) reader.add(at, hasMembers)
+    const coordinatorId = group.description?.coordinator.id ?? null
+    for (const reader of this.#readers) reader.add(at, hasMembers, coordinatorId)
     return this.rate(group)
   }
 

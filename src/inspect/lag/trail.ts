@@ -147,6 +147,11 @@ export class Trail {
     return this.#resetAt
   }
 
+  /** When the last commit was seen. */
+  get committedAt(): number | null {
+    return this.#committedAt
+  }
+
   /** The last times between two commits. */
   get gapsMs(): readonly number[] {
     return this.#periodsMs

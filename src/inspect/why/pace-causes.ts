@@ -10,6 +10,7 @@ import { judgeCourse } from '../lag/trend.ts'
 import { type Finding, secondsText } from './cause.ts'
 import { findAssignmentTime, type GroupCase, type PartitionCase, sumWaiting } from './group-case.ts'
 import { findEnd, lagMinSeconds, measureGrowth, measureProgress } from './progress.ts'
+import type { Account } from './stages.ts'
 import { describeWaiting } from './start-position.ts'
 
 const windowMs = 30_000
@@ -71,7 +72,7 @@ const sumRates = (paces: readonly Rates[]): Rates =>
   paces.reduce((a, b) => ({ read: a.read + b.read, written: a.written + b.written }))
 
 /** `partitions` are the owned ones whose lag nothing else explains. */
-export function findPace(group: GroupCase, partitions: readonly PartitionCase[]): Finding[] {
+export function findPace(group: GroupCase, partitions: readonly Account[]): Finding[] {
   const { id, about } = group
   const waiting = sumWaiting(partitions)
   if (waiting === 0) return []
@@ -104,7 +105,7 @@ export function findPace(group: GroupCase, partitions: readonly PartitionCase[])
   if (!paces.some(({ lag, read }) => lag > Math.max(1, read) * backlogMinSeconds)) return []
   const { read, written } = sumRates(paces)
   const rates = `${rateText(read)} consumed, ${rateText(written)} produced`
-  const leftMs = estimateDrainMs(group, paces)
+  const leftMs = reachesAll(group, partitions) ? estimateDrainMs(group, paces) : null
   return [
     {
       ...about,
@@ -122,6 +123,14 @@ export function findPace(group: GroupCase, partitions: readonly PartitionCase[])
     },
   ]
 }
+
+/** Whether each partition with lag is being committed, or is known to await its turn. */
+const reachesAll = ({ clients, group }: GroupCase, partitions: readonly Account[]): boolean =>
+  (clients === null && group.drainedInMs !== null) ||
+  partitions.every(
+    ({ waiting, stage, reach }) =>
+      waiting === 0 || stage === 'keeping-up' || stage === 'behind' || reach === 'fetched',
+  )
 
 /** Members can't help each other. Null unless each of them is working off all of its backlog. */
 function estimateDrainMs({ evidence }: GroupCase, paces: readonly Pace[]): number | null {

@@ -2,6 +2,7 @@
  * Accounts for a group's waiting records: each partition gets exactly one stage. The checks go in
  * the order in which a record travels, and only proof leads to `keeping-up`.
  */
+import { groupBy } from '../../base/group-by.ts'
 import { keyOf } from '../../client/topic-partition.ts'
 import { type Finding, type Kind, type Stage, secondsText, timesText } from './cause.ts'
 import { type Activity, describeClient, findAppendTime, isAppendTimeExact } from './clients.ts'
@@ -13,10 +14,13 @@ import {
   sumWaiting,
 } from './group-case.ts'
 import { findEnd, measureGrowth, measureRhythm, noticeMs, type Rhythm } from './progress.ts'
+import { judgeReach, type Reach } from './reach.ts'
 import { describeWaiting, explainStart } from './start-position.ts'
 import { namesOf } from './why-lag.ts'
 
-export type Account = PartitionCase & { readonly stage: Stage }
+/** `reach` is null unless the timeline shows that the owner fetches from some partition. */
+type Reached = PartitionCase & { readonly reach: Reach | null }
+export type Account = Reached & { readonly stage: Stage }
 
 /** `isBlocked`: the broker rejects or throttles the requests of the group's members. */
 export function accountFor(group: GroupCase, isBlocked: boolean): Account[] {
@@ -26,7 +30,7 @@ export function accountFor(group: GroupCase, isBlocked: boolean): Account[] {
       partitions.map((log) => [keyOf({ topic, partition: log.partition }), log]),
     ),
   )
-  return group.evidence.map((at) => {
+  return addReach(group).map((at) => {
     const log = logs.get(keyOf(at))
     if (log?.leader === null) return { ...at, stage: 'no-leader' }
     if (at.waiting === 0) {
@@ -46,6 +50,27 @@ export function accountFor(group: GroupCase, isBlocked: boolean): Account[] {
   })
 }
 
+function addReach(group: GroupCase): Reached[] {
+  const { clients, evidence, facts } = group
+  const reaches = new Map<PartitionCase, Reach>()
+  for (const [memberId, owned] of groupBy(evidence, (at) => at.memberId)) {
+    if (memberId === null || !clients?.isComplete) continue
+    // The fetches from a broker that didn't respond are unknown.
+    const known = owned.filter((at) => clients.covers([findLeader(group, at) ?? -1], facts.now))
+    const fetches = known.map((at) => listOwnFetches(group, at))
+    for (const [index, reach] of (judgeReach(fetches, facts.now) ?? []).entries())
+      reaches.set(known[index]!, reach)
+  }
+  return evidence.map((at) => ({ ...at, reach: reaches.get(at) ?? null }))
+}
+
+export const findLeader = ({ facts }: GroupCase, at: PartitionCase): number | null =>
+  facts.topics
+    .find(({ name }) => name === at.topic)
+    ?.partitions.find(({ partition }) => partition === at.partition)?.leader ?? null
+
+const isUnreached = ({ reach }: Reached): boolean => reach !== null && reach !== 'fetched'
+
 /** Without a timeline, only a moving offset reveals a consumer that uses `assign()`. */
 const hasReader = ({ clients }: GroupCase, at: PartitionCase): boolean =>
   at.owner !== null ||
@@ -63,7 +88,7 @@ function findShareStage({ detail: { deliveries } }: GroupCase, at: PartitionCase
   return isIdle ? 'not-fetched' : 'not-committed'
 }
 
-function findOwnedStage(group: GroupCase, at: PartitionCase, rhythm: Rhythm | null): Stage {
+function findOwnedStage(group: GroupCase, at: Reached, rhythm: Rhythm | null): Stage {
   const { clients, facts } = group
   const { now } = facts
   if (clients === null) {
@@ -74,7 +99,8 @@ function findOwnedStage(group: GroupCase, at: PartitionCase, rhythm: Rhythm | nu
   if (isUnrecorded(group, at)) return 'not-committed'
   const ageMs = now - findAppendTime(at.ends, at.nextOffset)
   const last = at.commits.at(-1)
-  const usualMs = Math.max(noticeMs, 1.5 * (rhythm?.waitedMs ?? 0))
+  // How long other partitions have waited for their turn says nothing about one that gets none.
+  const usualMs = Math.max(noticeMs, isUnreached(at) ? 0 : 1.5 * (rhythm?.waitedMs ?? 0))
   // Its last commit covered all but the newest records, and the next one isn't overdue.
   const isOnTime =
     last !== undefined &&

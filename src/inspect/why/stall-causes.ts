@@ -26,7 +26,7 @@ import {
 import { inFlightMs, measureRhythm, noticeMs, stallMinMs, stallUnknownMs } from './progress.ts'
 import { printRecord } from './retry-causes.ts'
 import { keepsFetching, measureOpenBatch } from './signs-of-work.ts'
-import { type Account, listOwnFetches } from './stages.ts'
+import { type Account, findLeader, listOwnFetches } from './stages.ts'
 import { describeWaiting } from './start-position.ts'
 import { namesOf } from './why-lag.ts'
 
@@ -48,6 +48,21 @@ function findLastBacklogCommit(partitions: readonly PartitionCase[]): number {
   )
   return Math.max(0, ...times)
 }
+
+/** The partition's leader, if the owner has no connection to it. */
+function findUnconnectedLeader(group: GroupCase, at: Account): number | null {
+  if (at.reach === null || at.stage !== 'not-fetched') return null
+  const leader = findLeader(group, at)
+  const isConnected = group.clients!.connections.some(
+    (known) => known.brokerId === leader && known.clientId === at.clientId && isOpen(known),
+  )
+  return isConnected ? null : leader
+}
+
+/** Whether its turn won't come. Kafka Streams pauses partitions to keep their times aligned. */
+const isLeftOut = (group: GroupCase, at: Account): boolean =>
+  (at.reach === 'passed-over' || findUnconnectedLeader(group, at) !== null) &&
+  findGroupFamily(group, at.clientId) !== 'streams'
 
 /** Unless `isExact`, the stall may have begun earlier. */
 type Stall = Account & { readonly forMs: number; readonly isExact: boolean }
@@ -73,7 +88,8 @@ function listStalls(group: GroupCase, partitions: readonly Account[]): Stall[] {
           delivery?.lastAt ?? Number.POSITIVE_INFINITY,
           Math.max(delivery?.firstAt ?? 0, appendedAt),
         )
-        const idleSince = Math.max(knownSince, startedAt, busyUntil, at.commits.at(-1)?.at ?? 0)
+        const turnAt = isLeftOut(group, at) ? 0 : busyUntil
+        const idleSince = Math.max(knownSince, startedAt, turnAt, at.commits.at(-1)?.at ?? 0)
         const isExact =
           clients !== null &&
           (availableAt <= idleSince + exactMs ||
@@ -114,10 +130,13 @@ export function findStalls(group: GroupCase, partitions: readonly Account[]): Fi
   const first = all[0]!
   const isUnfetched = first.stage === 'not-fetched'
   const stalls = all.filter(({ stage }) => (stage === 'not-fetched') === isUnfetched)
-  const rhythm = clients === null ? null : measureRhythm(group)
-  if (rhythm !== null && first.forMs < 1.5 * rhythm.waitedMs) return []
   const family = findGroupFamily(group, first.clientId)
   const client = observeClient(group, first, family)
+  // The rhythm of commits is no measure for a partition that a working member never asks for.
+  const isIgnored =
+    client.signs.hasNeverFetched && client.signs.commitsElsewhere && isLeftOut(group, first)
+  const rhythm = clients === null || isIgnored ? null : measureRhythm(group)
+  if (rhythm !== null && first.forMs < 1.5 * rhythm.waitedMs) return []
   const isBatching = !isUnfetched && stalls.every(awaitsFullBatch)
   // Kafka Streams fetches nothing while it restores its state.
   const hasNeverAsked = client.signs.hasNeverFetched && family !== 'streams'
@@ -294,6 +313,9 @@ function observeClient(group: GroupCase, at: Account, family: Family) {
         : `${who} ${reached}, and has sent no fetch for ${secondsText(now - fetch.lastAt)} for this partition.`,
     )
   }
+  const unconnectedId = isSilent ? null : findUnconnectedLeader(group, at)
+  if (unconnectedId !== null)
+    evidence.push(`It has no connection to broker ${unconnectedId}, the partition's leader.`)
   if (commitsElsewhere) evidence.push(`${at.clientId} is committing in other partitions.`)
   if (allowedMs > 0) {
     evidence.push(
@@ -317,6 +339,7 @@ function observeClient(group: GroupCase, at: Account, family: Family) {
     ...{ isSilent, isPolling, isFetching, awaitsBytes, hasNeverFetched, commitsElsewhere },
     recommits,
     wentBack,
+    isUnconnected: unconnectedId !== null,
     hasStoppedFetching: fetch !== undefined && !isFetching,
     // Such as a member that a new coordinator knows only from the log.
     mayBeGone: isSilent || (clients !== null && at.memberId !== null && membership === undefined),
@@ -363,6 +386,12 @@ function listCandidates({ nextOffset }: PartitionCase, family: Family, signs: Si
       requires: ['awaitsBytes'],
       text: 'The broker is holding its fetch until enough data has arrived.',
       check: `Lower ${pickFor(family, settingNames.fetchLimits)}.`,
+    },
+    {
+      requires: ['isUnconnected'],
+      text: "It can't connect to the partition's leader.",
+      check:
+        "Its log shows the connection errors. Try the broker's advertised address from its host.",
     },
     {
       requires: ['hasNeverFetched', 'isStreams'],

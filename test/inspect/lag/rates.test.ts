@@ -45,6 +45,26 @@ test.each(kinds)('with %s, the read rate and the time to drain hold', (kind) => 
   expect(measureShare(results.shown), 'samples with an estimate').toBeGreaterThanOrEqual(shownMin)
 })
 
+test.each([
+  ['report fetches', true],
+  ["don't report fetches", undefined],
+])(
+  "a member that can't reach a leader gets no estimate from brokers that %s",
+  (_, reportsFetches) => {
+    for (let seed = 1; seed <= seeds; seed++) {
+      const random = new SeededRandom(seed)
+      const { members, ...rest } = generate('in turn', random)
+      const workload = {
+        ...{ ...rest, reportsFetches, durationMs: 60_000 },
+        ...{ brokers: 3, unreachableId: 2 + random.below(2) },
+        members: members.map((member) => ({ ...member, partitions: 2 + member.partitions })),
+      }
+      const promise = play(workload, random).find(({ drainedInMs }) => drainedInMs)
+      expect(promise, `seed ${seed}: ${JSON.stringify(workload)}`).toBeUndefined()
+    }
+  },
+)
+
 const member: Member = {
   ...{ partitions: 1, read: 60, written: 30, backlog: 0 },
   ...{ turn: 1000, burstMs: 0, phaseMs: 300 },
@@ -88,10 +108,36 @@ test('a consumer that uses assign() and takes partitions in turn has one read ra
 
 const fast = (second: number) => ({ currentOffset: 50 * second, logEndOffset: 9000 })
 const stuck = () => ({ currentOffset: 0, logEndOffset: 100 })
+const stuckAt = (given) => () => ({ ...stuck(), ...given })
 const current = (second: number) => ({ currentOffset: 9 * second, logEndOffset: 9 * second + 1 })
 
 test.each([
   ['waits for its turn', [fast, stuck], ['m', 'm'], true],
+  [
+    'waits at a leader that its member may not reach',
+    [fast, stuckAt({ leaderId: 2 })],
+    ['m', 'm'],
+    false,
+  ],
+  [
+    "waits at the group's coordinator",
+    [(second) => ({ ...fast(second), leaderId: 2 }), stuck],
+    ['m', 'm'],
+    true,
+  ],
+  [
+    'waits in a topic that its member may not read',
+    [fast, stuckAt({ topic: 'u' })],
+    ['m', 'm'],
+    false,
+  ],
+  [
+    'is fetched from another leader and topic',
+    [fast, stuckAt({ leaderId: 2, topic: 'u', isFetched: true })],
+    ['m', 'm'],
+    true,
+  ],
+  ["isn't fetched from the same leader", [fast, stuckAt({ isFetched: false })], ['m', 'm'], false],
   ['has no owner', [fast, stuck], ['m', null], false],
   ['belongs to a member that has stopped', [fast, stuck], ['m', 'other'], false],
   [
@@ -111,7 +157,10 @@ test.each([
   const tracker = new GroupTracker()
   const reports = Array.from({ length: 30 }, (_, second) => {
     const rows = scripts.map((script, partition) => {
-      const offsets = Object.entries(script(second)).map(([name, at]) => [name, BigInt(at)])
+      const offsets = Object.entries(script(second)).map(([name, at]) => [
+        name,
+        name.endsWith('Offset') ? BigInt(at) : at,
+      ])
       return buildRow({ partition, consumerId: owners[partition]!, ...Object.fromEntries(offsets) })
     })
     return tracker.add(second * 1000, buildGroup(rows))

@@ -7,7 +7,7 @@ export function buildRow(given: Partial<LagRow> = {}): LagRow {
   const row = {
     ...{ group: 'g', topic: 't', partition: 0, currentOffset: 0n, leaderEpoch: null },
     ...{ logStartOffset: 0n, lastStableOffset: given.logEndOffset ?? 0n, logEndOffset: 0n },
-    ...{ timeLagMs: 0, oldestAt: null, error: null },
+    ...{ timeLagMs: 0, oldestAt: null, error: null, leaderId: 1 },
     ...{ retentionMs: null, retentionBytes: null, sizeBytes: null },
     ...{ consumerId: null, host: null, clientId: null },
     ...given,

@@ -27,6 +27,12 @@ export type Workload = {
   readonly resetShare?: number
   /** The members use `assign()`. */
   readonly isManual?: boolean
+  /** Partitions are led by the brokers in turn. Broker 1 is the coordinator. */
+  readonly brokers?: number
+  /** The first member gets no records from this broker. */
+  readonly unreachableId?: number
+  /** The brokers report which partitions a member fetches, as local ones do. */
+  readonly reportsFetches?: boolean
 }
 
 export const kinds = ['in turn', 'bursts', 'topics', 'pauses', 'resets'] as const
@@ -58,6 +64,7 @@ export function generate(kind: (typeof kinds)[number], random: SeededRandom): Wo
     durationMs: 260_000,
     ...((kind === 'pauses' || kind === 'resets') && { pause: [from, from + between(20e3, 40e3)] }),
     ...(kind === 'resets' && { resetShare: random.pick([-0.1, 0.3]) }),
+    ...(kind === 'in turn' && random.chance(0.5) && { brokers: 3, reportsFetches: true }),
   }
 }
 
@@ -67,12 +74,15 @@ const sum = (values: readonly number[]) => values.reduce((a, b) => a + b, 0)
 /** Each sample has what the tracker said, and what was true. */
 export function play(workload: Workload, random: SeededRandom) {
   const { periodMs, intervalMs, durationMs, pause = [-1, -1], resetShare, isManual } = workload
-  const states = workload.members.map((member) => {
+  const { brokers = 1, unreachableId, reportsFetches } = workload
+  const findLeader = (partition: number) => 1 + (partition % brokers)
+  const states = workload.members.map((member, index) => {
     const fill = (value: number) => new Array<number>(member.partitions).fill(value)
     const [positions, committed] = [fill(1e6), fill(1e6)]
     const ends = fill(1e6 + member.backlog / member.partitions)
     return {
       member,
+      isReached: ends.map((_, p) => index > 0 || findLeader(p) !== unreachableId),
       positions,
       committed,
       ends,
@@ -88,7 +98,7 @@ export function play(workload: Workload, random: SeededRandom) {
     const isPaused = at >= pause[0] && at < pause[1]
     const isDue = (everyMs: number, phaseMs: number) => (at + phaseMs) % everyMs < stepMs
     for (const state of states) {
-      const { member, positions, ends } = state
+      const { member, positions, ends, isReached } = state
       const { partitions, burstMs, written } = member
       const ms = burstMs === 0 ? stepMs : isDue(burstMs, burstMs / 2) ? burstMs : 0
       for (let p = 0; p < partitions; p++) ends[p]! += (written * ms) / 1000 / partitions
@@ -102,9 +112,10 @@ export function play(workload: Workload, random: SeededRandom) {
         continue
       }
       let budget = (member.read * stepMs) / 1000
-      while (budget > 1e-6 && sum(ends) - sum(positions) > 1e-3) {
+      const countLeft = (p: number) => (isReached[p] ? ends[p]! - positions[p]! : 0)
+      while (budget > 1e-6 && sum(ends.map((_, p) => countLeft(p))) > 1e-3) {
         const p = state.current
-        const count = Math.min(budget, ends[p]! - positions[p]!, member.turn - state.taken)
+        const count = Math.min(budget, countLeft(p), member.turn - state.taken)
         positions[p]! += count
         state.taken += count
         budget -= count
@@ -119,23 +130,29 @@ export function play(workload: Workload, random: SeededRandom) {
     if (at < sampleAt) continue
     sampleAt = at + intervalMs * (1 + 0.1 * random.number())
     const hasMembers = !isManual && !(isPaused && resetShare !== undefined)
-    const rows = states.flatMap(({ committed, ends }, index) =>
+    const rows = states.flatMap(({ committed, ends, isReached }, index) =>
       ends.map((end, partition) =>
         buildRow({
           topic: `t${index}`,
           partition,
+          leaderId: findLeader(partition),
+          isFetched: reportsFetches && isReached[partition],
           consumerId: hasMembers ? `m${index}` : null,
           currentOffset: BigInt(Math.floor(committed[partition]!)),
           logEndOffset: BigInt(Math.floor(end)),
         }),
       ),
     )
-    const { consumed, trend, drainedInMs, lag } = tracker.add(at, buildGroup(rows, { hasMembers }))
+    const { produced, consumed, trend, drainedInMs, lag } = tracker.add(
+      at,
+      buildGroup(rows, { hasMembers }),
+    )
     // Commits that come faster than samples are seen as one.
     const busyMs = at - Math.max(...states.map(({ busySince }) => busySince))
     const commits = Math.floor(busyMs / Math.max(periodMs, intervalMs))
     samples.push({
       at,
+      produced,
       consumed,
       trend,
       drainedInMs,
