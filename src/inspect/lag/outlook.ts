@@ -19,15 +19,22 @@ export type Outlook = {
   readonly drainedInMs: number | null
 }
 
+/** What a producer writes from one burst to the next, and that as records per second. */
+export type Cycle = { readonly records: number; readonly written: number }
+
 /** A burst is written this many times as fast as what follows it. */
-const burstFactor = 3
+export const burstFactor = 3
 /** Bursts that come more often are just a producer's batches. */
-const cycleMinMs = 5000
+export const cycleMinMs = 5000
 /** A lag that this time's records explain is no backlog. */
 const inFlightSeconds = 3
 /** How long a second burst is awaited before the first counts as the only one. */
 const burstAloneMs = 30_000
 const leftMinMs = 1000
+/** Keeps the error of an estimate over whole cycles, which is half of one, within a quarter. */
+const backlogMinCycles = 2
+/** With less to spare, a small error in either rate is a large one in their difference. */
+const readMargin = 1.5
 
 const getLag = ({ endMax, offset }: Mark): number => endMax - offset
 
@@ -105,6 +112,24 @@ function estimateWithBursts(last: Mark, flow: Flow, bursts: readonly Burst[]): n
   const cycles = Math.max(1, Math.ceil((getLag(latest.peak) - perCycle) / gain))
   const restMs = (cycleMs * (getLag(latest.peak) - cycles * gain)) / perCycle
   return cycles * cycleMs + restMs - sinceMs
+}
+
+/**
+ * Needs no commit since the last burst. Null unless the backlog is so large that the moment within
+ * the cycle hardly matters.
+ */
+export function predictOverCycles(
+  marks: readonly Mark[],
+  { records, written }: Cycle,
+  now: { readonly at: number; readonly lag: number },
+): Outlook | null {
+  const course = measureCourse(marks)
+  if (course === null) return null
+  const read = Math.min(course.recent.read, course.whole.read)
+  const lag = now.lag - (read * (now.at - marks.at(-1)!.at)) / 1000 - records / 2
+  if (lag < backlogMinCycles * records || read < readMargin * written) return null
+  const drainedInMs = (1000 * lag) / (read - written)
+  return { course: buildCourse({ written, read, error: 0 }, true), drainedInMs }
 }
 
 /** The marks are those of one reader, oldest first. Null if there are too few. */

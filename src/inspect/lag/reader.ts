@@ -140,12 +140,13 @@ export class Reader {
     )
     const isHeld = ({ row }: Part) =>
       row.lastStableOffset !== null && row.logEndOffset! - row.unread! >= row.lastStableOffset
-    const hasTimeToSpare = outlooks.some(
-      (outlook, index) =>
-        outlook?.drainedInMs === 0 &&
-        outlook.course.recent.written > 0 &&
-        this.parts[index]!.trail.gapsMs.length > 1,
-    )
+    // A partition that was worked off once, and has had no records since, says nothing.
+    const hasTimeToSpare = this.parts.some(({ trail }, index) => {
+      const { gapsMs, committedAt, last, spreadMs } = trail
+      const isKeptUp = gapsMs.length > 1 && last!.at - committedAt! <= gapsMs.at(-1)! + spreadMs
+      const outlook = outlooks[index]
+      return isKeptUp && outlook?.drainedInMs === 0 && outlook.course.recent.written > 0
+    })
     return standing.some(isHeld) || (standing.length > 0 && hasTimeToSpare)
   }
 }

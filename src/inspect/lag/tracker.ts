@@ -117,15 +117,19 @@ export class GroupTracker {
       }
       return outlook
     })
-    let watchedMs = 0
+    let [watchedMs, written, hasBursts] = [0, 0, false]
     const rows = group.rows.map((row, index): RatedRow => {
       const trail = row.unread === null ? null : trails[index]!
       const rates = trail?.rates
       watchedMs = Math.max(watchedMs, rates?.overMs ?? 0)
-      const pace = findPace(row.unread, (trail && outlooks.get(trail)) ?? null, {
+      const current = findPace(row.unread, (trail && outlooks.get(trail)) ?? null, {
         produced: rates?.written ?? null,
         consumed: rates?.read ?? null,
       })
+      const cycle = trail?.cycle ?? null
+      hasBursts ||= cycle !== null
+      written += cycle?.written ?? current.produced ?? 0
+      const pace = cycle === null ? current : averageBursts(current, cycle.written)
       // Object.assign is several times faster than a spread for objects with this many fields.
       return Object.assign({ isEndangered: isEndangered(row, pace) }, row, pace)
     })
@@ -148,9 +152,10 @@ export class GroupTracker {
         ? rows.reduce((sum, row) => sum + (row[rate] ?? 0), 0)
         : null
     const rates = { produced: sumRates('produced'), consumed: sumRates('consumed') }
+    const pace = findPace(isMeasured ? lag.value : null, outlook, rates)
     return {
       ...group,
-      ...findPace(isMeasured ? lag.value : null, outlook, rates),
+      ...(hasBursts && isMeasured ? averageBursts(pace, written) : pace),
       rows: rows.sort(compareByLag),
       lag,
       timeLagMs: isAgeUncertain ? { ...timeLagMs, ...bound } : timeLagMs,
@@ -186,6 +191,15 @@ function findPace(
   const { trend = null, flow = outlook.course.recent } = judgeCourse(outlook.course) ?? {}
   const drainedInMs = (trend === 'draining' && outlook.drainedInMs) || null
   return { produced: flow.written, consumed: flow.read, trend, drainedInMs }
+}
+
+/** Shows the average of repeated bursts, unless that would contradict the trend. */
+function averageBursts(pace: Pace, written: number): Pace {
+  const { trend, consumed } = pace
+  if (trend === 'drained') return { ...pace, produced: written, consumed: written }
+  const isOutpaced = written >= (consumed ?? 0)
+  const agrees = trend === null || trend === (isOutpaced ? 'growing' : 'draining')
+  return agrees ? { ...pace, produced: written } : pace
 }
 
 /**

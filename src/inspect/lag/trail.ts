@@ -1,8 +1,9 @@
 /** Turns the samples of one partition, or of several as a sum, into marks for `trend.ts`. */
 import type { OffsetPoint } from '../../client/admin/history.ts'
-import { isBurst, type Outlook, predict } from './outlook.ts'
+import { type Cycle, isBurst, type Outlook, predict, predictOverCycles } from './outlook.ts'
 import { manualCommitsMin, offsetAt } from './past-lag.ts'
-import { buildEvenCourse, type Course, type Mark, recentMs, wholeMs } from './trend.ts'
+import { buildEvenCourse, type Course, judgeCourse, type Mark, recentMs, wholeMs } from './trend.ts'
+import { WriteCycle } from './write-cycle.ts'
 
 export type Observation = {
   readonly at: number
@@ -40,6 +41,8 @@ export class Trail {
   #resetAt: number | null = null
   /** The last time that records reached a reader without lag, whose position was thus known. */
   #arrival: Mark | null = null
+  /** Null until records arrive, which they never do in most partitions of a large cluster. */
+  #writes: WriteCycle | null = null
 
   add(now: Observation): void {
     let before = this.#recent.at(-1)
@@ -48,11 +51,16 @@ export class Trail {
       this.#marks = []
       this.#recent = [{ ...before, committed: now.committed, end: Math.min(before.end, now.end) }]
       this.#resetAt = now.at
+      this.#writes = null
       before = undefined
     }
     const { at, end, lag } = now
     if (before === undefined) this.#progressAt = at
     else this.#spreadMs = at - before.at
+    if (before !== undefined && end > before.end) {
+      this.#writes ??= new WriteCycle()
+      this.#writes.add(before, now, this.rates?.written ?? Number.POSITIVE_INFINITY)
+    }
     if (before !== undefined && now.committed !== before.committed) {
       this.#classifyCommit(before, now)
       const spreadMs = this.#spreadMs
@@ -183,6 +191,11 @@ export class Trail {
     return { written: perSecond(last.end - first.end), read, overMs }
   }
 
+  /** Null unless records arrive in repeated bursts. */
+  get cycle(): Cycle | null {
+    return this.#writes?.measure(this.last!) ?? null
+  }
+
   #findStallMs(groupPeriodMs: number): number {
     return Math.max(stallMinMs, 2 * ((this.periodMs ?? groupPeriodMs) + this.#spreadMs))
   }
@@ -200,9 +213,12 @@ export class Trail {
       const course = outlook?.course ?? buildEvenCourse(rates.written, rates.written)
       return { course, drainedInMs: 0 }
     }
-    return outlook === null || isOutdated(outlook.course, this.#marks.at(-1)!, last)
-      ? null
-      : outlook
+    const isCurrent = outlook !== null && !isOutdated(outlook.course, this.#marks.at(-1)!, last)
+    const current = isCurrent ? outlook : null
+    const { cycle } = this
+    if (cycle === null || current?.drainedInMs != null) return current
+    if (current !== null && judgeCourse(current.course)?.trend === 'growing') return current
+    return predictOverCycles(this.#marks, cycle, last) ?? current
   }
 }
 

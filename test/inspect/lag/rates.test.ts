@@ -38,11 +38,9 @@ test.each(kinds)('with %s, the read rate and the time to drain hold', (kind) => 
     }
   }
   if (process.env.JACKDAW_LAG_SEEDS) console.log(kind, Object.values(results).map(measureShare))
-  // Between a burst and the next two commits, the rates aren't the same.
-  const shownMin = kind === 'bursts' ? 0.75 : 0.9
   expect(measureShare(results.rate), 'read rates').toBeGreaterThanOrEqual(0.95)
   expect(measureShare(results.time), 'estimates').toBeGreaterThanOrEqual(0.9)
-  expect(measureShare(results.shown), 'samples with an estimate').toBeGreaterThanOrEqual(shownMin)
+  expect(measureShare(results.shown), 'samples with an estimate').toBeGreaterThanOrEqual(0.9)
 })
 
 test.each([
@@ -92,6 +90,21 @@ test.each([1, 3])(
     expect(measureShare(falling.map(({ trend }) => trend === 'draining'))).toBeGreaterThan(0.8)
   },
 )
+
+test.each([0, 6000])('repeated bursts have one write rate, with a backlog of %i', (backlog) => {
+  const samples = watch({ burstMs: 20_000, backlog }).filter(({ at }) => at > 35_000)
+  expect(samples.filter(({ produced }) => !isWithin(0.1, produced, 30))).toEqual([])
+})
+
+test('the write rate returns to 0 after the last burst', () => {
+  const tracker = new GroupTracker()
+  const rates = Array.from({ length: 100 }, (_, second) => {
+    const end = BigInt(300 * Math.min(4, Math.floor(second / 15)))
+    const row = buildRow({ currentOffset: end, logEndOffset: end })
+    return tracker.add(second * 1000, buildGroup([row])).produced
+  })
+  expect([rates[50], rates[70], rates[99]]).toEqual([20, 20, 0])
+})
 
 test('bursts that outpace the consumer get no estimate', () => {
   const samples = watch({ burstMs: 20_000, written: 80 })
