@@ -172,6 +172,8 @@ export interface GroupPartitionView {
   readonly end: bigint | null
   readonly lag: bigint | null
   readonly timeLagMs: number | null
+  /** Set if the true lag and time lag may be lower. */
+  readonly isUpperBound?: boolean
   /** Records per second. */
   readonly written: number | null
   readonly read: number | null

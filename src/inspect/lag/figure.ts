@@ -34,6 +34,10 @@ export function formatCell<T>(
   return isLowerBound ? `${format(value)}+` : format(value)
 }
 
+/** For a table: `≤81` if the true figure may be lower. */
+export const markUpperBound = (text: string, isUpperBound: boolean | undefined): string =>
+  isUpperBound ? `≤${text}` : text
+
 /** The words before a figure: `at least `, `up to ` or none. */
 export const formatBound = ({ isLowerBound, isUpperBound }: Figure<number | bigint>): string =>
   isLowerBound ? 'at least ' : isUpperBound ? 'up to ' : ''

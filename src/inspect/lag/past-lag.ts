@@ -88,6 +88,26 @@ export function discountResets(
   return points.map((point) => (jumps.includes(point) ? { ...point, consumedPerSecond: 0 } : point))
 }
 
+/** Marks the times at which a partition had records, but no committed offset to count them from. */
+export function markUncommitted(
+  points: readonly PastPoint[],
+  {
+    committed,
+    ends,
+  }: { committed: readonly OffsetHistory[]; ends: ReadonlyMap<string, OffsetHistory> },
+  isAnyUncommittedNow: boolean,
+): PastPoint[] {
+  const isLeftOut = (trail: OffsetHistory, at: number) =>
+    offsetAt(trail.points, at) === null &&
+    (offsetAt(ends.get(keyOf(trail))?.points ?? [], at) ?? 0n) > 0n
+  return points.map((point) =>
+    point.lag !== null &&
+    (isAnyUncommittedNow || committed.some((trail) => isLeftOut(trail, point.at)))
+      ? { ...point, isLagLowerBound: true }
+      : point,
+  )
+}
+
 export function offsetAt(points: readonly OffsetPoint[], at: number): bigint | null {
   return points.findLast((each) => each.at <= at)?.offset ?? null
 }

@@ -4,7 +4,7 @@ import type { OffsetHistory } from '../../client/admin/history.ts'
 import { PartitionMap } from '../../client/partition-map.ts'
 import { comparePartitions, keyOf } from '../../client/topic-partition.ts'
 import type { Trend } from '../types.ts'
-import { isStartUnknown } from './compute.ts'
+import { isStartUnknown, isUpperBound } from './compute.ts'
 import { type Figure, maxFigure, sumFigure } from './figure.ts'
 import type { Outlook } from './outlook.ts'
 import { findLongestMs, Reader } from './reader.ts'
@@ -136,10 +136,9 @@ export class GroupTracker {
     // A group that couldn't be read has no rows, but it may have partitions.
     const unseen = group.error === null ? [] : [null]
     const isLowerBound = unseen.length > 0 || rows.some(({ unread }) => unread === null)
-    const isUpperBound = rows.some(isStartUnknown)
     // A lower bound can't include what may be less.
     const counted = isLowerBound ? rows.filter((row) => !isStartUnknown(row)) : rows
-    const bound = isUpperBound && !isLowerBound ? { isUpperBound } : {}
+    const bound = !isLowerBound && rows.some(isUpperBound) ? { isUpperBound: true } : {}
     const lag = { ...sumFigure([...unseen, ...counted.map(({ unread }) => unread)]), ...bound }
     const timeLagMs = maxFigure([...unseen, ...counted.map((row) => row.timeLagMs)])
     const isAgeUncertain =
@@ -198,8 +197,7 @@ function averageBursts(pace: Pace, written: number): Pace {
   const { trend, consumed } = pace
   if (trend === 'drained') return { ...pace, produced: written, consumed: written }
   const isOutpaced = written >= (consumed ?? 0)
-  const agrees = trend === null || trend === (isOutpaced ? 'growing' : 'draining')
-  return agrees ? { ...pace, produced: written } : pace
+  return trend === (isOutpaced ? 'draining' : 'growing') ? pace : { ...pace, produced: written }
 }
 
 /**

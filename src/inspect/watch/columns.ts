@@ -7,7 +7,7 @@ import {
   reasonText,
   workerText,
 } from '../groups/deliveries.ts'
-import { formatCell } from '../lag/figure.ts'
+import { formatCell, markUpperBound } from '../lag/figure.ts'
 import type {
   BrokerView,
   GroupPartitionView,
@@ -130,13 +130,13 @@ const lagTone = ({ lag }: Pick<GroupView, 'lag'>): Tone =>
 export function formatGroupLag(group: GroupView, format = countText): string {
   const { lag, isLagLowerBound, isLagUpperBound } = group
   if (lag === null && !isLagLowerBound) return unknown
-  return `${isLagUpperBound ? '≤' : ''}${formatCell(lag, isLagLowerBound, format)}`
+  return markUpperBound(formatCell(lag, isLagLowerBound, format), isLagUpperBound)
 }
 
 export function formatGroupBehind(group: GroupView): string {
   const { timeLagMs, isTimeLagLowerBound, isTimeLagUpperBound } = group
   if (timeLagMs === null && !isTimeLagLowerBound) return unknown
-  return `${isTimeLagUpperBound ? '≤' : ''}${formatCell(timeLagMs, isTimeLagLowerBound, timeText)}`
+  return markUpperBound(formatCell(timeLagMs, isTimeLagLowerBound, timeText), isTimeLagUpperBound)
 }
 
 export const groupColumns: readonly Column<GroupView>[] = [
@@ -309,15 +309,17 @@ export const groupPartitionColumns: readonly Column<GroupPartitionView>[] = [
     isId: true,
     rank: 0,
   }),
-  number('LAG', ({ lag }) => lag, {
-    help: 'The number of offsets that the group has yet to consume.',
-    text: ({ lag }) => formatCell(lag, false, countText),
+  number<GroupPartitionView>('LAG', ({ lag }) => lag, {
+    help: 'The number of offsets that the group has yet to consume. With ≤, its start is unknown.',
+    text: ({ lag, isUpperBound }) =>
+      markUpperBound(formatCell(lag, false, countText), isUpperBound),
     tone: lagTone,
     rank: 0,
   }),
   number('BEHIND', ({ timeLagMs }) => timeLagMs, {
     help: 'Time lag: the age of the oldest unconsumed record.',
-    text: ({ timeLagMs }) => formatCell(timeLagMs, false, timeText),
+    text: ({ timeLagMs, isUpperBound }) =>
+      markUpperBound(formatCell(timeLagMs, false, timeText), isUpperBound && timeLagMs !== null),
     rank: 2,
   }),
   number('WRITTEN', ({ written }) => written, {

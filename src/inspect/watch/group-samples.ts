@@ -6,7 +6,7 @@ import { type GroupListing, isShareGroup } from '../../client/admin/list-groups.
 import { keyOf } from '../../client/topic-partition.ts'
 import type { KafkaError } from '../../protocol/errors.ts'
 import { churnOf, churnWindowMs, eventsBetween, type MemberEvent } from '../groups/churn.ts'
-import { countHeld, hasLostRecords } from '../lag/compute.ts'
+import { countHeld, hasLostRecords, isUpperBound } from '../lag/compute.ts'
 import { getKnown } from '../lag/figure.ts'
 import { listGaps, listWarnings } from '../lag/notes.ts'
 import type { PastOfGroup } from '../lag/past.ts'
@@ -170,6 +170,7 @@ export class GroupSamples {
           end: row.logEndOffset,
           lag: row.unread,
           timeLagMs: row.timeLagMs,
+          ...(isUpperBound(row) && { isUpperBound: true }),
           written: row.produced,
           read: consumed || (row.produced !== null && watchedMs >= commitSeenMs ? 0 : null),
           trend,

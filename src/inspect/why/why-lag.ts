@@ -122,7 +122,11 @@ function paceReasons(group: GroupView, detail: GroupDetail): LagReason[] {
   const waiting = partitions.filter((each) => each.lag !== null && each.lag > 0n)
   const [worst] = waiting
   const isSkewed =
-    !isShared && partitions.length > 1 && Number(worst?.lag ?? 0) > skewedShare * Number(lag)
+    !isShared &&
+    !group.isLagLowerBound &&
+    !partitions.some(({ isUpperBound }) => isUpperBound) &&
+    partitions.length > 1 &&
+    Number(worst?.lag ?? 0) > skewedShare * Number(lag)
   const unowned = waiting.filter(({ memberId }) => memberId === null)
   const held = members.reduce((sum, { assigned }) => sum + assigned.length, 0)
   if (members.length === 0) {

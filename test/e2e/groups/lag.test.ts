@@ -262,6 +262,11 @@ describe.each(servers)('with %s', (name, isThere, startServer) => {
           `consumer-groups --bootstrap-server ${server!.socket} ${line}`,
         )
         expect(told).toMatchObject({ code: 0, stderr: '' })
+        expect(told.stdout).not.toContain('open transaction')
+        const table = await session.sh(
+          `consumer-groups --bootstrap-server ${server!.socket} ${line} --output table`,
+        )
+        expect(table.stdout).toContain('up to 3 records are waiting for an open transaction\n')
       }
       // Over TCP, a broker answers only Kafka's own requests.
       const asked = await ask(`--group ${group} --since 1h`)

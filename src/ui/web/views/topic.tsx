@@ -52,7 +52,7 @@ export function TopicPage() {
     <>
       <Header title={name} parent={parent}>
         <span class="quiet">
-          {records === null ? '-' : formatRecordsMax(records)} ·{' '}
+          {records === null ? '? records' : formatRecordsMax(records)} ·{' '}
           <span title="Size on disk, including all replicas">{bytesText(bytes)} on disk</span> ·{' '}
           {rateText(recordsPerSecond)}
         </span>

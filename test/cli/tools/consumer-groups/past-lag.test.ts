@@ -1,7 +1,12 @@
 import { expect, test } from 'vitest'
 import type { OffsetHistory } from '../../../../src/client/admin/history.ts'
 import { keyOf } from '../../../../src/client/topic-partition.ts'
-import { barsOf, discountResets, pastLag } from '../../../../src/inspect/lag/past-lag.ts'
+import {
+  barsOf,
+  discountResets,
+  markUncommitted,
+  pastLag,
+} from '../../../../src/inspect/lag/past-lag.ts'
 
 const trail = (partition: number, ...points: [at: number, offset: number][]): OffsetHistory => ({
   topic: 't',
@@ -35,6 +40,16 @@ test('a partition that appears adds lag but no rate', () => {
     [1_000_010n, null],
     [1_000_010n, 0],
   ])
+})
+
+test('past lag is a lower bound until each partition with records has a commit', () => {
+  const committed = [trail(0, [0, 0]), trail(1, [1000, 0]), trail(2, [2000, 0])]
+  const ends = byKey(trail(0, [0, 10]), trail(1, [0, 10]), trail(2, [0, 0]))
+  const points = pastLag(committed, ends, { from: 0, to: 1000, steps: 1 })
+  const listBounds = (isUncommitted: boolean) =>
+    markUncommitted(points, { committed, ends }, isUncommitted).map((at) => at.isLagLowerBound)
+  expect(listBounds(false)).toEqual([true, undefined])
+  expect(listBounds(true)).toEqual([true, true])
 })
 
 test('a partition without an end offset makes the lag a lower bound, without rates', () => {

@@ -57,6 +57,7 @@ test('the lag of a group counts the partitions without a committed offset', asyn
     'billing  lag up to 1002, 2m 10s behind',
     'orders 1: no committed offset, so the lag counts from the start of the log',
   ])
+  expect(lines.slice(2, 4).map((line) => line.match(/≤\S+/g))).toEqual([null, ['≤1000', '≤2m']])
 })
 
 test.each([

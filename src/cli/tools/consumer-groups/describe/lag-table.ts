@@ -24,10 +24,10 @@ import { reportMissing } from '../../../output/gaps.ts'
 import { jsonLine } from '../../../output/json.ts'
 import { colours, fits, sheetText, tableWidth } from '../../../output/table.ts'
 import { commandName, type Machine } from '../../../run/machine.ts'
-import { buildTotals } from '../lag/json.ts'
+import { buildRowBound, buildTotals } from '../lag/json.ts'
 import { listMissing } from '../lag/missing.ts'
 import { formatNoGroups, formatNoPartitions, type Measurement, sampleScope } from '../lag/scope.ts'
-import { formatTotal } from '../lag/text.ts'
+import { formatTotal, markRow } from '../lag/text.ts'
 import { plainOffsets } from './offsets.ts'
 
 /** Returns the exit code, which is 1 if some lag is unknown. */
@@ -104,6 +104,7 @@ function jsonOffsets(group: GroupLag, rows: readonly LagRow[]) {
       logEndOffset: row.logEndOffset,
       lag: row.unread,
       timeLagMs: row.timeLagMs,
+      ...buildRowBound(row),
       consumerId: row.consumerId,
       host: row.host,
       clientId: row.clientId,
@@ -119,11 +120,14 @@ function jsonOffsets(group: GroupLag, rows: readonly LagRow[]) {
 function offsetsTable(rows: readonly LagRow[], total: GroupLag, machine: Machine): string {
   const colour = colours(machine)
   const unknown = shows('layout', machine) ? '?' : '-'
-  const lagText = (lag: bigint | null) =>
-    lag === 0n ? colour.green('0') : colour.yellow(String(lag ?? unknown))
-  const formatAge = ({ unread, timeLagMs }: LagRow) => {
+  const lagText = (row: LagRow) =>
+    row.unread === 0n
+      ? colour.green('0')
+      : colour.yellow(markRow(String(row.unread ?? unknown), row, machine))
+  const formatAge = (row: LagRow) => {
+    const { unread, timeLagMs } = row
     if (unread === 0n) return colour.dim('-')
-    return timeLagMs === null ? '?' : durationText(timeLagMs)
+    return timeLagMs === null ? '?' : markRow(durationText(timeLagMs), row, machine)
   }
   // Scripts may rely on the columns, and can get the ages as JSON.
   const hasAges = shows('layout', machine)
@@ -135,7 +139,7 @@ function offsetsTable(rows: readonly LagRow[], total: GroupLag, machine: Machine
       ['PARTITION', 'right', ({ partition }) => partition],
       ['OFFSET', 'right', ({ currentOffset }) => shown(currentOffset)],
       ['END', 'right', ({ logEndOffset }) => logEndOffset ?? unknown],
-      ['LAG', 'right', ({ unread }) => lagText(unread)],
+      ['LAG', 'right', lagText],
       hasAges && ['BEHIND', 'right', formatAge],
       hasMembers && ['CONSUMER', 'left', (row) => shown(name(row))],
       hasMembers && ['HOST', 'left', ({ host }) => shown(host)],

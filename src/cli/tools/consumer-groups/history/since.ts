@@ -5,8 +5,11 @@
 import { durationText } from '../../../../base/duration.ts'
 import { describeAnyGroups } from '../../../../client/admin/any-groups.ts'
 import { formatCell } from '../../../../inspect/lag/figure.ts'
+import { listHeld } from '../../../../inspect/lag/notes.ts'
 import { type PastOfGroup, readPastOfGroups } from '../../../../inspect/lag/past.ts'
-import { barsOf, discountResets } from '../../../../inspect/lag/past-lag.ts'
+import { barsOf, discountResets, markUncommitted } from '../../../../inspect/lag/past-lag.ts'
+import { type LagRow, LagSampler } from '../../../../inspect/lag/sampler.ts'
+import { namesOf } from '../../../../inspect/why/why-lag.ts'
 import type { Run } from '../../../groups/requests.ts'
 import { sheetOf } from '../../../output/declared-columns.ts'
 import { chosenForm } from '../../../output/form.ts'
@@ -38,11 +41,13 @@ export async function lagSince(run: Run): Promise<number> {
     each.ok && each.value.type === 'share' ? [id] : [],
   )
   const span = { from: to - sinceMs, to, pointsMax }
-  const recorded = await readPastOfGroups(admin, groupIds, {
-    ...span,
-    shareGroupIds,
-    includes: scope.includes,
-  })
+  const { includes } = scope
+  // The recorded offsets don't show what the notes below a table say about the present.
+  const [recorded, present] = await Promise.all([
+    readPastOfGroups(admin, groupIds, { ...span, shareGroupIds, includes }),
+    form === 'table' ? new LagSampler(admin).sample(groupIds, { includes }) : null,
+  ])
+  const rowsNow = new Map(present?.groups.map(({ group, rows }) => [group, rows]))
   const groups = recorded.map((past) => {
     const found = described.get(past.group)
     const isEmpty = found?.ok === true && found.value.members.length === 0
@@ -59,13 +64,35 @@ export async function lagSince(run: Run): Promise<number> {
             points: points.map((each) => ({ ...each, at: new Date(each.at).toISOString() })),
           })),
         })
-      : groups.map((each) => sectionOf(each, request)).join('\n')
+      : groups
+          .map((past) =>
+            present === null
+              ? sectionOf(past, request)
+              : formatWithNotes(past, rowsNow.get(past.group) ?? [], request),
+          )
+          .join('\n')
   machine.stdout.write(text)
   return reportMissing(machine, commandName('consumer-groups', machine), missing)
 }
 
 const listMissing = ({ group, failures = [] }: PastOfGroup): Missing[] =>
   failures.map(({ error, ...partition }) => toMissing({ group, ...partition }, error))
+
+function formatWithNotes(
+  past: PastOfGroup,
+  rows: readonly LagRow[],
+  request: HistoryRequest,
+): string {
+  const uncommitted = rows.filter(({ currentOffset, unread }) => currentOffset === null && unread)
+  const points = markUncommitted(past.points, past.recorded, uncommitted.length > 0)
+  const notes = [
+    ...(uncommitted.length > 0 && points.length > 0
+      ? [`${namesOf(uncommitted)}: no committed offset, so the past lag leaves this out`]
+      : []),
+    ...listHeld(rows).map((note) => `right now, ${note}`),
+  ]
+  return sectionOf({ ...past, points }, request) + notes.map((note) => `${note}\n`).join('')
+}
 
 function sectionOf(
   { group, points, failures }: PastOfGroup,

@@ -3,8 +3,10 @@
  * added, but never renamed or removed.
  */
 import { deliveryCounts } from '../../../../inspect/groups/deliveries.ts'
+import { isUpperBound } from '../../../../inspect/lag/compute.ts'
 import { getKnown } from '../../../../inspect/lag/figure.ts'
 import { formatRowNote } from '../../../../inspect/lag/notes.ts'
+import type { LagRow } from '../../../../inspect/lag/sampler.ts'
 import type { GroupLag, LagReport } from '../../../../inspect/lag/tracker.ts'
 import type { Missing } from '../../../output/gaps.ts'
 import { buildMissingField, listMissing } from './missing.ts'
@@ -19,6 +21,8 @@ export const buildTotals = (group: GroupLag) => ({
   ...buildMissingField(listMissing(group)),
   ...(group.deliveries && { deliveries: deliveryCounts(group.deliveries) }),
 })
+
+export const buildRowBound = (row: LagRow) => isUpperBound(row) && { isLagUpperBound: true }
 
 export function lagJson({ at, groups }: LagReport, unlisted: readonly Missing[] = []) {
   return {
@@ -42,6 +46,7 @@ export function lagJson({ at, groups }: LagReport, unlisted: readonly Missing[] 
         logEndOffset: row.logEndOffset,
         lag: row.unread,
         timeLagMs: row.timeLagMs,
+        ...buildRowBound(row),
         retentionMs: row.retentionMs,
         retentionBytes: row.retentionBytes,
         sizeBytes: row.sizeBytes,

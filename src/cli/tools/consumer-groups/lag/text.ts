@@ -6,9 +6,10 @@ import { stripVTControlCharacters } from 'node:util'
 import { durationText } from '../../../../base/duration.ts'
 import { terminalText } from '../../../../base/terminal-text.ts'
 import { countsText } from '../../../../inspect/groups/deliveries.ts'
-import { hasLostRecords } from '../../../../inspect/lag/compute.ts'
-import { formatBehind, formatLag } from '../../../../inspect/lag/figure.ts'
+import { hasLostRecords, isUpperBound } from '../../../../inspect/lag/compute.ts'
+import { formatBehind, formatLag, markUpperBound } from '../../../../inspect/lag/figure.ts'
 import { formatGroupNotes, listHeld, listWarnings } from '../../../../inspect/lag/notes.ts'
+import type { LagRow } from '../../../../inspect/lag/sampler.ts'
 import { compareByLag, type GroupLag, type RatedRow } from '../../../../inspect/lag/tracker.ts'
 import { sheetOf } from '../../../output/declared-columns.ts'
 import { shows } from '../../../output/display.ts'
@@ -31,8 +32,10 @@ export function lagText(measured: readonly GroupLag[], what: Shown): string {
   const groups = measured.toSorted((a, b) => Number(b.lag.value - a.lag.value))
   const summaries = groups.slice(0, top).map((group) => summary(group, machine))
   if (groups.length > top) {
-    const value = groups.reduce((sum, { lag }) => sum + lag.value, 0n)
     const isLowerBound = groups.some(({ lag }) => lag.isLowerBound)
+    const value = groups
+      .filter(({ lag }) => !(isLowerBound && lag.isUpperBound))
+      .reduce((sum, { lag }) => sum + lag.value, 0n)
     const count = groups.length - top
     const others = isLowerBound
       ? `and ${count} more groups; the lag of all ${groups.length} is ${formatLag({ value, isLowerBound })}\n`
@@ -124,6 +127,10 @@ function summary(measured: GroupLag, machine: Machine): string {
 export const rateText = (perSecond: number) =>
   `${perSecond >= 10 || perSecond === 0 ? Math.round(perSecond) : perSecond.toFixed(1)}/s`
 
+/** Scripts may rely on plain numbers in the columns. */
+export const markRow = (text: string, row: LagRow, machine: Machine): string =>
+  markUpperBound(text, shows('layout', machine) && isUpperBound(row))
+
 function table(rows: readonly RatedRow[], machine: Machine): string {
   if (rows.length === 0) return ''
   const colour = colours(machine)
@@ -142,11 +149,12 @@ function table(rows: readonly RatedRow[], machine: Machine): string {
     hasGroups && ['GROUP', 'left', ({ group }) => terminalText(group)],
     ['TOPIC', 'left', ({ topic }) => topic],
     ['PARTITION', 'right', ({ partition }) => partition],
-    ['LAG', 'right', (row) => shade(row)(String(row.unread ?? unknown))],
+    ['LAG', 'right', (row) => shade(row)(markRow(String(row.unread ?? unknown), row, machine))],
     [
       'BEHIND',
       'right',
-      ({ timeLagMs }) => (timeLagMs === null ? unknown : durationText(timeLagMs)),
+      (row) =>
+        row.timeLagMs === null ? unknown : markRow(durationText(row.timeLagMs), row, machine),
     ],
     ['WRITTEN', 'right', ({ produced }) => orNone(produced, rateText)],
     ['READ', 'right', ({ consumed }) => orNone(consumed, rateText)],
