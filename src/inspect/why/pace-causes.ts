@@ -10,8 +10,9 @@ import { judgeCourse } from '../lag/trend.ts'
 import { type Finding, secondsText } from './cause.ts'
 import { findAssignmentTime, type GroupCase, type PartitionCase, sumWaiting } from './group-case.ts'
 import { findEnd, lagMinSeconds, measureGrowth, measureProgress } from './progress.ts'
-import type { Account } from './stages.ts'
+import { type Account, isUnreached } from './stages.ts'
 import { describeWaiting } from './start-position.ts'
+import { namesOf } from './why-lag.ts'
 
 const windowMs = 30_000
 const spanMinMs = 8000
@@ -105,6 +106,7 @@ export function findPace(group: GroupCase, partitions: readonly Account[]): Find
   if (!paces.some(({ lag, read }) => lag > Math.max(1, read) * backlogMinSeconds)) return []
   const { read, written } = sumRates(paces)
   const rates = `${rateText(read)} consumed, ${rateText(written)} produced`
+  const unfetched = partitions.filter((at) => at.stage !== 'keeping-up' && isUnreached(at))
   const leftMs = reachesAll(group, partitions) ? estimateDrainMs(group, paces) : null
   return [
     {
@@ -117,6 +119,11 @@ export function findPace(group: GroupCase, partitions: readonly Account[]): Find
           : `Group ${id} is working through a backlog: ${rates}.`,
       evidence: [
         `${describeWaiting(group, partitions)}. New records are delivered after the backlog.`,
+        ...(unfetched.length > 0
+          ? [
+              `No member is fetching from ${namesOf(unfetched)}, so that part of the lag may not drain.`,
+            ]
+          : []),
       ],
       command,
       isNote: true,

@@ -69,7 +69,7 @@ export const findLeader = ({ facts }: GroupCase, at: PartitionCase): number | nu
     .find(({ name }) => name === at.topic)
     ?.partitions.find(({ partition }) => partition === at.partition)?.leader ?? null
 
-const isUnreached = ({ reach }: Reached): boolean => reach !== null && reach !== 'fetched'
+export const isUnreached = ({ reach }: Reached): boolean => reach !== null && reach !== 'fetched'
 
 /** Without a timeline, only a moving offset reveals a consumer that uses `assign()`. */
 const hasReader = ({ clients }: GroupCase, at: PartitionCase): boolean =>
