@@ -31,6 +31,7 @@ export class Clients {
   /** The most recent one comes first. */
   readonly refusals: readonly Refusal[]
   readonly #startTimes: Map<number, number>
+  readonly #sameRefusals: Map<string, Refusal[]>
   readonly #byKind: Map<string, Activity[]>
   readonly #byPartition: Map<string, Activity[]>
 
@@ -54,6 +55,7 @@ export class Clients {
         })),
       )
       .sort((a, b) => b.lastAt - a.lastAt)
+    this.#sameRefusals = groupBy(this.refusals, identifyRefusal)
     const activities = this.connections.flatMap((connection) =>
       connection.activities
         .filter(({ kind }) => !isOwnTool(connection) || (kind !== 'fetch' && kind !== 'resume'))
@@ -78,6 +80,16 @@ export class Clients {
     return [...this.list('commit', at), ...this.list('commit-in-transaction', at)].filter(
       ({ name }) => name === group,
     )
+  }
+
+  /** Each broker counts a client's errors on its own. This adds them up. */
+  sumRefusals(refusal: Refusal): Pick<Refusal, 'count' | 'throttledMs' | 'firstAt'> {
+    const same = this.#sameRefusals.get(identifyRefusal(refusal)) ?? [refusal]
+    return {
+      count: same.reduce((sum, { count }) => sum + count, 0),
+      throttledMs: same.reduce((sum, { throttledMs }) => sum + throttledMs, 0),
+      firstAt: Math.min(...same.map(({ firstAt }) => firstAt)),
+    }
   }
 
   /** Whether this producer has written to the topic, on any of its connections. */
@@ -213,6 +225,21 @@ export class Clients {
       .filter(({ offset }, index, points) => offset !== points[index - 1]?.offset)
   }
 }
+
+const refusalKeys = [
+  'api',
+  'error',
+  'reason',
+  'topic',
+  'group',
+  'clientId',
+  'clientHost',
+  'principal',
+  'listener',
+] as const
+
+const identifyRefusal = (refusal: Refusal): string =>
+  refusalKeys.map((key) => refusal[key]).join('\n')
 
 /** `top`, the web UI and `find` read records and offsets, but aren't anybody's consumers. */
 export const isOwnTool = ({ library, clientId }: Connection): boolean =>

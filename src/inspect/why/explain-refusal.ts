@@ -334,7 +334,7 @@ function explainFencing({ connection, firstAt, lastAt }: Refusal, clients: Clien
 
 /** Any error is reported if it persists, recurs, or was the last thing that a client got. */
 export function explainUnknown(refusal: Refusal, facts: Facts, clients: Clients): Explained | null {
-  const { api, error, group, topic, reason, count } = refusal
+  const { api, error, group, topic, reason } = refusal
   const command = group
     ? ['why', group, '--timeline']
     : topic
@@ -364,7 +364,9 @@ export function explainUnknown(refusal: Refusal, facts: Facts, clients: Clients)
     isOfDataPath(refusal) && !isMembershipError(refusal) && error !== 'OFFSET_OUT_OF_RANGE'
   if (!isRecurring && !mayBeFatal) return null
   const why =
-    count === 1 ? `one of ${requests} failed with ${error}` : `${requests} failed with ${error}`
+    clients.sumRefusals(refusal).count === 1
+      ? `one of ${requests} failed with ${error}`
+      : `${requests} failed with ${error}`
   return { why, evidence, command, isNote: true, isFinal: isRecurring }
 }
 

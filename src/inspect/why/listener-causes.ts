@@ -9,6 +9,28 @@ export function describeListener({ brokerId, address, verdict, reason }: Listene
     : `broker ${brokerId} advertises ${address}, where clients on this machine can't reach it: ${reason}`
 }
 
+/** From outside, a wrong address looks like a broker that has just stopped or hangs. */
+const describeSilentBroker = ({ brokerId, address, reason }: ListenerFacts): Finding => ({
+  kind: 'unreachable',
+  topic: null,
+  group: null,
+  text: `Broker ${brokerId} can't be reached at ${address}: ${reason}.`,
+  evidence: [
+    'Other brokers respond at their addresses, and still list it as a member of the cluster.',
+  ],
+  candidates: [
+    {
+      text: 'The broker is paused or overloaded, or has just stopped.',
+      check: 'Check its process. If so, the cluster soon reports it as offline.',
+    },
+    {
+      text: "The address doesn't lead to the broker from this machine.",
+      check: 'Check its advertised.listeners and any firewall in between.',
+    },
+  ],
+  command: ['doctor', address],
+})
+
 export function findListenerCauses(
   listeners: readonly ListenerFacts[],
   clients: Clients | null,
@@ -22,6 +44,9 @@ export function findListenerCauses(
   return listeners.flatMap((listener): Finding[] => {
     const { name, verdict, brokerId } = listener
     if (verdict === 'reachable') return []
+    // If no address works, that includes the address of the broker that has just sent them.
+    if (name === null && listeners.some((other) => other.verdict === 'reachable'))
+      return [describeSilentBroker(listener)]
     // Behind a port mapping, the address works for clients but not from here.
     const isUsed = working.some(
       (connection) => connection.listener === name && connection.brokerId === brokerId,

@@ -1,5 +1,4 @@
 /** Causes in a group's membership: members that are missing, idle, or keep leaving. */
-import { nearest } from '../../base/nearest.ts'
 import {
   findFamily,
   pickFor,
@@ -30,6 +29,7 @@ import {
 import { explainEmptyAssignment } from './owner-causes.ts'
 import { stallUnknownMs } from './progress.ts'
 import { countPending } from './share-causes.ts'
+import { findSimilarName } from './similar-name.ts'
 import { describeErrors } from './stages.ts'
 import { describeSkips, describeWaiting, explainStart, startsAtEnd } from './start-position.ts'
 import { churnText, namesOf } from './why-lag.ts'
@@ -460,7 +460,7 @@ function findMissingSubscriptions(group: GroupCase): Finding[] {
     (topic) => !facts.topicNames.includes(topic) && !topic.startsWith('^'),
   )
   if (missing.length === 0) return []
-  const similar = nearest(missing[0]!, facts.topicNames)
+  const similar = findSimilarName(missing[0]!, facts.topicNames)
   const isEmpty = detail.members.length === 0
   const who = isEmpty
     ? `Group ${id} has no active members. Its last one subscribed`

@@ -1,6 +1,5 @@
 /** Asks a cluster for everything that can explain why no records arrive. */
 
-import { nearest } from '../../base/nearest.ts'
 import { describeAcls } from '../../client/admin/acls.ts'
 import { describeAnyGroups } from '../../client/admin/any-groups.ts'
 import { describeCluster } from '../../client/admin/cluster.ts'
@@ -31,6 +30,7 @@ import { Gaps, isGone, orEmpty } from './gaps.ts'
 import { listSubscriptions } from './group-case.ts'
 import { measureGroups } from './measure-groups.ts'
 import { countRecords, prepareOffsets, readTopics } from './read-topics.ts'
+import { findSimilarName } from './similar-name.ts'
 
 /** How long a connection to an advertised address may take. */
 const connectMs = 4000
@@ -128,7 +128,7 @@ async function readAll(
     similar:
       asked === null || isTopic || isGroup
         ? null
-        : nearest(asked, [...names, ...listings.map(({ groupId }) => groupId)]),
+        : findSimilarName(asked, [...names, ...listings.map(({ groupId }) => groupId)]),
     brokers,
     listeners,
     topicNames: names,

@@ -1,6 +1,5 @@
 /** Explains the errors that brokers have sent to clients, unless those have succeeded since. */
 import { plural, timeText } from '../../base/format.ts'
-import { nearest } from '../../base/nearest.ts'
 import { isChangelogOrRepartition } from '../../protocol/names.ts'
 import { type Finding, secondsText, timesText } from './cause.ts'
 import { type Clients, describeClient, type Refusal } from './clients.ts'
@@ -14,6 +13,7 @@ import {
   ongoingMs,
   persistent,
 } from './refusals.ts'
+import { findSimilarName } from './similar-name.ts'
 
 export type RefusalFinding = Finding & { readonly refusal: Refusal }
 
@@ -34,8 +34,9 @@ export function findRefusals(facts: Facts, clients: Clients): RefusalFinding[] {
       continue
     const finding =
       refusal.error === 'NONE'
-        ? describeThrottling(refusal, facts)
-        : (describeUnknownTopic(refusal, facts) ?? describeRefusal(refusal, facts, clients))
+        ? describeThrottling(refusal, facts, clients)
+        : (describeUnknownTopic(refusal, facts, clients) ??
+          describeRefusal(refusal, facts, clients))
     if (finding === null) continue
     // Producers that fence each other are one cause.
     const what = finding.text.includes(fencedText) ? fencedText : finding.text
@@ -52,7 +53,8 @@ function describeRefusal(refusal: Refusal, facts: Facts, clients: Clients): Find
   if (explained === null) return null
   const hasSucceeded = hasSucceededSince(refusal, clients)
   if (hasSucceeded && !explained.isFinal) return null
-  const { clientId, clientHost, error, count, api, lastAt, listener, connection } = refusal
+  const { clientId, clientHost, error, api, lastAt, listener, connection } = refusal
+  const { count } = clients.sumRefusals(refusal)
   const ago = `most recently ${secondsText(facts.now - lastAt)} ago`
   const library = connection?.library ? ` (${connection.library} ${connection.libraryVersion})` : ''
   const isConnection = isConnectionRefusal(refusal)
@@ -78,7 +80,11 @@ function describeRefusal(refusal: Refusal, facts: Facts, clients: Clients): Find
   }
 }
 
-function describeUnknownTopic(refusal: Refusal, { topicNames, now }: Facts): Finding | null {
+function describeUnknownTopic(
+  refusal: Refusal,
+  { topicNames, now }: Facts,
+  clients: Clients,
+): Finding | null {
   const { error, topic, count, lastAt, connection } = refusal
   if (error !== 'UNKNOWN_TOPIC_OR_PARTITION' || topic === '' || topicNames.includes(topic))
     return null
@@ -86,7 +92,7 @@ function describeUnknownTopic(refusal: Refusal, { topicNames, now }: Facts): Fin
   if (count < 2 || now - lastAt > ongoingMs || connection === undefined || connection.isUnixSocket)
     return null
   const isOfStreams = isChangelogOrRepartition(topic)
-  const similar = isOfStreams ? null : nearest(topic, topicNames)
+  const similar = isOfStreams ? null : findSimilarName(topic, topicNames)
   const isCreatable = similar === null && !isOfStreams
   return {
     kind: 'missing',
@@ -94,7 +100,7 @@ function describeUnknownTopic(refusal: Refusal, { topicNames, now }: Facts): Fin
     group: null,
     text: `${describeClient(connection)} is asking for topic ${topic}, which doesn't exist${similar === null ? '.' : `; did you mean ${similar}?`}`,
     evidence: [
-      `It asked ${timesText(count)}, most recently ${secondsText(now - lastAt)} ago.`,
+      `It asked ${timesText(clients.sumRefusals(refusal).count)}, most recently ${secondsText(now - lastAt)} ago.`,
       ...(isOfStreams
         ? [
             "Kafka Streams creates such topics itself. Its log says why it hasn't, for example because joined topics have different partition counts.",
@@ -106,9 +112,14 @@ function describeUnknownTopic(refusal: Refusal, { topicNames, now }: Facts): Fin
   }
 }
 
-function describeThrottling(refusal: Refusal, { quotas, now }: Facts): Finding | null {
-  const { clientId, principal, throttledMs, firstAt, lastAt, topic, count } = refusal
-  if (throttledMs < throttledMinMs || lastAt < now - ongoingMs) return null
+function describeThrottling(
+  refusal: Refusal,
+  { quotas, now }: Facts,
+  clients: Clients,
+): Finding | null {
+  const { clientId, principal, lastAt, topic } = refusal
+  if (refusal.throttledMs < throttledMinMs || lastAt < now - ongoingMs) return null
+  const { count, throttledMs, firstAt } = clients.sumRefusals(refusal)
   const isForUser = ({ entity }: Quota) =>
     entity.includes('users') && principal === `User:${entity.at(-1)}`
   const quota =

@@ -117,8 +117,13 @@ function findSurvivorSince(
   return Math.min(...times)
 }
 
+export const commitsLastOffset = {
+  text: 'It commits the offset of the last record it processed, instead of that offset plus one.',
+  check: 'It processes that record again after each restart.',
+}
+
 export function findRetryLoops(group: GroupCase): Finding[] {
-  const { id, about, evidence, facts } = group
+  const { id, about, clients, evidence, facts } = group
   const isRoutine = ({ attempts, departures, survived }: Loop) =>
     departures === 0 &&
     (attempts.length <= survived + 1 || facts.now - attempts[0]!.firstAt < retryingMs)
@@ -147,8 +152,16 @@ export function findRetryLoops(group: GroupCase): Finding[] {
         other !== at && (other.commits.at(-1)?.at ?? 0) > (attempts[1] ?? attempts[0]!).firstAt,
     ),
     isCompressed: describeCodec(connection) !== null,
+    // The last record is the only one that it gets, and it commits that record's own offset.
+    recommitsLast:
+      Number(at.committed) === offset &&
+      to === offset + 1 &&
+      clients!
+        .listCommits(id, at)
+        .some(({ lastAt }) => lastAt > (attempts[1] ?? attempts[0]!).firstAt),
   }
   const candidates = selectCandidates(signs, [
+    { requires: ['recommitsLast'], ...commitsLastOffset },
     {
       text: `The handler or the deserializer fails on the record at offset ${offset}${to > offset + 1 ? ', or on a later one before it commits' : ''}.`,
       check:
@@ -189,6 +202,7 @@ export function findRetryLoops(group: GroupCase): Finding[] {
         : `Group ${id} is stuck at ${place}: it keeps fetching the same records without committing them.`,
       evidence: [
         `${who} fetched offset ${from} ${isFolded ? 'at least ' : attempts.length > 9 ? 'a total of ' : ''}${timesText(attempts.length)} in the last ${secondsText(facts.now - attempts[0]!.firstAt)}${departures > 0 ? ` and left the group ${timesText(departures)}` : ' without leaving the group'}. ${describeWaiting(group, evidence)}.`,
+        ...(signs.recommitsLast ? [`The group keeps committing the same offset, ${offset}.`] : []),
         ...(survived >= attemptsMin
           ? [`It has got past an earlier record after fetching it ${timesText(survived)}.`]
           : []),

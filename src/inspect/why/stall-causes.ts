@@ -24,7 +24,7 @@ import {
   type PartitionCase,
 } from './group-case.ts'
 import { inFlightMs, measureRhythm, noticeMs, stallMinMs, stallUnknownMs } from './progress.ts'
-import { printRecord } from './retry-causes.ts'
+import { commitsLastOffset, printRecord } from './retry-causes.ts'
 import { keepsFetching, measureOpenBatch } from './signs-of-work.ts'
 import { type Account, findLeader, listOwnFetches } from './stages.ts'
 import { describeWaiting } from './start-position.ts'
@@ -132,16 +132,17 @@ export function findStalls(group: GroupCase, partitions: readonly Account[]): Fi
   const stalls = all.filter(({ stage }) => (stage === 'not-fetched') === isUnfetched)
   const family = findGroupFamily(group, first.clientId)
   const client = observeClient(group, first, family)
-  // The rhythm of commits is no measure for a partition that a working member never asks for.
-  const isIgnored =
-    client.signs.hasNeverFetched && client.signs.commitsElsewhere && isLeftOut(group, first)
+  // The rhythm includes waits for a turn, which are no measure for a partition that gets none.
+  const isSkipped = client.signs.commitsElsewhere && isLeftOut(group, first)
+  const isIgnored = isSkipped && client.signs.hasNeverFetched
   const rhythm = clients === null || isIgnored ? null : measureRhythm(group)
-  if (rhythm !== null && first.forMs < 1.5 * rhythm.waitedMs) return []
+  if (rhythm !== null && first.forMs < 1.5 * rhythm.waitedMs && !isSkipped) return []
   const isBatching = !isUnfetched && stalls.every(awaitsFullBatch)
   // Kafka Streams fetches nothing while it restores its state.
   const hasNeverAsked = client.signs.hasNeverFetched && family !== 'streams'
+  const usualMs = rhythm?.limitMs ?? (hasNeverAsked ? stallMinMs : stallUnknownMs)
   const limitMs = Math.max(
-    rhythm?.limitMs ?? (hasNeverAsked ? stallMinMs : stallUnknownMs),
+    isSkipped ? Math.min(usualMs, stallUnknownMs) : usualMs,
     client.allowedMs,
   )
   const hasNoOffsets = group.evidence.every(({ committed }) => committed === null)
@@ -416,11 +417,7 @@ function listCandidates({ nextOffset }: PartitionCase, family: Family, signs: Si
       text: 'Workers commit in the order in which they finish, so an older offset has replaced a newer one.',
       check: 'Commit an offset only when all earlier records of its partition are finished.',
     },
-    {
-      requires: ['isOneBehind'],
-      text: 'It commits the offset of the last record it processed, instead of that offset plus one.',
-      check: 'It processes that record again after each restart.',
-    },
+    { requires: ['isOneBehind'], ...commitsLastOffset },
     {
       requires: ['recommits', 'isFetching'],
       refutedBy: ['isOneBehind', 'isUnfetched'],

@@ -1,12 +1,12 @@
 /** Causes in a topic's replicas, transactions and producers. */
 import { plural } from '../../base/format.ts'
 import { groupBy } from '../../base/group-by.ts'
-import { nearest } from '../../base/nearest.ts'
 import { keyOf, type TopicPartition } from '../../client/topic-partition.ts'
 import { type Finding, recordsText, secondsText, waitText } from './cause.ts'
 import { type Clients, describeClient, findAppendTime, isOpen } from './clients.ts'
 import { selectCandidates } from './explanation.ts'
 import type { Facts, OpenTransaction, PartitionFacts, TopicFacts } from './facts.ts'
+import { findSimilarName } from './similar-name.ts'
 import { namesOf } from './why-lag.ts'
 
 /** Records that are older than this do not arrive "now". */
@@ -53,7 +53,7 @@ export function findReplicaCauses({ brokers, timelines, topics }: Facts): Findin
         ...(down.length === 0
           ? []
           : [
-              `Broker ${down.join(' and ')}, which ${isOne ? 'has' : 'have'} a replica, ${isOne ? 'is' : 'are'} not running.`,
+              `Broker ${down.join(' and ')}, which ${isOne ? 'has' : 'have'} a replica, ${isOne ? 'is' : 'are'} offline: stopped, paused or cut off.`,
             ]),
       ],
       // Only local brokers have a timeline, and only those can be started from here.
@@ -406,7 +406,7 @@ export function findSilence(facts: Facts, clients: Clients | null): Finding[] {
       if (name !== asked && !shown.every(isEmpty)) return []
       const text = `No records have ever been produced to ${name}.`
       const evidence = ['The producer may be using a different topic or cluster.']
-      const similar = nearest(
+      const similar = findSimilarName(
         name,
         facts.topicNames.filter((other) => other !== name),
       )

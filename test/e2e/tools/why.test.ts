@@ -336,7 +336,7 @@ describe('three brokers', () => {
     await session.sh('jackdaw kill 3')
     const alone = await firstCause('alone', 'no-leader')
     expect(alone).toMatchObject({
-      evidence: ['Broker 3, which has a replica, is not running.'],
+      evidence: ['Broker 3, which has a replica, is offline: stopped, paused or cut off.'],
       command: 'jackdaw start 3',
     })
     const strict = await firstCause('strict', 'too-few-in-sync')

@@ -121,7 +121,7 @@ test('a consumer that uses assign() and takes partitions in turn has one read ra
 
 const fast = (second: number) => ({ currentOffset: 50 * second, logEndOffset: 9000 })
 const stuck = () => ({ currentOffset: 0, logEndOffset: 100 })
-const stuckAt = (given) => () => ({ ...stuck(), ...given })
+const stuckAt = (given: object) => () => ({ ...stuck(), ...given })
 const current = (second: number) => ({ currentOffset: 9 * second, logEndOffset: 9 * second + 1 })
 
 test.each([
@@ -134,7 +134,7 @@ test.each([
   ],
   [
     "waits at the group's coordinator",
-    [(second) => ({ ...fast(second), leaderId: 2 }), stuck],
+    [(second: number) => ({ ...fast(second), leaderId: 2 }), stuck],
     ['m', 'm'],
     true,
   ],
@@ -172,7 +172,7 @@ test.each([
     const rows = scripts.map((script, partition) => {
       const offsets = Object.entries(script(second)).map(([name, at]) => [
         name,
-        name.endsWith('Offset') ? BigInt(at) : at,
+        name.endsWith('Offset') ? BigInt(at as number) : at,
       ])
       return buildRow({ partition, consumerId: owners[partition]!, ...Object.fromEntries(offsets) })
     })

@@ -32,7 +32,7 @@ export type Workload = {
   /** The first member gets no records from this broker. */
   readonly unreachableId?: number
   /** The brokers report which partitions a member fetches, as local ones do. */
-  readonly reportsFetches?: boolean
+  readonly reportsFetches?: boolean | undefined
 }
 
 export const kinds = ['in turn', 'bursts', 'topics', 'pauses', 'resets'] as const

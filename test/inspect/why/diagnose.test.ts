@@ -1258,3 +1258,119 @@ test.each<[string, Partial<Facts>, boolean, RegExp]>([
     limits: [expect.stringMatching(says)],
   })
 })
+
+/** worker-1 has worked on partition 0 for 30 s. Broker 2 leads partition 1, which has waited. */
+function takingTurns(...atSecondLeader: object[]): Facts {
+  const { detail, ...rest } = group({ partition: { committed: 600n, end: 1000n, lag: 400n } })
+  const waiting = { ...detail.partitions[0]!, partition: 1, committed: 0n, lag: 1000n }
+  const [log] = topic({ end: 1000n, stable: 1000n }).partitions
+  const commits = [1, 2, 3, 4, 5, 6].map((n): [number, number, number] => [
+    31 - 5 * n,
+    100 * n,
+    100 * n,
+  ])
+  const member = { group: 'billing', memberId: 'worker-1', topics: ['orders'], assignors: [] }
+  const worker = connection('worker-1', {
+    memberships: [{ ...member, joinedAt: now - 32_000, heardAt: now, rebalanceTimeoutMs: 300_000 }],
+    activities: [activity('fetch', '', [31, 0, 1000]), activity('commit', 'billing', ...commits)],
+    fetchMaxWaitMs: 500,
+  })
+  const events = [{ at: now - 32_000, kind: 'assigned', name: null }] as never
+  const partitions = [...detail.partitions, waiting]
+  return facts({
+    asked: 'billing',
+    topics: [
+      {
+        ...topic(),
+        partitions: [log!, { ...log!, partition: 1, leader: 2, replicas: [2], isr: [2] }],
+      },
+    ],
+    groups: [{ ...rest, events, readsSince: now - 32_000, detail: { ...detail, partitions } }],
+    timelines: [timeline(1, 900, [worker]), timeline(2, 900, atSecondLeader)],
+  })
+}
+
+test('a partition that its member has fetched awaits its turn', () => {
+  const activities = [{ ...activity('fetch', '', [31, 0, 1000]), partition: 1 }]
+  expect(diagnose(takingTurns(connection('worker-1', { activities })))).toMatchObject({
+    causes: [],
+    notes: [{ text: expect.stringMatching(/catching up.*Estimated time/) }],
+  })
+})
+
+test("a partition that its member hasn't fetched yet gets no estimate and no all-clear", () => {
+  expect(diagnose(takingTurns(connection('worker-1')))).toMatchObject({
+    causes: [],
+    notes: [
+      {
+        text: expect.stringMatching(/catching up.*produced\.$/),
+        evidence: [
+          expect.anything(),
+          expect.stringContaining('No member is fetching from orders 1'),
+        ],
+      },
+    ],
+    news: 'No definite problem found.',
+  })
+})
+
+test("a partition whose leader the member isn't connected to is stuck, despite a backlog elsewhere", () => {
+  expect(findCauses(takingTurns()).map(describeFinding)).toEqual([
+    expect.stringMatching(/hasn't received offset 0 of orders 1.*no connection to broker 2/s),
+  ])
+})
+
+test.each([
+  ["one silent broker doesn't prove a wrong address", 'reachable', ['unreachable', 'no-member']],
+  ['no working address does', 'unreachable', ['advertised-address', 'advertised-address']],
+] as const)('over TCP, %s', (_, verdict, kinds) => {
+  const listener = { name: null, address: 'kafka:9092', reason: "it doesn't respond" }
+  const listeners = [
+    { ...listener, brokerId: 1, verdict },
+    { ...listener, brokerId: 2, verdict: 'unreachable' as const },
+  ]
+  const groups = [group({ members: [], partition: behind })]
+  const causes = findCauses(facts({ listeners, groups, timelines: null }))
+  expect(causes.map(({ kind }) => kind)).toEqual(kinds)
+})
+
+test("a client's errors are counted over all brokers", () => {
+  const timelines = [1, 2, 3].map((id) =>
+    timeline(id, 900, [], [refusal('INVALID_RECORD', { count: id })]),
+  )
+  expect(findCauses(facts({ timelines })).map(describeFinding)).toEqual([
+    expect.stringContaining('6 Produce requests'),
+  ])
+})
+
+test('of equally similar topics, the one that begins alike is suggested', () => {
+  const topics = [topic({ end: 0n }, { name: 'eu-orders' })]
+  const topicNames = ['au-orders', 'eu-order', 'eu-orders']
+  const [cause] = findCauses(facts({ asked: 'eu-orders', topics, topicNames, groups: [] }))
+  expect(describeFinding(cause!)).toContain('It writes to eu-order instead.')
+})
+
+test.each([
+  ['commits its offset', true],
+  ["doesn't commit", false],
+])('a job that gets the last record at each start, and %s', (_, commits) => {
+  const starts = [15, 10, 5]
+  const runs = starts.map((seconds, id) =>
+    connection('job', {
+      ...{ id, closedAt: now - (seconds - 2) * 1000 },
+      activities: [
+        activity('resume', 'billing', [seconds, 99, 99]),
+        activity('fetch', '', [seconds, 99, 100]),
+        ...(commits ? [activity('commit', 'billing', [seconds - 1, 99, 99])] : []),
+      ],
+    }),
+  )
+  const events = starts.flatMap((seconds, id) => [
+    { at: now - seconds * 1000, kind: 'joined', name: 'job', memberId: `job-${id}` },
+    { at: now - (seconds - 2) * 1000, kind: 'left', name: 'job', memberId: `job-${id}` },
+  ]) as never
+  const groups = [group({ members: [], partition: { committed: 99n, lag: 1n }, more: { events } })]
+  const [cause] = findCauses(facts({ groups, ...withTimeline([], runs) }))
+  expect(cause!.kind).toBe('fails-on-record')
+  expect(cause!.candidates![0]!.text.includes('plus one')).toBe(commits)
+})
