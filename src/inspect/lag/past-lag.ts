@@ -88,7 +88,10 @@ export function discountResets(
   return points.map((point) => (jumps.includes(point) ? { ...point, consumedPerSecond: 0 } : point))
 }
 
-/** Marks the times at which a partition had records, but no committed offset to count them from. */
+/**
+ * Marks the times at which a partition had records, but no committed offset to count them from.
+ * The write rate lacks that partition too.
+ */
 export function markUncommitted(
   points: readonly PastPoint[],
   {
@@ -103,7 +106,7 @@ export function markUncommitted(
   return points.map((point) =>
     point.lag !== null &&
     (isAnyUncommittedNow || committed.some((trail) => isLeftOut(trail, point.at)))
-      ? { ...point, isLagLowerBound: true }
+      ? { ...point, isLagLowerBound: true, producedPerSecond: null }
       : point,
   )
 }

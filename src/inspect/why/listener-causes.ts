@@ -14,7 +14,7 @@ const describeSilentBroker = ({ brokerId, address, reason }: ListenerFacts): Fin
   kind: 'unreachable',
   topic: null,
   group: null,
-  text: `Broker ${brokerId} can't be reached at ${address}: ${reason}.`,
+  text: `Broker ${brokerId} can't be reached at ${address}: ${reason.replace(`broker ${brokerId} (${address})`, 'it')}.`,
   evidence: [
     'Other brokers respond at their addresses, and still list it as a member of the cluster.',
   ],
