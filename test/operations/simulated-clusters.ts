@@ -16,6 +16,7 @@ import { pause } from '../../src/host/clock.ts'
 import { readTopicConfigs, toEffective } from '../../src/operations/copy/topic-configs.ts'
 import * as acls from '../../src/protocol/acls.ts'
 import { recordHeaders, recordKey, recordValue } from '../../src/protocol/batch/reader.ts'
+import type { AnyApi, ResponseOf, SentRequestOf } from '../../src/protocol/schema.ts'
 import type { Connection } from '../../src/wire/connection.ts'
 import { SeededRandom } from '../sim/random.ts'
 import { Trace } from '../sim/trace.ts'
@@ -108,6 +109,7 @@ export class TestCluster {
   readonly connect = {}
   principal = 'User:ANONYMOUS'
   readonly #hooks = new Map<string, () => unknown>()
+  readonly #rewrites = new Map<string, (response: unknown, request: unknown) => unknown>()
 
   constructor(simulation: Simulation, id: number, name: string, properties: Configs) {
     const { time, net, random, clock } = simulation
@@ -141,12 +143,24 @@ export class TestCluster {
     this.#hooks.set(api, hook)
   }
 
+  /** Changes every later response of an API in place, to play a broker that behaves otherwise. */
+  rewrite<Api extends AnyApi>(
+    { name }: Api,
+    change: (response: ResponseOf<Api>, request: SentRequestOf<Api>) => unknown,
+  ): void {
+    this.#rewrites.set(name, change as () => unknown)
+  }
+
   #addHooks(connection: Connection): void {
     const call = connection.call.bind(connection)
     connection.call = async (api, request, options) => {
       const hook = this.#hooks.get(api.name)
       if (this.#hooks.delete(api.name)) await hook!()
-      return call(api, request, options)
+      const rewrite = this.#rewrites.get(api.name)
+      if (rewrite === undefined) return call(api, request, options)
+      const response = await call(api, request, options)
+      rewrite(response, request)
+      return response
     }
   }
 

@@ -23,6 +23,7 @@ test.each<[string, Partial<Evidence>, Verdict]>([
   ['longs of which only some decode', { ...undeclared, areNumbers: true, hasMisfit: true }, 'plain'],
   ['eight bytes that all decode', { ...undeclared, areNumbers: true }, 'undeclared'],
   ['an ID that only the target has', { ...undeclared, candidates: 0 }, 'foreign'],
+  ['numbers that start like an ID of the target', { ...undeclared, candidates: 0, areNumbers: true }, 'plain'],
   ['an ID that no registry has', { ...undeclared, candidates: 0, conflicts: false }, 'plain'],
 ])('%s: %j is judged %s', (_, evidence, verdict) => {
   expect(judgeId({ ...declared, ...evidence })).toBe(verdict)

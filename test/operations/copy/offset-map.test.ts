@@ -100,6 +100,7 @@ test.each([
 
 test.each([
   [{}],
+  [{ partition: 0, read: [], runs: [] }],
   [{ partition: 0, read: [1], runs: [], hasMarker: true }],
   [{ partition: 0, read: [], runs: [0, 0, 1.5], hasMarker: true }],
 ])('%j is no step', (value) => {
