@@ -1,6 +1,10 @@
 import { expect, test } from 'vitest'
 import { parseFailure } from '../../src/inspect/messages/dead-letter-formats.ts'
-import { type Likeness, matchOriginal } from '../../src/operations/redrive/match-original.ts'
+import {
+  isRival,
+  type Likeness,
+  matchOriginal,
+} from '../../src/operations/redrive/match-original.ts'
 import { toHeaders } from '../support/dead-letters.ts'
 
 type Given = {
@@ -19,6 +23,13 @@ const toRecord = ({ key = 'k', value, headers = {}, timestamp = 5000 }: Given) =
 })
 const stamped = { 'x-original-timestamp': 5000 }
 const undeserializable = { 'kafka_dlt-exception-fqcn': 'a.DeserializationException' }
+const nest = (json: string, depth: number) => '['.repeat(depth) + json + ']'.repeat(depth)
+
+function toLetter(given: Given) {
+  const content = toRecord({ ...given, headers: { ...given.headers, 'x-original-topic': 't' } })
+  const place = { topic: 't-dlt', partition: 0, offset: 0n, original: 'no-offset' } as const
+  return { ...content, ...place, failure: parseFailure(content.headers) }
+}
 
 // biome-ignore format: a table
 test.each<[string, letter: Given, record: Given, Likeness]>([
@@ -45,6 +56,9 @@ test.each<[string, letter: Given, record: Given, Likeness]>([
   ['only a null is shared', { value: '{"n":null,"a":1}' }, { value: '{"n":null}' }, 'none'],
   ['an array is longer', { value: '[1]' }, { value: '[1,2]' }, 'none'],
   ['an array became an object', { value: '{"id":1,"n":{}}' }, { value: '{"id":1,"n":[]}' }, 'none'],
+  ['an object became a number', { value: '{"id":1,"n":{}}' }, { value: '{"id":1,"n":1}' }, 'none'],
+  ['the class lacks a member at the deepest level compared', { value: nest('{"id":1}', 31) }, { value: nest('{"id":1,"n":2}', 31) }, 'similar'],
+  ['the class lacks a member below that level', { value: nest('{"id":1}', 32) }, { value: nest('{"id":1,"n":2}', 32) }, 'none'],
   ['a string is escaped otherwise', { value: '["a"]' }, { value: '["\\u0061"]' }, 'similar'],
   ['the record is a tombstone', { value: 'v' }, { value: null }, 'none'],
   ['an equal record is newer', { value: 'v' }, { value: 'v', timestamp: 9000 }, 'certain'],
@@ -62,8 +76,17 @@ test.each<[string, letter: Given, record: Given, Likeness]>([
   ['the schemas and headers differ', { value: '\0\0\0\0\x01a' }, { value: '\0\0\0\0\x02a', headers: { a: 1 } }, 'none'],
   ['a newer record has another schema', { value: '\0\0\0\0\x01a' }, { value: '\0\0\0\0\x02a', timestamp: 5001 }, 'none'],
 ])('%s', (_, given, record, expected) => {
-  const content = toRecord({ ...given, headers: { ...given.headers, 'x-original-topic': 't' } })
-  const place = { topic: 't-dlt', partition: 0, offset: 0n }
-  const letter = { ...content, ...place, failure: parseFailure(content.headers) }
-  expect(matchOriginal({ ...letter, original: 'no-offset' }, toRecord(record))).toBe(expected)
+  expect(matchOriginal(toLetter(given), toRecord(record))).toBe(expected)
+})
+
+// biome-ignore format: a table
+test.each<[string, isRival: boolean, letter: string | null, similar: Given, other: Given]>([
+  ['differs in a dropped member', true, '{"id":1}', { value: '{"id":1,"n":1}' }, { value: '{"id":1,"n":2}' }],
+  ['differs in a kept member', false, '{"id":1}', { value: '{"id":1,"n":1}' }, { value: '{"id":2,"n":1}' }],
+  ['has the same bytes', false, '{"id":1}', { value: '{"id":1,"n":1}' }, { value: '{"id":1,"n":1}' }],
+  ['is a tombstone, which the letter may spell out', true, 'null', { value: 'null' }, { value: null }],
+  ['has a value, unlike the letter', false, null, { value: null }, { value: 'v' }],
+  ['is nested too deeply for the stack', false, '[1]', { value: '[1.0]' }, { value: nest('1', 20_000) }],
+])('a neighbour that %s is a rival: %s', (_, expected, value, similar, other) => {
+  expect(isRival(toLetter({ value }), toRecord(similar), toRecord(other))).toBe(expected)
 })

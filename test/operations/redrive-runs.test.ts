@@ -1,14 +1,30 @@
 /** Redrives from `dlt` to `t` in a simulated cluster. */
 import { expect, test } from 'vitest'
 import { parseFailure } from '../../src/inspect/messages/dead-letter-formats.ts'
+import { setTopicConfigs } from '../../src/operations/copy/topic-configs.ts'
 import { redriveJournalTopic as journal } from '../../src/operations/journal-topic.ts'
-import { countHeader, sourceHeader } from '../../src/operations/redrive/letters.ts'
+import {
+  countHeader,
+  findRanges,
+  readLetters,
+  sourceHeader,
+  viewLetter,
+} from '../../src/operations/redrive/letters.ts'
 import { attachOriginals } from '../../src/operations/redrive/originals.ts'
 import { type RedriveRequest, redrive } from '../../src/operations/redrive/redrive.ts'
 import { sendBack } from '../../src/operations/redrive/send-back.ts'
-import { findReaders } from '../../src/operations/redrive/targets.ts'
+import {
+  checkTargets,
+  findReaders,
+  findTarget,
+  type Target,
+} from '../../src/operations/redrive/targets.ts'
+import { createTopics } from '../../src/protocol/apis/create-topics.ts'
+import { listGroups } from '../../src/protocol/apis/list-groups.ts'
+import { listOffsets } from '../../src/protocol/apis/list-offsets.ts'
+import { produce } from '../../src/protocol/apis/produce.ts'
 import { recordHeaders } from '../../src/protocol/batch/reader.ts'
-import { KafkaError } from '../../src/protocol/errors.ts'
+import { code, KafkaError } from '../../src/protocol/errors.ts'
 import { toHeaders } from '../support/dead-letters.ts'
 import {
   Simulation,
@@ -475,4 +491,195 @@ redriveTest('a run tolerates a failed abort, but never hides a bug', async ({ ka
     error: 'rejected',
   })
   await expect(failAbort(bug)).rejects.toBe(bug)
+})
+
+redriveTest(
+  'a compacted topic only counts as having deleted a key where its log can show that',
+  async ({ kafka, run }) => {
+    const topic = 'table'
+    await kafka.create(topic, { 'cleanup.policy': 'compact,delete' })
+    await kafka.write(topic, [
+      ...['expired', 'current', 'retried'].map((key) => ({ key, value: 'v' })),
+      { key: 'retried', value: 'v', headers: { [sourceHeader]: 'dlt:0:0' } },
+    ])
+    await kafka.truncate(topic, 1n)
+    const rows: [why: string, key: string, string | null, Origin, isSent: boolean][] = [
+      ['the later record is this very letter', 'retried', 'v', { offset: 2 }, true],
+      ['the later record is another letter', 'retried', 'v', { offset: 2 }, false],
+      ['the key is gone from a retained offset', 'absent', 'v', { offset: 1 }, false],
+      ['a tombstone revives nothing', 'absent', null, { offset: 1 }, true],
+      ['retention has removed the offset', 'expired', 'v', { offset: 0 }, true],
+      ['the partition does not exist', 'absent', 'v', { partition: 1, offset: 1 }, true],
+    ]
+    await kafka.write(
+      'dlt',
+      rows.map(([, key, value, origin]) => letter(value, { topic, ...origin }, { key })),
+    )
+    for (const [offset, [why, , , , isSent]] of rows.entries()) {
+      const outcome = await run({ isDryRun: true, records: [at(BigInt(offset))] })
+      expect(outcome, why).toMatchObject(
+        isSent ? { sent: 1 } : { refused: [`newer-value 0:${offset}`] },
+      )
+    }
+  },
+)
+
+redriveTest(
+  'a topic that has just become compacted may have keyless records',
+  async ({ kafka, run }) => {
+    await kafka.write('t', ['keyless', { key: 'k', value: 'new' }])
+    await setTopicConfigs(kafka, 't', { 'cleanup.policy': 'compact' })
+    await kafka.write('dlt', [letter('old', {}, { key: 'k' })])
+    expect(await run()).toEqual({ refused: ['newer-value 0:0'] })
+  },
+)
+
+redriveTest('a run needs its journal, whoever creates it', async ({ kafka, run }) => {
+  await kafka.write('dlt', [letter('a')])
+  kafka.before('CreateTopics', () => kafka.create(journal, { 'cleanup.policy': 'compact' }))
+  expect(await run()).toEqual({ sent: 1 })
+  await kafka.delete(journal)
+  kafka.rewrite(createTopics, ({ topics }) => {
+    topics[0]!.errorCode = code('POLICY_VIOLATION')
+  })
+  await expect(run()).rejects.toThrow(`can't create ${journal}`)
+})
+
+redriveTest(
+  'an open transaction in the journal stops a run, and a cancelled run stops waiting',
+  async ({ kafka, run }) => {
+    await kafka.create(journal, { 'cleanup.policy': 'compact' })
+    await kafka.write('dlt', [letter('a')])
+    await kafka.begin(journal, { key: 'other', value: '' })
+    expect(await run({ signal: AbortSignal.abort() })).toEqual({})
+    await expect(run()).rejects.toThrow('is still open')
+    expect(await kafka.readValues('t')).toEqual([])
+  },
+)
+
+for (const [error, outcome] of [
+  ['UNKNOWN_SERVER_ERROR', { uncertain: 1 }],
+  ['INVALID_RECORD', {}],
+] as const) {
+  redriveTest(`a record that fails with ${error} is not noted as sent`, async ({ kafka, run }) => {
+    await kafka.write('dlt', [letter('a')])
+    kafka.rewrite(produce, ({ responses }) => {
+      const failure = { errorCode: code(error), errorMessage: 'failed' }
+      Object.assign(responses[0]!.partitionResponses[0]!, failure)
+    })
+    expect(await run({ isTransactional: false })).toEqual({
+      ...outcome,
+      error: 'failed',
+      isPermanent: true,
+    })
+    expect(await kafka.read(journal)).toEqual([])
+  })
+}
+
+for (const [api, name, isPermanent, uncertain] of [
+  ['EndTxn', 'COORDINATOR_NOT_AVAILABLE', false, 1],
+  ['Produce', 'INVALID_RECORD', true, 0],
+] as const) {
+  redriveTest(`the web UI offers a retry after ${name}: ${!isPermanent}`, async ({ kafka }) => {
+    await kafka.write('dlt', [letter('a')])
+    const fail = () => {
+      kafka.before(api, fail)
+      throw new KafkaError(name)
+    }
+    kafka.before(api, fail)
+    const chosen = { topic: 'dlt', records: [at(0n), at(1n)] }
+    expect(await sendBack(kafka.cluster, chosen)).toMatchObject({
+      ...{ sent: [], missing: 0, uncertain },
+      left: isPermanent ? null : chosen,
+    })
+  })
+}
+
+redriveTest('a failed search for earlier sends stops the run', async ({ kafka, run }) => {
+  await kafka.write('dlt', [letter('a')])
+  await kafka.write('t', [{ value: 'a', headers: { [sourceHeader]: 'dlt:0:0', [countHeader]: 1 } }])
+  kafka.rewrite(listOffsets, ({ topics }) => {
+    for (const { name, partitions } of topics) {
+      if (name === 't') partitions[0]!.errorCode = code('UNKNOWN_SERVER_ERROR')
+    }
+  })
+  expect(await run()).toEqual({ error: expect.any(String), isPermanent: true })
+})
+
+redriveTest(
+  "a failure to describe a target isn't taken for a missing permission",
+  async ({ kafka }) => {
+    for (const error of [new TypeError('a bug'), new KafkaError('UNKNOWN_SERVER_ERROR')]) {
+      kafka.before('DescribeConfigs', () => Promise.reject(error))
+      await expect(findTarget(kafka.cluster, 't')).rejects.toThrow(error.message)
+    }
+  },
+)
+
+redriveTest(
+  'a target may gain partitions, but one that has lost some is new',
+  async ({ kafka }) => {
+    const target = (await findTarget(kafka.cluster, 't')) as Target
+    await checkTargets(kafka.cluster, [{ ...target, partitionCount: 1 }])
+    const checked = checkTargets(kafka.cluster, [{ ...target, partitionCount: 3 }])
+    await expect(checked).rejects.toThrow('t was recreated')
+  },
+)
+
+redriveTest("the readers are incomplete if a broker can't list its groups", async ({ kafka }) => {
+  kafka.rewrite(listGroups, (response) => {
+    response.errorCode = code('UNKNOWN_SERVER_ERROR')
+  })
+  expect(await findReaders(kafka.cluster, ['t'])).toMatchObject({ isComplete: false })
+})
+
+redriveTest('a chosen offset only applies to its own partition', async ({ kafka }) => {
+  await kafka.write(
+    't',
+    [0, 0, 1, 1].map((partition) => ({ value: 'v', partition })),
+  )
+  expect(await findRanges(kafka.cluster, 't', [at(0n), at(1n, 1)])).toEqual([
+    { topic: 't', partition: 0, start: 0n, end: 1n },
+    { topic: 't', partition: 1, start: 1n, end: 2n },
+  ])
+})
+
+redriveTest('a chunk ends after a mebibyte, and none is empty', async ({ kafka }) => {
+  await kafka.write('dlt', Array(4).fill('v'.repeat(512 * 1024)))
+  const sizes: number[] = []
+  const ranges = await findRanges(kafka.cluster, 'dlt')
+  await readLetters(kafka.cluster, ranges, async (chunk) => sizes.push(chunk.length) > 0)
+  expect(sizes).toEqual([2, 2])
+})
+
+redriveTest("a letter's original is looked up in its own partition", async ({ kafka, run }) => {
+  await kafka.write('t', ['a', { value: 'b', partition: 1 }])
+  await kafka.write(
+    'dlt',
+    [0, 1].map((partition) => letter(null, { partition, offset: 0 }, { prefix: share })),
+  )
+  expect(await run()).toMatchObject({ sent: 2 })
+  expect([await kafka.readValues('t'), await kafka.readValues('t', 1)]).toEqual([
+    ['a', 'a'],
+    ['b', 'b'],
+  ])
+})
+
+redriveTest("a letter in Base64 stays if its original can't be read", async ({ kafka, run }) => {
+  await kafka.write('t', ['a'])
+  await kafka.write('dlt', [letter('"YQ=="', { offset: 0 }, { headers: { __TypeId__: '[B' } })])
+  await kafka.deny('READ TOPIC t')
+  expect(await run()).toEqual({ error: containing('READ on t,'), isPermanent: true })
+})
+
+test("a condition sees the original's headers, and those that only the letter has", () => {
+  const headers = toHeaders({ shared: 'letter', extra: 'letter' })
+  const original = { headers: toHeaders({ shared: 'original', own: 'original' }), differs: false }
+  const record = { topic: 'dlt', ...at(0n), timestamp: 0, key: null, value: null, failure: null }
+  const seen = recordHeaders(viewLetter({ ...record, headers, original }).cursor)
+  expect(seen.map(({ key, value }) => `${key}=${Buffer.from(value!)}`)).toEqual([
+    'shared=original',
+    'own=original',
+    'extra=letter',
+  ])
 })
