@@ -3,7 +3,11 @@
 import { plural } from '../../base/format.ts'
 import { groupBy } from '../../base/group-by.ts'
 import { terminalText } from '../../base/terminal-text.ts'
-import { alterGroupOffsets, groupOffsets } from '../../client/admin/group-offsets.ts'
+import {
+  alterGroupOffsets,
+  type GroupOffset,
+  groupOffsets,
+} from '../../client/admin/group-offsets.ts'
 import { type GroupListing, listGroups } from '../../client/admin/list-groups.ts'
 import { alterShareGroupOffsets, shareGroupOffsets } from '../../client/admin/share-groups.ts'
 import type { Range } from '../../client/offset-ranges.ts'
@@ -97,7 +101,7 @@ async function listGroupOffsets(
   const unknown = new Set<string>()
   for (const listing of listed) {
     const { groupId: id, state } = listing
-    const found = (committed.get(id) ?? started.get(id))!
+    const found = started.get(id) ?? requireAll(committed.get(id)!)
     if (!found.ok) {
       problems.push(`group ${id} of ${name}: ${found.error.message}`)
       unknown.add(id)
@@ -107,9 +111,7 @@ async function listGroupOffsets(
       const { offset, metadata } =
         'startOffset' in rest
           ? { offset: rest.startOffset ?? -1n, metadata: '' }
-          : rest.result.ok
-            ? rest.result.value
-            : { offset: -1n, metadata: '' }
+          : orThrow(rest.result)
       const lag = 'lag' in rest ? rest.lag : null
       return offset < 0n ? [] : [{ topic, partition, offset, metadata, lag }]
     })
@@ -117,6 +119,12 @@ async function listGroupOffsets(
     groups.push({ id, isShare: isShare(listing), isActive, offsets, repeated: 0n })
   }
   return { groups, isUnknown: (id) => errors.length > 0 || unknown.has(id) }
+}
+
+/** A partition with an error may have an offset, so its error counts for the whole group. */
+function requireAll(found: Result<GroupOffset[]>): Result<GroupOffset[]> {
+  for (const { result } of found.ok ? found.value : []) if (!result.ok) return result
+  return found
 }
 
 const isShare = ({ type }: GroupListing): boolean => type?.toLowerCase() === 'share'

@@ -268,12 +268,19 @@ const failOffsets = (side: TestCluster) =>
   side.rewrite(offsetFetch, ({ groups }) => {
     Object.assign(groups[0]!, { errorCode: code('GROUP_AUTHORIZATION_FAILED'), topics: [] })
   })
+const failPartition = (side: TestCluster) =>
+  side.rewrite(offsetFetch, ({ groups }) => {
+    const failure = { errorCode: code('UNKNOWN_SERVER_ERROR'), committedOffset: -1n }
+    Object.assign(groups[0]!.topics[0]!.partitions[0]!, failure)
+  })
 
 test.each([
   ['source', 'list its groups', failListing],
   ['target', 'list its groups', failListing],
   ['source', "return a group's offsets", failOffsets],
   ['target', "return a group's offsets", failOffsets],
+  ['source', "return one partition's offset", failPartition],
+  ['target', "return one partition's offset", failPartition],
 ] as const)('no group moves, and the copy is incomplete, if the %s fails to %s', (side, _, cause) =>
   play(async (scene) => {
     const { target, copy, output } = scene
