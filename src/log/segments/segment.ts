@@ -81,12 +81,6 @@ export class Segment {
     return this.#maxTimestamp!
   }
 
-  /** The last offset of the batch with the largest timestamp. */
-  get offsetOfMaxTimestamp(): bigint {
-    if (this.#maxTimestamp === null) this.#loadMaxTimestamp()
-    return this.baseOffset + BigInt(this.#offsetOfMax)
-  }
-
   /** The largest timestamp in ms. If no record has one, the time of the last write. */
   largestTimestamp(): number {
     const { maxTimestamp } = this
