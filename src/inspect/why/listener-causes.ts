@@ -14,14 +14,14 @@ const describeSilentBroker = ({ brokerId, address, reason }: ListenerFacts): Fin
   kind: 'unreachable',
   topic: null,
   group: null,
-  text: `Broker ${brokerId} can't be reached at ${address}: ${reason.replace(`broker ${brokerId} (${address})`, 'it')}.`,
+  text: `Broker ${brokerId} is unreachable at ${address}: ${reason.replace(`broker ${brokerId} (${address})`, 'it')}.`,
   evidence: [
     'Other brokers respond at their addresses, and still list it as a member of the cluster.',
   ],
   candidates: [
     {
-      text: 'The broker is paused or overloaded, or has just stopped.',
-      check: 'Check its process. If so, the cluster soon reports it as offline.',
+      text: 'The broker is restarting, paused or overloaded, or has just stopped.',
+      check: 'Check its process, and try again in a moment.',
     },
     {
       text: "The address doesn't lead to the broker from this machine.",

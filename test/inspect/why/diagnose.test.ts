@@ -1332,6 +1332,9 @@ test.each([
   const groups = [group({ members: [], partition: behind })]
   const causes = findCauses(facts({ listeners, groups, timelines: null }))
   expect(causes.map(({ kind }) => kind)).toEqual(kinds)
+  expect(causes[0]!.text).toMatch(
+    verdict === 'reachable' ? /^Broker 2 is unreachable/ : /advertises/,
+  )
 })
 
 test("a client's errors are counted over all brokers", () => {
