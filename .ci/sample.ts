@@ -36,10 +36,11 @@ const slowVariants: Readonly<Record<string, RegExp>> = {
   'e2e/registry/schema-clients': /confluentinc-schemaregistry|franz-go-sr/,
   'e2e/security/production-logins': /a steady identity/,
   'e2e/security/real-access': /partitioner=(murmur2|fnv1a)|repeats its first page/,
+  'e2e/security/routes': /consumers continue by every route/,
   'e2e/tools/why':
     /an open transaction|members that come and go|a quota that slows|a member without a partition/,
   'e2e/tools/wrong-values': /--'broker-list'/,
-  'log/crash/crash': /seed (3|6|7|10|48|71|1096)\)|10,000 points/,
+  'log/crash/crash': /seed (3|6|7|10|48|71|1003|1096)\)|10,000 points/,
   'log/crash/replication': /seed (14|27|28|36|42)\)/,
   'log/crash/rounds': /seed 3\)/,
   'migration/copy': /with seed ([2-9]|10)$/,
