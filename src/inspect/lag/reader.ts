@@ -135,11 +135,9 @@ export class Reader {
 
   /** Whether a partition that stands still waits for more than its turn. */
   #passesOver(outlooks: readonly (Outlook | null)[]): boolean {
-    const standing = this.parts.filter(
+    const isStanding = this.parts.some(
       ({ row }, index) => row.unread !== 0n && outlooks[index]?.course.recent.read === 0,
     )
-    const isHeld = ({ row }: Part) =>
-      row.lastStableOffset !== null && row.logEndOffset! - row.unread! >= row.lastStableOffset
     // A partition that was worked off once, and has had no records since, says nothing.
     const hasTimeToSpare = this.parts.some(({ trail }, index) => {
       const { gapsMs, committedAt, last, spreadMs } = trail
@@ -147,7 +145,7 @@ export class Reader {
       const outlook = outlooks[index]
       return isKeptUp && outlook?.drainedInMs === 0 && outlook.course.recent.written > 0
     })
-    return standing.some(isHeld) || (standing.length > 0 && hasTimeToSpare)
+    return isStanding && hasTimeToSpare
   }
 }
 

@@ -4,7 +4,7 @@ import type { OffsetHistory } from '../../client/admin/history.ts'
 import { PartitionMap } from '../../client/partition-map.ts'
 import { comparePartitions, keyOf } from '../../client/topic-partition.ts'
 import type { Trend } from '../types.ts'
-import { isStartUnknown, isUpperBound } from './compute.ts'
+import { awaitsTransaction, isStartUnknown, isUpperBound } from './compute.ts'
 import { type Figure, maxFigure, sumFigure } from './figure.ts'
 import type { Outlook } from './outlook.ts'
 import { findLongestMs, Reader } from './reader.ts'
@@ -110,12 +110,14 @@ export class GroupTracker {
     const ofReaders = (group.error === null ? this.#readers : []).map((reader) => {
       const own = reader.parts.map(({ trail }) => trail.measure(periodMs))
       const { outlook, isParallel } = reader.measure(periodMs, own)
+      const areHeld = reader.parts.map(({ row, trail }) =>
+        awaitsTransaction(row, trail.rates?.written ?? 0),
+      )
       for (const [index, { trail }] of reader.parts.entries()) {
-        const part = own[index]!
-        // Nobody knows how long a partition's turn lasts.
-        outlooks.set(trail, isParallel || part === null ? part : { ...part, drainedInMs: null })
+        // Nobody knows how long a partition's turn lasts, or a transaction.
+        outlooks.set(trail, isParallel && !areHeld[index] ? own[index]! : dropEstimate(own[index]!))
       }
-      return outlook
+      return areHeld.includes(true) ? dropEstimate(outlook) : outlook
     })
     let [watchedMs, written, hasBursts] = [0, 0, false]
     const rows = group.rows.map((row, index): RatedRow => {
@@ -172,6 +174,9 @@ function findReader(parts: readonly Followed[]): Reader {
   for (const part of parts) part.reader = reader
   return reader
 }
+
+const dropEstimate = (outlook: Outlook | null): Outlook | null =>
+  outlook && { ...outlook, drainedInMs: null }
 
 function sumOutlooks(outlooks: readonly (Outlook | null)[]): Outlook | null {
   if (outlooks.includes(null)) return null

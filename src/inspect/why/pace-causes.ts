@@ -6,11 +6,12 @@ import { countText, plural, rateText } from '../../base/format.ts'
 import { groupBy } from '../../base/group-by.ts'
 import { findFamily, pickFor, settingNames } from '../../client/libraries.ts'
 import { keyOf } from '../../client/topic-partition.ts'
+import { awaitsTransaction } from '../lag/compute.ts'
 import { judgeCourse } from '../lag/trend.ts'
 import { type Finding, secondsText } from './cause.ts'
 import { findAssignmentTime, type GroupCase, type PartitionCase, sumWaiting } from './group-case.ts'
 import { findEnd, lagMinSeconds, measureGrowth, measureProgress } from './progress.ts'
-import { type Account, isUnreached } from './stages.ts'
+import { type Account, findLog, isUnreached } from './stages.ts'
 import { describeWaiting } from './start-position.ts'
 import { namesOf } from './why-lag.ts'
 
@@ -140,7 +141,18 @@ const reachesAll = ({ clients, group }: GroupCase, partitions: readonly Account[
   )
 
 /** Members can't help each other. Null unless each of them is working off all of its backlog. */
-function estimateDrainMs({ evidence }: GroupCase, paces: readonly Pace[]): number | null {
+function estimateDrainMs(group: GroupCase, paces: readonly Pace[]): number | null {
+  const { evidence, facts } = group
+  const isHeld = (at: PartitionCase) =>
+    awaitsTransaction(
+      {
+        unread: at.lag,
+        logEndOffset: at.end,
+        lastStableOffset: findLog(group, at)?.stable ?? null,
+      },
+      measureWritten([at], facts.now - windowMs, facts.now),
+    )
+  if (evidence.some(isHeld)) return null
   const measured = new Set(paces.flatMap(({ partitions }) => partitions.map(keyOf)))
   if (evidence.some((at) => at.lag !== 0n && !measured.has(keyOf(at)))) return null
   const times = paces.map(({ read, written, lag, partitions }) => {

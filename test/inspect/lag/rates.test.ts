@@ -120,6 +120,15 @@ test('a consumer that uses assign() and takes partitions in turn has one read ra
 })
 
 const fast = (second: number) => ({ currentOffset: 50 * second, logEndOffset: 9000 })
+const fastUpTo = (lastStableOffset: number) => (second: number) => ({
+  ...fast(second),
+  lastStableOffset,
+})
+const transactional = (second: number) => ({
+  currentOffset: 50 * second,
+  lastStableOffset: 9000 + 50 * Math.floor(second / 5),
+  logEndOffset: 9000 + 10 * second,
+})
 const stuck = () => ({ currentOffset: 0, logEndOffset: 100 })
 const stuckAt = (given: object) => () => ({ ...stuck(), ...given })
 const current = (second: number) => ({ currentOffset: 9 * second, logEndOffset: 9 * second + 1 })
@@ -165,6 +174,15 @@ test.each([
     ['m', 'm'],
     false,
   ],
+  [
+    'waits for its turn, and has an open transaction ahead',
+    [fast, stuckAt({ lastStableOffset: 99 })],
+    ['m', 'm'],
+    false,
+  ],
+  ['is read towards an open transaction', [fastUpTo(8999)], ['m'], false],
+  ['is read past an open transaction', [fastUpTo(10)], ['m'], true],
+  ['is written in short transactions', [transactional], ['m'], true],
   ['belongs to a member that keeps up', [fast, current], ['m', 'other'], true],
 ])('a draining group has an estimate or none if a partition %s', (_, scripts, owners, hasOne) => {
   const tracker = new GroupTracker()

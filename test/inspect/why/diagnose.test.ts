@@ -1298,6 +1298,17 @@ test('a partition that its member has fetched awaits its turn', () => {
   })
 })
 
+test('a backlog with an open transaction ahead gets no estimate', () => {
+  const activities = [{ ...activity('fetch', '', [31, 0, 1000]), partition: 1 }]
+  const given = takingTurns(connection('worker-1', { activities, isReadCommitted: true }))
+  const topics = given.topics.map(({ partitions: [first, second], ...rest }) => ({
+    ...rest,
+    partitions: [first!, { ...second!, stable: 900n }],
+  }))
+  const { notes } = diagnose({ ...given, topics })
+  expect(notes).toMatchObject([{ text: expect.stringMatching(/catching up.*produced\.$/) }])
+})
+
 test("a partition that its member hasn't fetched yet gets no estimate and no all-clear", () => {
   expect(diagnose(takingTurns(connection('worker-1')))).toMatchObject({
     causes: [],
