@@ -111,6 +111,22 @@ describe('a producer with enlarged batches', () => {
     expect(cluster.clock.monotonic()).toBeLessThan(20_000)
   })
 
+  test('keeps the usual batches for input that fits its buffer, however it trickles in', async () => {
+    const cluster = await ScriptedCluster.start(1)
+    cluster.requestBytesMax = 2 * batchSize
+    const [partition] = cluster.addTopic('t', [1])
+    const options = { batchSize, batchSizeMax, bufferMemory: 4 * batchSizeMax, lingerMs: 0 }
+    const producer = new Producer(cluster.options(), options)
+    const topic = await play(cluster.clock, producer.topic('t'))
+    const input = values.slice(0, 500)
+    for (const [number, value] of input.entries()) {
+      topic.append(1, null, Buffer.from(value))
+      if (number % 100 === 99) await play(cluster.clock, producer.flush())
+    }
+    await play(cluster.clock, producer.close())
+    expect(partition!.values).toEqual(input)
+  })
+
   test('sends fewer batches in a request if together they exceed socket.request.max.bytes', async () => {
     const cluster = await ScriptedCluster.start(1)
     cluster.requestBytesMax = 6 * batchSize
