@@ -2,6 +2,7 @@
 
 import { partitionForKey } from '../../base/murmur2.ts'
 import type { Cluster } from '../../client/cluster.ts'
+import { silenceMs } from '../../client/health.ts'
 import { TopicReader } from '../../client/topic-reader.ts'
 import { explainLeaderless, toGap, Unavailable } from '../../client/unavailable.ts'
 import type { RecordDecoder } from '../../record-json/record-view.ts'
@@ -99,8 +100,10 @@ export async function searchMatches(
   const now = cluster.settings.host.clock.now()
   const compiled = filterFor(filter, { now, since, until }, events.decoder)
   const { partitions, partitionOfKey } = await choosePartitions(cluster, query)
-  // Without gaps, the lookup waits for an election.
-  const leaderless = (events.allowsGaps ? partitions : []).flatMap((partition) => {
+  // Without gaps, or with a timeout that the user has set, the lookup waits for an election.
+  const { patienceMs } = cluster.settings
+  const isPatient = Number.isFinite(patienceMs) && patienceMs > silenceMs
+  const leaderless = (events.allowsGaps && !isPatient ? partitions : []).flatMap((partition) => {
     const error = explainLeaderless(cluster.cache, { topic: query.topic, partition })
     return error === null ? [] : [[partition, error] as const]
   })

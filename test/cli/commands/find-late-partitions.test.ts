@@ -56,3 +56,24 @@ test.each([
   expect(partitions).toEqual(found)
   expect(progress).toMatchObject({ found: found.length, withoutLeader: skipped })
 })
+
+test.each([
+  { patience: 'by default', patienceMs: silenceMs, found: 1, skipped: [1] },
+  { patience: 'unless a longer timeout is set', patienceMs: 30_000, found: 2, skipped: [] },
+])('find skips a partition without a leader $patience', async ({ patienceMs, found, skipped }) => {
+  const scripted = await ScriptedCluster.start(2)
+  const { clock } = scripted
+  const partitions = scripted.addTopic('t', [1, -1])
+  for (const { batches } of partitions) {
+    batches.push(encodeBatch({ baseTimestamp: 1n }, [{ key: null, value: Buffer.from('a') }]))
+  }
+  clock.schedule(8000, () => Object.assign(partitions[1]!, { leader: 2 }))
+  const cluster = new Cluster({ ...scripted.options(), patienceMs })
+  onTestFinished(() => cluster.close())
+  const search = searchEverywhere(
+    cluster,
+    { topic: 't', from: 'oldest' },
+    { onMatches: async (matches) => matches.length },
+  )
+  expect((await play(clock, search)).progress).toMatchObject({ found, withoutLeader: skipped })
+})
