@@ -19,7 +19,7 @@ export function checkIdentity(
   if (identity.nodeId !== nodeId) {
     throw new KafkaError(
       'INCONSISTENT_CLUSTER_ID',
-      `${file} says that the directory belongs to node ${identity.nodeId}, but this is node ${nodeId}: set node.id=${identity.nodeId}, or set log.dirs to another directory`,
+      `${file} says that the directory belongs to node ${identity.nodeId}, but this is node ${nodeId}: if it's a copy, move it away; otherwise set node.id=${identity.nodeId}, or set log.dirs to another directory`,
     )
   }
   if (clusterId !== null && identity.clusterId !== clusterId) {

@@ -61,7 +61,7 @@ test.each<{ what: string; damage: () => void; says: RegExp }>([
   {
     what: 'of another node',
     damage: () => edit('meta.properties', (text) => text.replace('node.id=1', 'node.id=7')),
-    says: /meta\.properties says that the directory belongs to node 7, but this is node 1: set node\.id=7, or set log\.dirs to another directory$/,
+    says: /meta\.properties says that the directory belongs to node 7, but this is node 1: if it's a copy, move it away; otherwise set node\.id=7, or set log\.dirs to another directory$/,
   },
   {
     what: 'of a newer version',
