@@ -16,6 +16,7 @@ import { LogDirectory, startAtStop } from './directories/log-directory.ts'
 import { metadataTopic } from './directories/names.ts'
 import { openDirectories } from './directories/open-directories.ts'
 import { attempt, type LoadOptions, PartitionFolders } from './directories/partition-folders.ts'
+import { StrayFolders } from './directories/stray-folders.ts'
 import type { LogConfig } from './log-config.ts'
 import { Maintenance } from './maintenance.ts'
 import { openMetadataLog } from './metadata-log.ts'
@@ -80,6 +81,7 @@ export class LogManager {
   settings: BrokerConfigs
   readonly futures: FutureLogs
   readonly #options: LogManagerOptions
+  #strays: StrayFolders | undefined
   readonly #directories: readonly LogDirectory[]
   readonly #metadataDirectory: LogDirectory
   readonly #listeners: ((directoryId: string, cause: KafkaError) => void)[] = []
@@ -244,6 +246,12 @@ export class LogManager {
       if (missing !== null) return missing
     }
     return null
+  }
+
+  /** The path of a log of this topic that an earlier run set aside as `-stray`, or null. */
+  findStray(topicId: string, partition: number): string | null {
+    this.#strays ??= new StrayFolders(this.#options.disk, this.#online)
+    return this.#strays.find(topicId, partition)
   }
 
   /**

@@ -168,7 +168,12 @@ function findMissingLog(logs: LogManager, replica: Inspected): MissingRecords[] 
     directoryId !== undefined &&
     !reservedDirectory.test(directoryId) &&
     logs.directoryPlaces().every(({ id }) => id !== directoryId)
-  return isReplaced ? [{ from: 0n, to: null, reason: 'its log directory was replaced' }] : []
+  if (isReplaced) return [{ from: 0n, to: null, reason: 'its log directory was replaced' }]
+  // The metadata lacked the topic at an earlier start, and has been restored since.
+  const stray = logs.findStray(topicId, partition)
+  return stray === null
+    ? []
+    : [{ from: 0n, to: null, reason: `its directory was set aside as ${stray}` }]
 }
 
 const reservedDirectory = /^A{20}/

@@ -14,6 +14,8 @@ import { findLogEnd, type LogEnd } from './rollback-epochs.ts'
 export interface LastRun {
   /** The log directory is a copy from before that run. */
   readonly isOutdated: boolean
+  /** The metadata is a copy from before that run. */
+  readonly isForgotten: boolean
   /** Undefined after a crash. */
   readonly findEnd: (replica: ReplicaId) => (LogEnd & { startOffset?: bigint }) | undefined
 }
@@ -43,6 +45,8 @@ export class LogEndsFile {
     const isOutdated = markedEpoch >= 0n && markedEpoch < brokerEpoch
     const content = this.#path === null ? null : readChecked<Content>(this.#disk, this.#path)
     const ends = content?.brokerEpoch === String(brokerEpoch) ? content.logs : undefined
+    const isForgotten =
+      content !== null && 0n <= brokerEpoch && brokerEpoch < BigInt(content.brokerEpoch)
     const findEnd = ({ topic, topicId, partition }: ReplicaId) => {
       const end = ends?.[formatLogKey(topicId, partition)]
       if (end !== undefined)
@@ -52,7 +56,7 @@ export class LogEndsFile {
       const lastEpoch = parseEpochs(closed.leaderEpochs, topic).at(-1)?.epoch ?? -1
       return { lastEpoch, endOffset: BigInt(closed.logEndOffset) }
     }
-    return { isOutdated, findEnd }
+    return { isOutdated, isForgotten, findEnd }
   }
 
   /** After a restore of all log directories, a later registration could get the same epoch. */

@@ -5,6 +5,7 @@
  *                                        └─▶ leads, as no copy is better ───▶ loss
  */
 import { larger, smaller } from '../../base/bigint.ts'
+import { plural } from '../../base/format.ts'
 import type { LogManager } from '../../log/log-manager.ts'
 import type { PartitionLog } from '../../log/partition-log.ts'
 import type { ReplicaLog } from '../../metadata/best-replica.ts'
@@ -53,6 +54,7 @@ export class ReplicaRecovery {
     const { brokerId, logs, settings, image, incidents, logEnds } = this.#options
     this.dropDeleted()
     const lastRun = logEnds.read(image().brokers.get(brokerId))
+    if (lastRun.isForgotten) this.#reportForgottenTopics()
     const losses = new Map<string, MissingRange[]>()
     for (const incident of incidents.all()) {
       const { kind, replica, missing, electionEpoch } = incident
@@ -81,6 +83,20 @@ export class ReplicaRecovery {
   noteShutdown(brokerEpoch: bigint): void {
     const { image, logEnds } = this.#options
     if (this.#hasInspected && image().brokers.size > 1) logEnds.write(brokerEpoch)
+  }
+
+  /** These logs look like those of deleted topics, but the metadata has never heard of them. */
+  #reportForgottenTopics(): void {
+    const { logs, incidents } = this.#options
+    const names = [...logs.all()]
+      .filter((log) => log.topicId !== '' && this.#findAssignment(log) === undefined)
+      .map(({ name }) => name)
+    if (names.length === 0) return
+    const others = names.length > 1 ? ` and ${plural(names.length - 1, 'other partition')}` : ''
+    incidents.add({
+      kind: 'loss',
+      text: `the metadata is an older copy that lacks ${names[0]}${others}; the directories of unknown topics are renamed to -stray`,
+    })
   }
 
   #inspect(inspected: Inspected, losses: readonly MissingRange[], lastRun: LastRun): void {

@@ -96,9 +96,14 @@ export class DamagedBroker {
     return disk.afterKill()
   }
 
+  /** The metadata only knows the run before the last one, as after a restore. */
+  forgetLastRun(): void {
+    this.#brokerEpoch--
+  }
+
   /** `change` is what has happened to the partition while the broker was away. */
   async start(disk: SimDisk, change: Partial<PartitionImage> = {}): Promise<void> {
-    this.#assign(change)
+    if (this.cluster.image.topicsByName.has('t')) this.#assign(change)
     this.files = await world(disk, { random: this.#random, directories: this.directories })
     const { logs, clock } = this.files
     const image = () => this.cluster.image

@@ -102,6 +102,33 @@ test("an emptied log without a topic ID doesn't start over at offset 0 in silenc
   expect(broker.listTexts()[0]).toContain('partition.metadata is missing')
 })
 
+test.each([
+  ['this topic is missed, and named', undefined, ['refill 0..?']],
+  ['an earlier topic is not', otherTopicId, []],
+])('a log that was set aside for %s', async (_, topicId, expected) => {
+  const broker = await DamagedBroker.create()
+  if (topicId) broker.log.setTopicId(topicId)
+  const stray = broker.files.logs.putAside('t', 0)
+  await broker.restart()
+  expect(broker.listIncidents()).toEqual(expected)
+  for (const text of broker.listTexts()) expect(text).toContain(stray)
+})
+
+test.each([
+  ['was deleted while the broker was away is no loss', false, []],
+  ['is newer than restored metadata is reported', true, ['loss']],
+])('a topic that %s', async (_, isRestored, expected) => {
+  const broker = await DamagedBroker.create()
+  const disk = await broker.stop()
+  const { topicsByName, topicsById } = broker.cluster.image
+  topicsByName.clear()
+  topicsById.clear()
+  if (isRestored) broker.forgetLastRun()
+  await broker.start(disk)
+  expect(broker.listIncidents()).toEqual(expected)
+  for (const text of broker.listTexts()) expect(text).toMatch(/t-0.*-stray/)
+})
+
 test("another topic's records don't count in an election", async () => {
   const broker = await DamagedBroker.create()
   await broker.restart(otherTopic, { leader: -1 })
