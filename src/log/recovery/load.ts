@@ -11,7 +11,7 @@ import type { IndexChecksums } from '../directories/aborted-checksums.ts'
 import type { ClosedLog } from '../directories/closed-logs.ts'
 import { partitionMetadataFile, readTopicId } from '../directories/directory-files.ts'
 import * as names from '../directories/names.ts'
-import { LeaderEpochs, leaderEpochFile, parseEpochs } from '../leader-epochs.ts'
+import { type EpochStart, LeaderEpochs, leaderEpochFile, parseEpochs } from '../leader-epochs.ts'
 import type { LogConfig } from '../log-config.ts'
 import { PartitionLog } from '../partition-log.ts'
 import { ProducerState } from '../producers/producer-state.ts'
@@ -125,6 +125,17 @@ function readFolder(options: LoadOptions, present: readonly string[]): Found {
   }
 }
 
+/**
+ * A restored copy may have other records than those of the last shutdown. One witness is enough,
+ * because either the last batch's epoch or the file may be the damaged part.
+ */
+function isSameHistory(noted: readonly EpochStart[], last: Segment, own: LeaderEpochs): boolean {
+  const { nextOffset, lastEpoch } = last.readEnd()
+  const start = noted.findLast(({ startOffset }) => startOffset < nextOffset)
+  if (start === undefined || lastEpoch < 0) return true
+  return [lastEpoch, own.epochAt(nextOffset - 1n)].includes(start.epoch)
+}
+
 /** Replicas compare their logs by these epochs, so a wrong one could cost the best copy. */
 function ensureEpochs(
   { options, store, epochs, damage }: Loaded,
@@ -133,8 +144,11 @@ function ensureEpochs(
   const last = [...store.segments].findLast(({ size }) => size > 0)
   if (last === undefined) return
   const { lastStop = null, folder } = options
-  if (lastStop !== null && BigInt(lastStop.logEndOffset) >= logEndOffset) {
-    if (!epochs.restore(parseEpochs(lastStop.leaderEpochs, folder), logEndOffset)) return
+  const isCovered =
+    lastStop?.topicId === store.topicId && BigInt(lastStop.logEndOffset) >= logEndOffset
+  const noted = isCovered ? parseEpochs(lastStop.leaderEpochs, folder) : null
+  if (noted !== null && isSameHistory(noted, last, epochs)) {
+    if (!epochs.restore(noted, logEndOffset)) return
   } else {
     // Recovery has just taken the epochs of this segment from its batches.
     if (!isLost && last.changed) return

@@ -5,6 +5,7 @@ import type { MissingRecords } from '../../../src/log/recovery/log-damage.ts'
 import type { PartitionImage } from '../../../src/metadata/image.ts'
 import { append, defaults, topicId as otherTopicId, world } from '../../log/support.ts'
 import type { SimDisk } from '../../sim/disk.ts'
+import { copyTree } from '../../sim/world/file-damage.ts'
 import { type Damage, DamagedBroker, folder, removeSegments, sole } from './damaged-broker.ts'
 
 const intact: Damage = () => {}
@@ -127,6 +128,20 @@ test.each([
   await broker.start(disk)
   expect(broker.listIncidents()).toEqual(expected)
   for (const text of broker.listTexts()) expect(text).toMatch(/t-0.*-stray/)
+})
+
+test('a restored partition keeps the epochs of its own records, and counts as older', async () => {
+  const broker = await DamagedBroker.create()
+  const backup = await broker.stop()
+  await broker.start(backup.afterKill())
+  broker.log.truncateTo(4n)
+  broker.fill(6n, 3)
+  const restore: Damage = (disk) => {
+    removeFolder(disk)
+    copyTree(backup, disk, folder)
+  }
+  await broker.restart(restore, { leaderEpoch: 3 })
+  expect([broker.log.epochs.epochAt(5n), broker.listTexts()]).toEqual([2, ['it is an older copy']])
 })
 
 test("another topic's records don't count in an election", async () => {
