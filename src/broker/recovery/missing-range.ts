@@ -26,9 +26,12 @@ function findWantedEnd(missing: MissingRange, assignment: PartitionImage): bigin
   return rollback === undefined ? to : smaller(to, rollback.endOffset)
 }
 
-/** Whether a rollback has removed all the missing records anyway. */
+/**
+ * Whether a rollback has removed all the missing records anyway. Clean elections prove nothing
+ * yet: the next one would only look clean because this damage went unreported.
+ */
 export function isRolledBack(missing: MissingRange, assignment: PartitionImage): boolean {
-  const end = findWantedEnd(missing, assignment)
+  const end = findWantedEnd(missing, { ...assignment, cleanSinceEpoch: Infinity })
   return end !== null && end < BigInt(missing.to!) && end <= BigInt(missing.from)
 }
 

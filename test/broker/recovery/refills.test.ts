@@ -286,7 +286,7 @@ test.each([
   ["one that the log's last record follows", { shutdownEnd: '10' }, rollBack(2), false],
   ['one after the last record at a shutdown', { shutdownEnd: '10' }, rollBack(3), true],
   ['one that lost records may have followed', {}, rollBack(3), false],
-  ['one with only clean elections since', {}, { ...rollBack(3), cleanSinceEpoch: 3 }, true],
+  ['the same, with clean elections so far', {}, { ...rollBack(3), cleanSinceEpoch: 3 }, false],
   [
     'one after the damage and before an unclean election',
     {},
