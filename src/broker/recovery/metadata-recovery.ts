@@ -6,6 +6,7 @@
  * each flush and may lag behind, but never claims too much.
  */
 import { dirname } from 'node:path'
+import { smaller } from '../../base/bigint.ts'
 import { zeroUuid } from '../../base/uuid.ts'
 import type { Clock } from '../../host/clock.ts'
 import type { Disk } from '../../host/disk.ts'
@@ -206,9 +207,11 @@ export class MetadataRecovery {
     const [node, witness, order] = [this.#node, this.#witness, this.#order]
     const isCondemned = order?.kind === 'rejoin' && order.log === 'replace'
     const flushed = witness && { lastEpoch: witness.lastEpoch, endOffset: witness.flushedTo }
-    const isUnknown =
-      isCondemned || witness?.isRejoining || (!flushed && (!isWhole || log.endOffset === '0'))
     const acknowledged = flushed && comparePositions(flushed, log) > 0 ? flushed : log
+    const isDamaged = acknowledged !== log || !isWhole || log.endOffset === '0'
+    // The witness is never synced, so a power failure may take it back.
+    const isWitnessed = flushed !== null && (this.#options.logs.previousBrokerEpoch ?? -1n) >= 0n
+    const isUnknown = isCondemned || witness?.isRejoining || (isDamaged && !isWitnessed)
     return {
       directoryId: this.#directoryId ?? zeroUuid,
       canVote: node !== null && !node.isRejoining,
@@ -345,7 +348,7 @@ export class MetadataRecovery {
   #lower(log: PartitionLog, offset: bigint): void {
     if (this.#witness === null || BigInt(this.#witness.flushedTo) <= offset) return
     try {
-      this.#replace({ ...this.#witness, flushedTo: '0' })
+      this.#replace({ ...this.#witness, flushedTo: '0', committedTo: '0' })
     } catch (error) {
       throw log.store.context.handleDiskError(error)
     }
@@ -375,6 +378,7 @@ export class MetadataRecovery {
     return {
       directoryId: this.#directoryId,
       flushedTo: String(flushedTo),
+      committedTo: String(smaller(node.highWatermark, flushedTo)),
       lastEpoch,
       epoch,
       leaderId,

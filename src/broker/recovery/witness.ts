@@ -5,6 +5,8 @@ import { formatChecked, readChecked } from '../../log/directories/checked-json.t
 export interface Witness {
   readonly directoryId?: string | undefined
   readonly flushedTo: string
+  /** The high watermark at that time. Absent in files of earlier releases. */
+  readonly committedTo?: string
   /** The epoch of the last flushed record. */
   readonly lastEpoch: number
   /** These two are as in `quorum-state`. */

@@ -3,6 +3,7 @@ import { expect, test } from 'vitest'
 import type { OtherNodes } from '../../../src/broker/recovery/metadata-recovery.ts'
 import type { RejoinOrder } from '../../../src/broker/recovery/quorum-order.ts'
 import type { Witness } from '../../../src/broker/recovery/witness.ts'
+import { formatCleanShutdown } from '../../../src/log/directories/directory-files.ts'
 import type { PartitionLog } from '../../../src/log/partition-log.ts'
 import { DamagedMetadata } from '../../../src/log/segments/damage.ts'
 import { append } from '../../log/support.ts'
@@ -276,11 +277,15 @@ test.each<[string, Partial<Witness> | null, Damage[], object]>([
     { acknowledged: at(5, 6), isWhole: true },
   ],
   [
-    'what it had flushed, if its log is shorter',
+    'what it had flushed, if its log is shorter after a shutdown',
     {},
-    [cutAt(5)],
+    [
+      cutAt(5),
+      (disk) => disk.writeFile('/data/.kafka_cleanshutdown', Buffer.from(formatCleanShutdown(7n))),
+    ],
     { acknowledged: at(5, 6), log: at(5, 5) },
   ],
+  ['unknown, if its log is shorter after a crash', {}, [cutAt(5)], { acknowledged: null }],
   ['its whole log, without a witness', null, [], { acknowledged: at(5, 6) }],
   [
     'unknown, with a damaged log and no witness',
