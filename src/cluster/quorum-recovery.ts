@@ -1,6 +1,5 @@
 /** What `start` does and `status` says when no majority of a home's voters can vote. */
 import { plainWord } from '../base/shell-word.ts'
-import { holdBackOutdated } from '../broker/recovery/outdated-voters.ts'
 import { orderPath, readOrder, writeOrder } from '../broker/recovery/quorum-order.ts'
 import { nameBrokers, planQuorum, type QuorumPlan } from '../broker/recovery/quorum-plan.ts'
 import { pollUntil } from '../host/clock.ts'
@@ -20,9 +19,14 @@ const votersWaitMs = 10_000
 const pollMs = 20
 const watchMs = 200
 
-export function checkVoters(host: ClusterHost, home: Home, ids: readonly number[]): void {
+export async function checkVoters(
+  host: ClusterHost,
+  home: Home,
+  ids: readonly number[],
+): Promise<void> {
   // The other voters of a migration aren't in this home.
   if (readGraduation(host, home) !== null) return
+  const { holdBackOutdated } = await import('../broker/recovery/outdated-voters.ts')
   holdBackOutdated(
     ids.map((id) => ({
       id,

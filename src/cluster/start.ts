@@ -166,7 +166,7 @@ export function startBrokers(
         startBroker(host, usable, { ...common, id, overrides: overridesOf(id) })
       const mayLackQuorum = all.length > 1 && planned.length > 0
       const quorum = mayLackQuorum ? await import('./quorum-recovery.ts') : null
-      quorum?.checkVoters(host, home, all)
+      await quorum?.checkVoters(host, home, all)
       starts = ids.map(startOne)
       const first = Promise.all(starts)
       const stuck = await unlessInterrupted(

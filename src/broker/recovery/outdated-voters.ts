@@ -1,16 +1,18 @@
 /**
  * Notices when most voters were restored from an older copy than another broker. They would
- * otherwise elect one of themselves, in an epoch that has had a leader, and drop what it committed.
+ * otherwise elect one of themselves, perhaps in an epoch that has had a leader, and drop commits.
  */
 
+import { smaller } from '../../base/bigint.ts'
 import type { Disk } from '../../host/disk.ts'
 import { metadataTopic } from '../../log/directories/names.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import { majority } from '../../raft/voters.ts'
 import { diskFiles } from '../quorum/quorum-files.ts'
 import { readQuorumState } from '../quorum/quorum-state.ts'
+import { surveyMetadata } from './metadata-survey.ts'
 import { writeOrder } from './quorum-order.ts'
-import { readWitness } from './witness.ts'
+import { readWitness, type Witness } from './witness.ts'
 
 export interface BrokerFiles {
   readonly id: number
@@ -20,7 +22,12 @@ export interface BrokerFiles {
   readonly isRunning: boolean
 }
 
-/** A record of an epoch proves that a majority has voted in it, so they must all know it. */
+type Node = BrokerFiles & { readonly witness: Witness | null }
+
+/**
+ * A record of an epoch proves that a majority has voted in it, and a committed record that a
+ * majority has flushed it. So they must all know it.
+ */
 export function holdBackOutdated(brokers: readonly BrokerFiles[]): void {
   const nodes = brokers.map((broker) => ({
     ...broker,
@@ -30,23 +37,38 @@ export function holdBackOutdated(brokers: readonly BrokerFiles[]): void {
     .flatMap(({ id, witness }) =>
       witness === null || witness.isRejoining ? [] : { id, ...witness },
     )
-    .sort((a, b) => b.lastEpoch - a.lastEpoch)
+    .sort((a, b) => b.lastEpoch - a.lastEpoch || Number(findCommittedEnd(b) - findCommittedEnd(a)))
   if (newest === undefined) return
-  const behind = nodes.filter(
-    ({ witness, ...broker }) =>
+  const suspects = nodes.filter(
+    ({ witness, disk, orderPath }) =>
       witness !== null &&
       !witness.isRejoining &&
-      witness.epoch < newest.lastEpoch &&
-      readEpoch(broker) < newest.lastEpoch &&
-      broker.disk.stat(broker.orderPath) === null,
+      (witness.epoch < newest.lastEpoch || BigInt(witness.flushedTo) < findCommittedEnd(newest)) &&
+      disk.stat(orderPath) === null,
   )
-  const knowing = nodes.filter((node) => !behind.includes(node) && !node.witness?.isObserver)
-  if (knowing.length >= majority(newest.otherVoters + (newest.isObserver ? 0 : 1))) return
+  const hasMajorityWithout = (some: readonly Node[]) =>
+    nodes.filter((node) => !some.includes(node) && !node.witness?.isObserver).length >=
+    majority(newest.otherVoters + (newest.isObserver ? 0 : 1))
+  if (hasMajorityWithout(suspects)) return
+  const behind = suspects.filter((node) => isBehind(node, newest))
+  if (hasMajorityWithout(behind)) return
   const cause = `its metadata log is from an older copy than that of broker ${newest.id}`
   for (const { disk, orderPath, isRunning } of behind) {
     if (!isRunning)
       writeOrder(disk, orderPath, { kind: 'rejoin', log: 'keep', isVoter: false, cause })
   }
+}
+
+const findCommittedEnd = ({ committedTo = '0', flushedTo }: Witness): bigint =>
+  smaller(BigInt(committedTo), BigInt(flushedTo))
+
+/** A power failure may take a witness back, so the synced files decide. */
+function isBehind(node: Node, newest: Witness): boolean {
+  const { disk, dataPath, witness, isRunning } = node
+  if (witness!.epoch < newest.lastEpoch && readEpoch(node) < newest.lastEpoch) return true
+  if (isRunning) return false
+  const { position } = surveyMetadata(disk, dataPath, witness)
+  return BigInt(position.endOffset) < findCommittedEnd(newest)
 }
 
 /** A voter without a readable file rejoins anyway. */

@@ -8,6 +8,7 @@ import { planQuorum } from '../../../src/broker/recovery/quorum-plan.ts'
 import { formatWitness, type Witness, witnessFile } from '../../../src/broker/recovery/witness.ts'
 import { key } from '../../raft/nodes.ts'
 import { SimDisk } from '../../sim/disk.ts'
+import { createFiles } from './metadata-files.ts'
 
 const at = (lastEpoch: number, endOffset: number) => ({ lastEpoch, endOffset: String(endOffset) })
 const healthy = {}
@@ -169,3 +170,23 @@ test.each<[string, (Files | null)[], number[]]>([
 ])("voters from an older copy don't vote if they are a majority: %s", (_, nodes, expected) => {
   expect(listHeldBack(nodes)).toEqual(expected)
 })
+
+test.each([
+  ['lack a committed record', { flushedTo: '9', committedTo: '7' }, {}, [2, 3]],
+  ['only lack uncommitted records', { flushedTo: '9', committedTo: '6' }, {}, []],
+  ['follow an earlier release', { flushedTo: '9' }, {}, []],
+  [
+    'have lost only their witnesses to a power failure',
+    { committedTo: '6' },
+    { flushedTo: '2' },
+    [],
+  ],
+])(
+  'two voters of the same epoch are only held back if they lack a commit: they %s',
+  async (_, ahead, others, expected) => {
+    const disks = await Promise.all([ahead, others, others].map((fields) => createFiles(fields)))
+    const paths = { dataPath: '/data', orderPath: '/order', isRunning: false }
+    holdBackOutdated(disks.map((disk, index) => ({ id: index + 1, disk, ...paths })))
+    expect([1, 2, 3].filter((id) => readOrder(disks[id - 1]!, '/order') !== null)).toEqual(expected)
+  },
+)
