@@ -164,9 +164,12 @@ class DisastersWorld extends ElectionsWorld {
   /** Whether a majority may have gone back to a copy, with no newer log left to show it. */
   #hasOldMajority(): boolean {
     // A power failure may also take the hidden file back, because it's never synced.
+    const hasOldHiddenFiles =
+      this.#outage === 'power failure' ||
+      this.#disasters.some((text) => text.startsWith('log directory removed'))
     const isCopy = (text: string) =>
       text.startsWith('log directory restored') ||
-      (this.#outage === 'power failure' && text.startsWith('all but the hidden'))
+      (hasOldHiddenFiles && text.startsWith('all but the hidden'))
     const isRestored = this.#disasters.some(isCopy)
     const count = this.brokers.filter((broker) =>
       this.#isDamaged(broker, '/data/__cluster_metadata-0'),

@@ -281,7 +281,9 @@ export class ElectionsWorld extends RestartWorld {
         // After an unclean election, a replica may have any records of another history.
         if (!saved[partition]!.has(value) && !this.hasUncleanElection) this.rolledBack.add(value)
       }
-      for (const value of saved[partition]!.keys()) this.#deleted.delete(value)
+      const restored = [...saved[partition]!.keys()].filter((value) => this.#deleted.delete(value))
+      // An absent broker has to refill its whole log then, and keeps what it cuts.
+      this.mayHaveStrays ||= restored.length > 0 && this.running.length < this.brokers.length
     }
     this.expected = saved.map((values) => new Map(values))
     const { topicsByName } = this.running[0]!.node!.image
