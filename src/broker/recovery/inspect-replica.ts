@@ -36,7 +36,9 @@ export function inspectReplica(logs: LogManager, replica: Inspected, lastRun?: L
   const outdated = lastRun && !isUnseen ? compareWithLastRun(log, replica, lastRun) : null
   // Only a replica that others refill needs an end to be measured against.
   const isSole = replica.assignment.replicas.length === 1
-  const isKnown = findings.missing.some(({ to }) => (to === null ? isSole : to === outdated?.to))
+  const isKnown = findings.missing.some(({ from, to }) =>
+    to === null ? isSole : to === outdated?.to && from <= outdated.from,
+  )
   const missing = outdated === null || isKnown ? findings.missing : [...findings.missing, outdated]
   return { ...findings, missing: log === undefined ? missing : catchUp(log, replica, missing) }
 }

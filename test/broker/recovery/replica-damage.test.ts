@@ -144,6 +144,16 @@ test('a restored partition keeps the epochs of its own records, and counts as ol
   expect([broker.log.epochs.epochAt(5n), broker.listTexts()]).toEqual([2, ['it is an older copy']])
 })
 
+test('a lost first segment counts beside a lost end, if only the last run shows it', async () => {
+  const broker = await DamagedBroker.create()
+  await broker.restart((disk) => {
+    removeSegments(0, 4)(disk)
+    for (const name of ['.jackdaw_cleanshutdown', 'log-start-offset-checkpoint'])
+      disk.remove(`/data/${name}`)
+  })
+  expect(broker.listIncidents()).toEqual(['refill 0..6'])
+})
+
 test("another topic's records don't count in an election", async () => {
   const broker = await DamagedBroker.create()
   await broker.restart(otherTopic, { leader: -1 })
