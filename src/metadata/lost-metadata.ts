@@ -17,15 +17,17 @@ const skippedProducerIds = 100_000_000n
 export function distrustMetadata(step: Step): void {
   const { image } = step
   const versions = recordVersions(image)
+  const hasElr = elrEnabled(image)
   for (const { id: topicId, partitions } of image.topicsByName.values()) {
     for (const [partitionId, partition] of partitions.entries()) {
       const { leader, lastKnownElr, replicas } = partition
       const leaderEpoch = partition.leaderEpoch + skippedEpochs
-      const leaderless = elrEnabled(image) && {
+      const lastLeader = leader === noLeader ? (lastKnownElr[0] ?? replicas[0]!) : leader
+      const leaderless = (hasElr || replicas.length > 1) && {
         leader: noLeader,
         isr: [],
         elr: [],
-        lastKnownElr: [leader === noLeader ? (lastKnownElr[0] ?? replicas[0]!) : leader],
+        lastKnownElr: hasElr ? [lastLeader] : [],
       }
       const distrusted = {
         ...partition,

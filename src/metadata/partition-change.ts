@@ -232,7 +232,7 @@ function elected(
   const online = replicas.find(mayLead)
   if (online !== undefined) return clean(online)
   const lastLeader = lastKnownElr.length === 1 ? lastKnownElr[0] : undefined
-  const lastInSync = rules.elr ? draft.lastInSync : partition.isr
+  const lastInSync = rules.elr || partition.isr.length === 0 ? draft.lastInSync : partition.isr
   const contest = { findLog, lastLeader, lastInSync }
   if (rules.elr ? isr.length === 0 && elr.length === 0 : needsReport && isr.every(isDamaged)) {
     const last = lastLeader === undefined ? undefined : { id: lastLeader, isLossy: false }
