@@ -136,6 +136,7 @@ export class BrokerNode implements Broker {
   readonly #peers: QuorumPeers
   readonly #failure: Deferred<Error> = deferred()
   #quorum: MetadataQuorum | null = null
+  #metadataRecovery: MetadataRecovery | null = null
   #leaderWatch: LeaderWatch | null = null
   #closed = false
   /** Called when `status` has changed by itself. */
@@ -374,6 +375,7 @@ export class BrokerNode implements Broker {
     const { loggers } = this.#options
     const { incidents, id } = this
     const recovery = this.#beginRecovery()
+    this.#metadataRecovery = recovery
     const hasMetadata =
       recovery.isTakingOver || (await recovery.withLog((log) => log.logEndOffset > 0n))
     await this.#listeners.bind({ hasMetadata })
@@ -516,6 +518,7 @@ export class BrokerNode implements Broker {
     await this.transactions.close()
     await this.groups.close()
     await this.#quorum?.close()
+    this.#metadataRecovery?.noteShutdown()
     this.#peers.close()
     const brokerEpoch = this.#quorum?.brokerEpoch ?? -1n
     const isUnused = this.#quorum?.hasMetLeader !== true

@@ -358,7 +358,20 @@ export class MetadataRecovery {
     const node = this.#node
     if (node === null || this.#witness?.isRejoining) return
     if (offset <= BigInt(this.#witness?.flushedTo ?? 0)) return
-    const witness = this.#describe(node, offset, log.epochs.epochAt(offset - 1n))
+    this.#overwrite(this.#describe(node, offset, log.epochs.epochAt(offset - 1n)))
+  }
+
+  /** The last records are only committed after their flush, and other voters may lose them. */
+  noteShutdown(): void {
+    const [node, witness] = [this.#node, this.#witness]
+    if (node === null || !witness?.otherVoters || witness.isRejoining) return
+    const committedTo = smaller(node.highWatermark, BigInt(witness.flushedTo))
+    if (committedTo > BigInt(witness.committedTo ?? 0)) {
+      this.#overwrite({ ...witness, committedTo: String(committedTo) })
+    }
+  }
+
+  #overwrite(witness: Witness): void {
     try {
       const file = this.#options.disk.open(this.#path, 'create')
       try {

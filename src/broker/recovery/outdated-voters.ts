@@ -29,13 +29,12 @@ type Node = BrokerFiles & { readonly witness: Witness | null }
  * majority has flushed it. So they must all know it.
  */
 export function holdBackOutdated(brokers: readonly BrokerFiles[]): void {
-  const nodes = brokers.map((broker) => ({
-    ...broker,
-    witness: readWitness(broker.disk, broker.dataPath),
-  }))
+  const nodes = readNodes(brokers)
   const [newest] = nodes
-    .flatMap(({ id, witness }) =>
-      witness === null || witness.isRejoining ? [] : { id, ...witness },
+    .flatMap((node) =>
+      node.witness === null || node.witness.isRejoining
+        ? []
+        : { id: node.id, ...node.witness, lastEpoch: findLastEpoch(node) },
     )
     .sort((a, b) => b.lastEpoch - a.lastEpoch || Number(findCommittedEnd(b) - findCommittedEnd(a)))
   if (newest === undefined) return
@@ -59,10 +58,31 @@ export function holdBackOutdated(brokers: readonly BrokerFiles[]): void {
   }
 }
 
+/** A power failure may take a witness back, even to nothing. The synced files then decide. */
+function readNodes(brokers: readonly BrokerFiles[]): Node[] {
+  const witnesses = brokers.map(({ disk, dataPath }) => readWitness(disk, dataPath))
+  const voter = witnesses.find((witness) => witness && !witness.isObserver && !witness.isRejoining)
+  const blank = voter && { ...voter, flushedTo: '0', committedTo: '0', lastEpoch: -1, epoch: -1 }
+  return brokers.map((broker, index) => ({
+    ...broker,
+    witness: witnesses[index] ?? (blank && Number.isFinite(readEpoch(broker)) ? blank : null),
+  }))
+}
+
 const findCommittedEnd = ({ committedTo = '0', flushedTo }: Witness): bigint =>
   smaller(BigInt(committedTo), BigInt(flushedTo))
 
-/** A power failure may take a witness back, so the synced files decide. */
+function findLastEpoch(node: Node): number {
+  const { disk, dataPath, witness, isRunning } = node
+  const epoch = readEpoch(node)
+  if (isRunning || epoch <= witness!.lastEpoch) return witness!.lastEpoch
+  const { lastEpoch } = surveyMetadata(disk, dataPath, witness).position
+  // No checksum covers a batch's epoch, so `quorum-state` has to confirm it.
+  return Number.isFinite(epoch) && lastEpoch <= epoch
+    ? Math.max(lastEpoch, witness!.lastEpoch)
+    : witness!.lastEpoch
+}
+
 function isBehind(node: Node, newest: Witness): boolean {
   const { disk, dataPath, witness, isRunning } = node
   if (witness!.epoch < newest.lastEpoch && readEpoch(node) < newest.lastEpoch) return true

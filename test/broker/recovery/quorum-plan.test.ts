@@ -8,7 +8,7 @@ import { planQuorum } from '../../../src/broker/recovery/quorum-plan.ts'
 import { formatWitness, type Witness, witnessFile } from '../../../src/broker/recovery/witness.ts'
 import { key } from '../../raft/nodes.ts'
 import { SimDisk } from '../../sim/disk.ts'
-import { createFiles } from './metadata-files.ts'
+import { createFiles, folder as metadataFolder } from './metadata-files.ts'
 
 const at = (lastEpoch: number, endOffset: number) => ({ lastEpoch, endOffset: String(endOffset) })
 const healthy = {}
@@ -171,9 +171,26 @@ test.each<[string, (Files | null)[], number[]]>([
   expect(listHeldBack(nodes)).toEqual(expected)
 })
 
+const setEpoch = (leaderEpoch: number) => (disk: SimDisk) => {
+  const state = { leaderId: 1, leaderEpoch, votedFor: null }
+  writeQuorumState(diskFiles(disk, metadataFolder), state, {
+    offset: 0n,
+    kraftVersion: 1,
+    voters: [],
+  })
+}
+
+function listOrdered(disks: readonly SimDisk[]): number[] {
+  const paths = { dataPath: '/data', orderPath: '/order', isRunning: false }
+  holdBackOutdated(disks.map((disk, index) => ({ id: index + 1, disk, ...paths })))
+  return disks.flatMap((disk, index) => (readOrder(disk, '/order') === null ? [] : index + 1))
+}
+
 test.each([
   ['lack a committed record', { flushedTo: '9', committedTo: '7' }, {}, [2, 3]],
   ['only lack uncommitted records', { flushedTo: '9', committedTo: '6' }, {}, []],
+  ['lack one, and their witnesses', { flushedTo: '9', committedTo: '7' }, null, [2, 3]],
+  ['lack only their witnesses', { committedTo: '6' }, null, []],
   ['follow an earlier release', { flushedTo: '9' }, {}, []],
   [
     'have lost only their witnesses to a power failure',
@@ -182,11 +199,17 @@ test.each([
     [],
   ],
 ])(
-  'two voters of the same epoch are only held back if they lack a commit: they %s',
+  'whether two voters of the same epoch are held back if they %s',
   async (_, ahead, others, expected) => {
-    const disks = await Promise.all([ahead, others, others].map((fields) => createFiles(fields)))
-    const paths = { dataPath: '/data', orderPath: '/order', isRunning: false }
-    holdBackOutdated(disks.map((disk, index) => ({ id: index + 1, disk, ...paths })))
-    expect([1, 2, 3].filter((id) => readOrder(disks[id - 1]!, '/order') !== null)).toEqual(expected)
+    const disks = await Promise.all(
+      [ahead, others, others].map((fields) => createFiles(fields, setEpoch(5))),
+    )
+    expect(listOrdered(disks)).toEqual(expected)
   },
 )
+
+test("a voter's log shows a newer epoch although a power failure has taken its witness back", async () => {
+  const old = { epoch: 3, lastEpoch: 3, flushedTo: '4' }
+  const disks = await Promise.all([5, 3, 3].map((epoch) => createFiles(old, setEpoch(epoch))))
+  expect(listOrdered(disks)).toEqual([2, 3])
+})
