@@ -16,6 +16,8 @@ export interface Work {
  * objects.
  */
 const youngMegabytes = 64
+/** The slowest seeds take a minute on a busy machine. */
+const hangMs = 600_000
 
 /** Calls `failed` for every seed that fails. */
 export async function playAll(work: Work, failed: (fault: string) => void): Promise<void> {
@@ -43,7 +45,17 @@ function employ(
   failed: (fault: string) => void,
 ): Promise<void> {
   return new Promise((resolve, reject) => {
-    const give = () => worker.postMessage(take())
+    let timer: NodeJS.Timeout | undefined
+    const give = () => {
+      const seed = take()
+      clearTimeout(timer)
+      worker.postMessage(seed)
+      if (seed === null) return
+      timer = setTimeout(() => {
+        failed(`seed ${seed} doesn't end`)
+        void worker.terminate()
+      }, hangMs).unref()
+    }
     worker.on('message', (fault: string | null) => {
       if (fault !== null) failed(fault)
       give()
