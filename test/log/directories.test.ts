@@ -51,7 +51,7 @@ describe('a start is refused because it finds', () => {
     {
       what: 'another node',
       damage: metaSays('version=1\ncluster.id=ours\nnode.id=7\ndirectory.id=x\n'),
-      says: /^\/data\/meta\.properties says .* node 7, but this is node 1: set node\.id=7, or set log\.dirs to another directory$/,
+      says: /^\/data\/meta\.properties says .* node 7, but this is node 1: if it's a copy, move it away; otherwise set node\.id=7, or set log\.dirs to another directory$/,
     },
     {
       what: 'the format of a cluster with ZooKeeper',
