@@ -111,11 +111,11 @@ describe('a producer with enlarged batches', () => {
     expect(cluster.clock.monotonic()).toBeLessThan(20_000)
   })
 
-  test('keeps the usual batches for input that fits its buffer, however it trickles in', async () => {
+  test('keeps the usual batches for small input, however it trickles in', async () => {
     const cluster = await ScriptedCluster.start(1)
     cluster.requestBytesMax = 2 * batchSize
     const [partition] = cluster.addTopic('t', [1])
-    const options = { batchSize, batchSizeMax, bufferMemory: 4 * batchSizeMax, lingerMs: 0 }
+    const options = { batchSize, batchSizeMax, smallInputBytes: 4 * batchSizeMax, lingerMs: 0 }
     const producer = new Producer(cluster.options(), options)
     const topic = await play(cluster.clock, producer.topic('t'))
     const input = values.slice(0, 500)

@@ -134,13 +134,16 @@ test.each([
   { link: 'a long link with small requests', maxRequestSize: 3000, batchSize: 2000 },
   { link: 'a narrow link', transferMs: 1000, batchSize: 1000 },
   { link: 'a link that only small batches have tried', memory: 100, batchSize: 1000 },
-  { link: 'a link that has had little input', inputBytes: 15_999, batchSize: 1000 },
+  { link: 'a link that has had little input', smallInputBytes: 1, batchSize: 1000 },
 ])('on $link, batches of 1000 bytes become $batchSize', (row) => {
   const { roundTripMs = 100, transferMs = 1, maxRequestSize = 1e6, memory = 1000 } = row
+  const { smallInputBytes = 0 } = row
   const sizes = { batchSize: 1000, batchSizeMax: 2000, longLinkScale: 4, maxRequestSize }
-  const settings = { ...producerSettings({}, { requestTimeoutMs: 1000 }), ...sizes }
+  const settings = {
+    ...producerSettings({ smallInputBytes }, { requestTimeoutMs: 1000 }),
+    ...sizes,
+  }
   const buffer = new ProducerBuffer(settings, new SimClock())
-  buffer.bytes = row.inputBytes ?? 16_000
   buffer.answered([{ memory } as PartitionBatch], roundTripMs + transferMs, roundTripMs)
   expect([buffer.batchSize, buffer.isScaled]).toEqual([row.batchSize, row.batchSize > 2000])
 })

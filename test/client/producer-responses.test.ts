@@ -166,8 +166,7 @@ test.each<[ErrorName, delivered: number, failed: number[]]>([
   async (error, delivered, failed) => {
     const sizes = { batchSize: 250, batchSizeMax: 1000 }
     const found = await begin({ ...sizes, idempotence: false, retries: 0 })
-    // Batches only grow after some input.
-    await found.send('x'.repeat(8000))
+    await found.send('x'.repeat(150))
     const errors = [error]
     found.cluster.produceFault = () => (errors.pop() ? { kind: 'error', error } : null)
     await found.send(...Array(8).fill('y'.repeat(50)))

@@ -109,6 +109,8 @@ export function producerOptions(
     idempotence: isPossible && configs.get('enable.idempotence'),
     batchSize,
     batchSizeMax: sized.batch ? batchSize : pipeBatchSizeMax,
+    // Small input gains nothing from large batches, which a broker may refuse without an answer.
+    smallInputBytes: pipeBufferMemory,
     // The largest batches stay well below the brokers' default limit of 1 MiB.
     longLinkScale: sized.batch || sized.memory ? 1 : 3,
     lingerMs: Number(configs.get('linger.ms')),

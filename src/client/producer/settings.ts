@@ -9,6 +9,8 @@ export type ProducerSettings = {
   batchSize: number
   /** Batches become up to this large while the leader answers soon. By default `batchSize`. */
   batchSizeMax: number
+  /** Batches only grow after this much input. */
+  smallInputBytes: number
   /** With idempotence, `batchSizeMax` and `bufferMemory` are multiplied by this on a long link. */
   longLinkScale: number
   /** The sticky partition changes after so many bytes (KIP-794). In Kafka this is `batch.size`. */
@@ -88,6 +90,7 @@ export function producerSettings(
     idempotence: acks === -1 && (options.maxInFlight ?? 5) <= inFlightForIdempotence,
     batchSize,
     batchSizeMax: batchSize,
+    smallInputBytes: 0,
     longLinkScale: 1,
     stickyBytes: Math.max(batchSize, 1),
     lingerMs: 5,
