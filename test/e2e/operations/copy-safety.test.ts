@@ -166,6 +166,8 @@ describe('a target with other defaults', () => {
       'log.cleanup.policy': 'compact',
       'log.retention.bytes': 1_000_000,
       'message.max.bytes': 500_000,
+      // With the usual burst of ten seconds, a copy may send everything before a quota applies.
+      'quota.window.num': 2,
     },
   )
   const lossless = {
