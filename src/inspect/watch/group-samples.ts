@@ -46,6 +46,10 @@ export class GroupSamples {
     return isShareGroup(this.listing)
   }
 
+  get isMeasured(): boolean {
+    return this.#measured !== null
+  }
+
   get events(): readonly MemberEvent[] {
     return this.#events
   }

@@ -71,7 +71,7 @@ export class Watch {
   readonly #sampler: LagSampler
   /** The measurement of groups that is still running. */
   #sampling: Promise<void> | null = null
-  #hasGroups = false
+  #groupPasses = 0
   #hasPast = false
   readonly #due = { metadata: 0, sizes: 0, starts: 0 }
   readonly #events = new Events()
@@ -122,9 +122,14 @@ export class Watch {
     return this.#view.clusterId !== ''
   }
 
-  /** Whether the groups have been measured at least once. */
-  get hasGroups(): boolean {
-    return this.#hasGroups
+  /** How often groups have been measured. */
+  get groupPasses(): number {
+    return this.#groupPasses
+  }
+
+  /** A broker that restarts may list its groups only after the first pass. */
+  get hasUnmeasuredGroups(): boolean {
+    return [...this.#groups.values()].some(({ isMeasured }) => !isMeasured)
   }
 
   /** Whether the last round ended with an error. */
@@ -231,7 +236,7 @@ export class Watch {
       this.#brokers.awaitBriefly(this.#sampling),
       this.#readEnds(ids).then(() => this.#readSizes(ids)),
     ])
-    if (this.#hasPast || !this.#hasGroups) return
+    if (this.#hasPast || this.#groupPasses === 0) return
     this.#hasPast = true
     void this.#readPast()
   }
@@ -414,7 +419,7 @@ export class Watch {
       rangesOf: detailed ?? null,
     })
     for (const group of sampled) this.#groups.get(group.group)?.add(at, group)
-    this.#hasGroups = true
+    this.#groupPasses++
     const readers = new Map<string, string[]>()
     for (const [groupId, { topics }] of this.#groups) {
       for (const topic of topics) {

@@ -52,13 +52,16 @@ export async function top(
       }
       const view = await waitForPass(watch)
       stdout.write(plainTables(view))
-      return !watch.hasFailed && isComplete(view) ? 0 : 1
+      return !watch.hasFailed && !watch.hasUnmeasuredGroups && isComplete(view) ? 0 : 1
     } finally {
       stderr.isOpen = true
       watch.close()
     }
   })
 }
+
+/** New groups may keep appearing, so the wait for all of them has a limit. */
+const groupPassesMax = 5
 
 /**
  * Waits until every group is measured and every topic has a rate, which takes two measurements. If
@@ -70,7 +73,8 @@ function waitForPass(watch: Watch): Promise<ClusterView> {
     const stop = watch.onChange(() => {
       const { view } = watch
       const hasRates = view.topics.every(({ recordsPerSecond }) => recordsPerSecond !== null)
-      const isDone = watch.isReady && watch.hasGroups && hasRates
+      const passes = watch.hasUnmeasuredGroups ? groupPassesMax : 1
+      const isDone = watch.isReady && watch.groupPasses >= passes && hasRates
       if (!isDone && !watch.hasFailed) return
       stop()
       resolve(view)
