@@ -7,7 +7,7 @@ import { runsAll } from '../support/level.ts'
 import { bugs } from './bugs.ts'
 import { hunt, planted } from './plant.ts'
 
-const seeds = 60
+const seeds = 150
 const quick = [
   'half of the voters count as a majority',
   'a leader acknowledges a record before its followers have it',
