@@ -174,3 +174,8 @@ export interface Quota {
   readonly clientId: string | null
   readonly names: readonly string[]
 }
+
+export const findLog = ({ topics }: Facts, at: TopicPartition): PartitionFacts | undefined =>
+  topics
+    .find(({ name }) => name === at.topic)
+    ?.partitions.find(({ partition }) => partition === at.partition)

@@ -1,10 +1,12 @@
 /** Checks a group's offsets against the log and against its current assignment. */
+
 import { groupBy } from '../../base/group-by.ts'
 import { pickFor, remedies } from '../../client/libraries.ts'
 import type { GroupView } from '../types.ts'
 import { type Finding, recordsText, secondsText } from './cause.ts'
 import { describeClient, isOpen } from './clients.ts'
 import { describeEarlyDeletion } from './expiry-causes.ts'
+import { findLog } from './facts.ts'
 import {
   countRecords,
   findGroupFamily,
@@ -92,9 +94,7 @@ function findJumps({ id, about, evidence, clients, facts }: GroupCase): Finding[
       name === id ? steps : [],
     )
     const [resume] = resumes.sort((a, b) => a.firstAt - b.firstAt)
-    const replicas = facts.topics
-      .find(({ name }) => name === at.topic)
-      ?.partitions.find(({ partition }) => partition === at.partition)?.replicas
+    const replicas = findLog(facts, at)?.replicas
     if (resume === undefined || !clients!.covers(replicas ?? [], resume.firstAt)) return []
     let reached = resume.from
     return steps

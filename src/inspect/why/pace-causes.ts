@@ -2,6 +2,7 @@
  * Compares how fast a group consumes with how fast records are produced. Lag rises between any two
  * commits, so it's measured only at the moments when a member commits.
  */
+
 import { countText, plural, rateText } from '../../base/format.ts'
 import { groupBy } from '../../base/group-by.ts'
 import { findFamily, pickFor, settingNames } from '../../client/libraries.ts'
@@ -9,9 +10,10 @@ import { keyOf } from '../../client/topic-partition.ts'
 import { awaitsTransaction } from '../lag/compute.ts'
 import { judgeCourse } from '../lag/trend.ts'
 import { type Finding, secondsText } from './cause.ts'
+import { findLog } from './facts.ts'
 import { findAssignmentTime, type GroupCase, type PartitionCase, sumWaiting } from './group-case.ts'
 import { findEnd, lagMinSeconds, measureGrowth, measureProgress } from './progress.ts'
-import { type Account, findLog, isUnreached } from './stages.ts'
+import { type Account, isUnreached } from './stages.ts'
 import { describeWaiting } from './start-position.ts'
 import { namesOf } from './why-lag.ts'
 
@@ -148,7 +150,7 @@ function estimateDrainMs(group: GroupCase, paces: readonly Pace[]): number | nul
       {
         unread: at.lag,
         logEndOffset: at.end,
-        lastStableOffset: findLog(group, at)?.stable ?? null,
+        lastStableOffset: findLog(facts, at)?.stable ?? null,
       },
       measureWritten([at], facts.now - windowMs, facts.now),
     )

@@ -1,10 +1,12 @@
 /** The causes that only a share group has: records that come back, are held, or were given up. */
+
 import { plural } from '../../base/format.ts'
 import { keyOf } from '../../client/topic-partition.ts'
 import { reasonText, workerText } from '../groups/deliveries.ts'
 import type { GroupPartitionView } from '../types.ts'
 import { type Finding, recordsText, secondsText, timesText, waitText } from './cause.ts'
 import { selectCandidates } from './explanation.ts'
+import { findLog } from './facts.ts'
 import { countRecords, findOffset, type GroupCase, type PartitionCase } from './group-case.ts'
 import { startNoteMs } from './offset-causes.ts'
 import { type LagReason, lagReasons } from './why-lag.ts'
@@ -263,9 +265,7 @@ function findShareStart({
   if (shareOffsetReset !== 'latest') return []
   const filled = evidence.filter((at) => countRecords(at, at.end ?? 0n) > 0n)
   const isOlder = ({ topic, partition }: GroupPartitionView) => {
-    const log = facts.topics
-      .find(({ name }) => name === topic)
-      ?.partitions.find((known) => known.partition === partition)
+    const log = findLog(facts, { topic, partition })
     return (log?.writtenAt ?? Infinity) < readsSince! + firstFetchMs
   }
   if (facts.asked === null || !isNew || group.members === 0) return []

@@ -2,11 +2,12 @@
  * Accounts for a group's waiting records: each partition gets exactly one stage. The checks go in
  * the order in which a record travels, and only proof leads to `keeping-up`.
  */
+
 import { groupBy } from '../../base/group-by.ts'
 import { keyOf } from '../../client/topic-partition.ts'
 import { type Finding, type Kind, type Stage, secondsText, timesText } from './cause.ts'
 import { type Activity, describeClient, findAppendTime, isAppendTimeExact } from './clients.ts'
-import type { PartitionFacts } from './facts.ts'
+import { findLog } from './facts.ts'
 import {
   findAssignmentTime,
   type GroupCase,
@@ -65,13 +66,8 @@ function addReach(group: GroupCase): Reached[] {
   return evidence.map((at) => ({ ...at, reach: reaches.get(at) ?? null }))
 }
 
-export const findLog = ({ facts }: GroupCase, at: PartitionCase): PartitionFacts | undefined =>
-  facts.topics
-    .find(({ name }) => name === at.topic)
-    ?.partitions.find(({ partition }) => partition === at.partition)
-
 export const findLeader = (group: GroupCase, at: PartitionCase): number | null =>
-  findLog(group, at)?.leader ?? null
+  findLog(group.facts, at)?.leader ?? null
 
 export const isUnreached = ({ reach }: Reached): boolean => reach !== null && reach !== 'fetched'
 
@@ -127,7 +123,7 @@ function isKnownUnfetched(group: GroupCase, at: PartitionCase): boolean {
   const { id, clients, facts } = group
   const membership = clients!.findMembership(id, at.memberId)
   if (membership === undefined) return false
-  const log = findLog(group, at)
+  const log = findLog(facts, at)
   const assignedAt = Math.max(membership.joinedAt, findAssignmentTime(group, facts.now))
   if (log === undefined || !clients!.covers(log.replicas, assignedAt)) return false
   return !listOwnFetches(group, at).some(({ steps }) =>

@@ -2,8 +2,10 @@
  * Where a group starts in a partition without a committed offset. That is its consumers' choice, so
  * records count as waiting only if a fetch has shown it.
  */
+
 import { pickFor, remedies } from '../../client/libraries.ts'
 import { recordsText, waitText } from './cause.ts'
+import { findLog } from './facts.ts'
 import {
   findGroupFamily,
   findOffset,
@@ -25,9 +27,7 @@ export function findFirstFetch(
   if (uncommitted.length === 0 || at.start === null) return null
   const since = Math.max(...uncommitted.map(({ firstAt }) => firstAt))
   // The first fetch may have gone to a leader that has since stopped or restarted.
-  const replicas = facts.topics
-    .find(({ name }) => name === at.topic)
-    ?.partitions.find(({ partition }) => partition === at.partition)?.replicas
+  const replicas = findLog(facts, at)?.replicas
   if (!clients!.covers(replicas ?? [], since)) return null
   // If any candidate has fetched an earlier offset, that one may be the group's.
   const offsets = at.fetchers.flatMap(({ steps }) =>
