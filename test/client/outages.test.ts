@@ -159,6 +159,52 @@ test.each([
   expect(world.clock.monotonic()).toBeLessThan(limitMs)
 })
 
+const readNames = async ({ clock, cluster }: World) => {
+  const { groups, errors } = await play(clock, listGroups(cluster))
+  return [groups.map(({ groupId }) => groupId).sort(), errors]
+}
+
+test('a broker that coordinates nothing is left out, however long it has been dead', async () => {
+  const world = await begin()
+  addGroups(world, [1, 3])
+  kill(world)
+  await readNames(world)
+  await pass(world.clock, 5000)
+  expect(await readNames(world)).toEqual([['g0', 'g1'], []])
+})
+
+test('a group is listed if it moves to a broker that has already answered', async () => {
+  const world = await begin()
+  addGroups(world, [1, 2, 3])
+  world.delay(2, [apiVersions], 500)
+  world.clock.schedule(200, () => world.scripted.move(offsetsTopic, 1, 1))
+  expect(await readNames(world)).toEqual([['g0', 'g1', 'g2'], []])
+})
+
+test('a client that may not describe the offsets topic lists the groups after a failover', async () => {
+  const world = await begin()
+  addGroups(world, [1, 2, 3])
+  for (const broker of world.scripted.brokers.values()) {
+    broker.edit(metadata, ({ topics }) => {
+      const errorCode = code('TOPIC_AUTHORIZATION_FAILED')
+      for (const topic of topics) Object.assign(topic, { errorCode, partitions: [] })
+    })
+  }
+  replicated(kill)(world)
+  failOver(world)
+  expect(await readNames(world)).toEqual([['g0', 'g1', 'g2'], []])
+})
+
+test('a list of groups fails if the coordinators never stop moving', async () => {
+  const world = await begin()
+  addGroups(world, [1, 2, 3])
+  const { scripted } = world
+  scripted.brokers.get(1)!.edit(listGroupsApi, (_, { count }) => {
+    scripted.move(offsetsTopic, 1, 3 - (count % 2))
+  })
+  await expect(readNames(world)).rejects.toThrow('the leaders of __consumer_offsets keep changing')
+})
+
 test('probes become rarer while a slow broker answers them', async () => {
   const { delay, readEnds, count } = await begin()
   delay(2, [listOffsetsApi], 25_000)

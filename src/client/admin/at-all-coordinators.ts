@@ -3,81 +3,94 @@ import { KafkaError } from '../../protocol/errors.ts'
 import { offsetsTopic } from '../../protocol/names.ts'
 import type { Connection } from '../../wire/connection.ts'
 import type { Call, Cluster } from '../cluster.ts'
-import type { BrokerMetadata } from '../metadata-cache.ts'
+import type { PartitionMetadata } from '../metadata-cache.ts'
 import { done, failed, type Result } from '../result.ts'
+import { Unavailable } from '../unavailable.ts'
 
-/** One more than a rolling restart of three brokers needs. */
-const roundsMax = 5
+/** Only a change of leaders causes another round, and a broker's restart makes two of them. */
+const roundsMax = 10
 
 /**
- * Asks every broker. If one fails and its partitions of `topic` have moved, asks them all again,
- * because the successors may have answered before they took over. A script for Kafka gets one
- * round, as with Kafka's admin client. Throws only if no broker can be reached.
+ * Asks every broker, and returns the results by broker id. A round only counts if the leaders of
+ * `topic` were the same before and after it, because a group that moves between two answers is in
+ * neither. A script for Kafka gets one round, as with Kafka's admin client. Throws if no broker can
+ * be reached, or if no round counts.
  */
 export async function requestAtAllCoordinators<T>(
   cluster: Cluster,
   call: Call,
   topic: string,
   request: (connection: Connection, brokerId: number) => Promise<T>,
-): Promise<Map<BrokerMetadata, Result<T>>> {
+): Promise<Map<number, Result<T>>> {
   const { cache, outages } = cluster
   const follows = !cluster.settings.hasJavaTimeouts
   const readTopic = (on: Connection) => cluster.metadata([topic], { on })
-  // A broker that is down isn't listed, so only the offsets topic reveals groups without a
-  // coordinator. Another topic is only looked up after a failure.
+  // Another topic is only looked up after a failure: a broker counts a missing one as an error.
   const readBrokers = (on: Connection) =>
     cluster.metadata(follows && topic === offsetsTopic ? [topic] : [], { on })
+
   /** Null if the topic's metadata is unavailable. Without the topic, nothing is coordinated yet. */
-  const listLed = (id: number) => {
+  function listPartitions(): readonly PartitionMetadata[] | null {
     const { error, partitions = [] } = cache.topics.get(topic) ?? {}
-    if (error !== 'NONE' && error !== 'UNKNOWN_TOPIC_OR_PARTITION') return null
-    return partitions.filter(({ leaderId }) => leaderId === id)
+    const isKnown = error === 'NONE' || error === 'UNKNOWN_TOPIC_OR_PARTITION'
+    return follows && isKnown ? partitions : null
   }
+
+  const listLed = (id: number) => listPartitions()?.filter(({ leaderId }) => leaderId === id)
+  const formatLeaders = () =>
+    listPartitions()
+      ?.map(({ leaderId, leaderEpoch }) => `${leaderId}@${leaderEpoch}`)
+      .join()
   const hasSuccessor = (id: number) =>
     listLed(id)?.some(({ partition }) => outages.hasSuccessor({ topic, partition })) ?? true
-  const replaced = new Set<number>()
-  let isRepeatNeeded = true
 
-  /** Null if the broker has failed and no longer coordinates anything. */
-  async function ask({ id }: BrokerMetadata, mayGiveWay: boolean): Promise<Result<T> | null> {
-    const wasCoordinator = listLed(id)?.length !== 0
+  function isDispensable(id: number): boolean {
+    const led = listLed(id)
+    return led ? led.length === 0 && !outages.isResponsive(id) : follows && !cache.brokers.has(id)
+  }
+
+  /** Null if the broker has failed and coordinates nothing. */
+  async function ask(id: number): Promise<Result<T> | null> {
     let tries = 0
     try {
       return await cluster.retrying(call, async (attempt) => {
-        if (tries++ > 0 && mayGiveWay) {
+        if (tries++ > 0 && follows) {
           await readTopic(await cluster.any())
-          const isGone = !cache.brokers.has(id)
-          if (isGone || (listLed(id)?.length === 0 && !outages.isResponsive(id))) {
-            if (wasCoordinator) replaced.add(id)
-            isRepeatNeeded ||= wasCoordinator
-            return null
-          }
+          if (isDispensable(id)) return null
         }
         const connection = await cluster.requireBroker(id, { mayFailOver: hasSuccessor(id) })
         attempt.begin()
-        if (replaced.size > 0 && !replaced.has(id)) await ensureCurrent(connection)
-        return done(await request(connection, id))
+        // A broker answers in order, so the confirmation follows the list without a round trip.
+        const [value] = await Promise.all([request(connection, id), confirmLeader(connection, id)])
+        return done(value)
       })
     } catch (error) {
       if (!(error instanceof KafkaError)) throw error
-      return failed(error)
+      return error instanceof Unavailable && isDispensable(id) ? null : failed(error)
     }
   }
 
-  /** A successor that hasn't heard of the failover would leave out what it's about to take over. */
-  async function ensureCurrent(connection: Connection): Promise<void> {
+  /** A broker that has resigned, or hasn't heard of its election, leaves that partition out. */
+  async function confirmLeader(connection: Connection, id: number): Promise<void> {
+    const expected = listLed(id) ?? []
+    if (expected.length === 0) return
     const { topics } = await readTopic(connection)
-    const isOutdated = ({ leaderId }: { leaderId: number }) =>
-      replaced.has(leaderId) && !outages.isResponsive(leaderId)
-    if (topics[0]?.partitions.some(isOutdated)) throw new KafkaError('COORDINATOR_LOAD_IN_PROGRESS')
+    const own = topics[0]?.partitions.filter(({ leaderId }) => leaderId === id)
+    const led = new Set(own?.map(({ partitionIndex }) => partitionIndex))
+    if (expected.every(({ partition }) => led.has(partition))) return
+    throw new KafkaError('COORDINATOR_LOAD_IN_PROGRESS')
   }
 
-  for (let round = 1; ; round++) {
+  for (let round = 0; round < roundsMax; round++) {
     await cluster.withConnection(call, () => cluster.any(), readBrokers)
-    const brokers = [...cache.brokers.values()]
-    isRepeatNeeded = false
-    const results = await Promise.all(brokers.map((at) => ask(at, follows && round < roundsMax)))
-    if (isRepeatNeeded) continue
-    return new Map(results.flatMap((result, at) => (result ? [[brokers[at]!, result]] : [])))
+    const before = formatLeaders()
+    // Outdated metadata may not list a leader that has just restarted.
+    const leaders = listPartitions()?.map(({ leaderId }) => leaderId) ?? []
+    const ids = [...new Set([...cache.brokers.keys(), ...leaders.filter((id) => id >= 0)])]
+    const results = await Promise.all(ids.map(ask))
+    const hasMoved = before === undefined ? results.includes(null) : formatLeaders() !== before
+    if (hasMoved) continue
+    return new Map(results.flatMap((result, at) => (result ? [[ids[at]!, result]] : [])))
   }
+  throw new KafkaError('COORDINATOR_NOT_AVAILABLE', `the leaders of ${topic} keep changing`)
 }

@@ -30,7 +30,7 @@ export type GroupFilter = { states?: readonly string[]; types?: readonly string[
 
 /**
  * Asks every broker, since each knows only the groups that it coordinates. `errors` has one for
- * each broker that failed. Throws only if no broker can be reached.
+ * each broker that failed. Throws if there is no list at all.
  */
 export async function listGroups(
   cluster: Cluster,
@@ -42,15 +42,15 @@ export async function listGroups(
   )
   const groups = new Map<string, GroupListing>()
   const errors: KafkaError[] = []
-  for (const [broker, result] of results) {
+  for (const [id, result] of results) {
     if (!result.ok) {
-      errors.push(
-        result.error instanceof Unavailable ? result.error : errorOf(broker, result.error),
-      )
+      const { error } = result
+      const broker = cluster.cache.brokers.get(id)
+      errors.push(error instanceof Unavailable || !broker ? error : errorOf(broker, error))
     }
     for (const listing of result.ok ? result.value : []) {
       groups.set(listing.groupId, listing)
-      rememberCoordinator(cluster, listing.groupId, broker.id)
+      rememberCoordinator(cluster, listing.groupId, id)
     }
   }
   const offline = findOfflineGroups(cluster)

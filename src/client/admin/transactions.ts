@@ -77,7 +77,7 @@ export async function listTransactions(
   }
   const call = { callName: 'listTransactions' }
   const results = await requestAtAllCoordinators(cluster, call, transactionsTopic, list)
-  return [...results].flatMap(([{ id }, result]) => {
+  return [...results].flatMap(([id, result]) => {
     if (result.ok) return result.value
     if (onError === undefined) throw result.error
     onError(id, result.error)

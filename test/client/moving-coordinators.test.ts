@@ -1,0 +1,111 @@
+/**
+ * A list of groups is complete while coordinators move. Each seed plays restarts, crashes and
+ * elections, of which every broker hears with its own delay. Time is simulated.
+ */
+import { expect, onTestFinished, test } from 'vitest'
+import { listGroups } from '../../src/client/admin/list-groups.ts'
+import { Cluster } from '../../src/client/cluster.ts'
+import { silenceMs } from '../../src/client/health.ts'
+import { pause } from '../../src/host/clock.ts'
+import { apiVersions } from '../../src/protocol/apis/api-versions.ts'
+import { listGroups as listGroupsApi } from '../../src/protocol/apis/list-groups.ts'
+import { metadata } from '../../src/protocol/apis/metadata.ts'
+import { offsetsTopic } from '../../src/protocol/names.ts'
+import { SeededRandom } from '../sim/random.ts'
+import { runsAll } from '../support/level.ts'
+import { ScriptedCluster } from './support/scripted-cluster.ts'
+import { play } from './support/time.ts'
+
+const ids = [1, 2, 3]
+const preferred = [1, 2, 3, 1, 2, 3]
+/** Group `gn` belongs to partition n of the offsets topic. */
+const allGroups = preferred.map((_, partition) => `g${partition}`)
+
+async function begin(random: SeededRandom) {
+  const scripted = await ScriptedCluster.start(ids.length)
+  const { clock, net, fenced } = scripted
+  const partitions = scripted.addTopic(offsetsTopic, preferred)
+  const story: string[] = []
+  const describe = scripted.brokers.get(1)!.scriptOf(metadata)!
+  const capture = () => describe({ topics: [{ name: offsetsTopic }] }, null as never)
+  const views = [{ at: Number.NEGATIVE_INFINITY, view: capture() }]
+  const wait = (maxMs: number) => pause(clock, random.number() * maxMs)
+
+  for (const [id, broker] of scripted.brokers) {
+    const lagMs = random.pick([0, 0, 100, 1000])
+    const readView = () => views.findLast(({ at }) => at <= clock.monotonic() - lagMs)!.view
+    broker.edit(apiVersions, () => wait(1000))
+    broker.on(metadata, readView)
+    broker.on(listGroupsApi, async () => {
+      await wait(500)
+      const led = readView().topics[0].partitions.filter(({ leaderId }) => leaderId === id)
+      const groups = led.map((at) => ({ groupId: allGroups[at.partitionIndex], protocolType: '' }))
+      return { errorCode: 0, groups }
+    })
+  }
+
+  function publish(event: string) {
+    views.push({ at: clock.monotonic(), view: capture() })
+    story.push(`${clock.monotonic()} ms: ${event}; leaders ${partitions.map((at) => at.leader)}`)
+  }
+
+  function elect(choose: (leader: number, partition: number) => number) {
+    for (const [partition, { leader }] of partitions.entries()) {
+      const next = choose(leader, partition)
+      if (next !== leader) scripted.move(offsetsTopic, partition, next)
+    }
+  }
+
+  function resign(id: number) {
+    elect((leader) => (leader === id ? random.pick(ids.filter((other) => other !== id)) : leader))
+  }
+
+  async function restart(id: number, isCrash: boolean) {
+    if (!isCrash) {
+      resign(id)
+      publish(`broker ${id} is shutting down`)
+      await wait(2000)
+    }
+    net.unreachable.add(`b${id}:9092`)
+    scripted.brokers.get(id)!.dropAll()
+    await (isCrash ? pause(clock, 9000) : wait(9000))
+    resign(id)
+    fenced.add(id)
+    publish(`broker ${id} is fenced`)
+    await wait(2000)
+    net.unreachable.delete(`b${id}:9092`)
+    fenced.delete(id)
+    publish(`broker ${id} is back`)
+  }
+
+  async function disturb() {
+    for (const id of [2, 3, 1]) {
+      await wait(1500)
+      await restart(id, random.chance(0.3))
+      await wait(1500)
+      if (random.chance(0.5)) continue
+      elect((_, partition) => preferred[partition]!)
+      publish('preferred election')
+    }
+  }
+
+  const cluster = new Cluster({ ...scripted.options(), patienceMs: silenceMs })
+  onTestFinished(() => cluster.close())
+  return { cluster, clock, story, disturb }
+}
+
+const seeds = Array.from({ length: runsAll ? 300 : 12 }, (_, index) => index + 1)
+
+test.each(seeds)('every list of groups during a rolling restart is complete (%i)', async (seed) => {
+  const { cluster, clock, story, disturb } = await begin(new SeededRandom(seed))
+  let isOver = false
+  void disturb().then(() => {
+    isOver = true
+  })
+  while (!isOver) {
+    const { groups, errors } = await play(clock, listGroups(cluster))
+    const found = { names: groups.map(({ groupId }) => groupId).sort(), errors: errors.map(String) }
+    const context = [...story, `${clock.monotonic()} ms: the list is returned`].join('\n')
+    expect(found, context).toEqual({ names: allGroups, errors: [] })
+  }
+})
