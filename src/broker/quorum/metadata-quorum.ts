@@ -60,6 +60,8 @@ export class MetadataQuorum {
   /** Null while this node is not the active controller. */
   #controller: ControllerRunner | null = null
   #leaderId = -1
+  /** Like `#leaderId`, but it keeps its value during an election. */
+  #lastLeaderId = -1
   #leaderEpoch = 0
   /** This node takes no further part, because its disk has failed. */
   #hasFailed = false
@@ -500,6 +502,11 @@ export class MetadataQuorum {
     this.#options.logger.info({ leaderId, epoch }, message)
     this.#leaderId = leaderId
     this.#leaderEpoch = epoch
+    if (leaderId >= 0 && leaderId !== this.#lastLeaderId) {
+      // A leader that is cut off never answers, and a heartbeat's timeout outlasts the session.
+      this.#peers.dropForwarded?.(this.#lastLeaderId)
+      this.#lastLeaderId = leaderId
+    }
     this.#options.onLeaderChange?.()
     if (leaderId !== this.#options.nodeId) this.#closeController()
     this.#changes.notify()

@@ -33,6 +33,8 @@ export interface Peers {
   watch?(nodeId: number): void
   /** Fails the pending requests to this node. */
   drop?(nodeId: number): void
+  /** Fails only the pending requests that were meant for the active controller. */
+  dropForwarded?(nodeId: number): void
 }
 
 /** For a quorum of one node. */
@@ -97,6 +99,11 @@ export class QuorumPeers implements Peers {
 
   drop(nodeId: number): void {
     for (const each of this.#all) each.drop(nodeId)
+  }
+
+  dropForwarded(nodeId: number): void {
+    this.#registration.drop(nodeId)
+    this.#changes.drop(nodeId)
   }
 
   close(): void {
