@@ -124,6 +124,14 @@ test.each<[string, AnyApi, unknown, unknown, object]>([
   ])
 })
 
+test("a lookup of an internal topic that doesn't exist yet isn't a client's error", () => {
+  const { connect, describe } = newBroker()
+  const errorCode = code('UNKNOWN_TOPIC_OR_PARTITION')
+  const topics = ['__transaction_state', 'order'].map((name) => ({ name, errorCode }))
+  connect().answer(metadata, { topics }, { topics })
+  expect(describe().refusals).toMatchObject([{ topic: 'order' }])
+})
+
 test('fetches add a step when they get records or rewind, and can be followed', () => {
   const { connect, describe, listSteps } = newBroker()
   const consumer = connect()

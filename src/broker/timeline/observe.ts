@@ -19,6 +19,7 @@ import { shareFetch } from '../../protocol/apis/share-fetch.ts'
 import { shareGroupHeartbeat } from '../../protocol/apis/share-group-heartbeat.ts'
 import { streamsGroupHeartbeat } from '../../protocol/apis/streams-group-heartbeat.ts'
 import { txnOffsetCommit } from '../../protocol/apis/txn-offset-commit.ts'
+import { isInternalTopic } from '../../protocol/names.ts'
 import { refusalPrefixes } from '../../protocol/reasons.ts'
 import { readSubscription } from '../../protocol/records/member-bytes.ts'
 import type { AnyApi, RequestOf, SentResponseOf } from '../../protocol/schema.ts'
@@ -49,9 +50,14 @@ export function observe(
   recorders.get(api.key)?.({ broker, connection }, request as never, response as never)
   if (!mayHaveRefusals(api, response)) return
   for (const refused of findRefusals({ api, request, response }, broker.image)) {
+    if (isInternalLookup(refused)) continue
     broker.timeline.recordRefusal(connection, addSizeLimit(refused, broker))
   }
 }
+
+/** A tool that lists groups or transactions asks for their topic, which may not exist yet. */
+const isInternalLookup = ({ api, error, topic = '' }: RefusedRequest): boolean =>
+  api === 'Metadata' && error === 'UNKNOWN_TOPIC_OR_PARTITION' && isInternalTopic(topic)
 
 /** The limit may have been raised by the time somebody reads the timeline. */
 const addSizeLimit = (refused: RefusedRequest, { settings }: Observer): RefusedRequest =>
