@@ -104,7 +104,7 @@ export async function finishBaseline(
           lastOutputAt > committedAt + readDelayMs
         return (
           quietMs > (mayDefer ? deferredOutputMs : stragglersMs.baseline) &&
-          (await cluster.listOpenTransactions()).length === 0
+          (await cluster.haveTransactionsEnded())
         )
       }
       if (fetched < sent.length) return quietMs > patienceMs
@@ -238,7 +238,7 @@ export async function finishDrill(
         if (changedRows === 0 && findings.every(({ problem }) => problem === 'duplicated'))
           return true
       }
-      if (quietMs >= graceMs && (await cluster.listOpenTransactions()).length === 0) return true
+      if (quietMs >= graceMs && (await cluster.haveTransactionsEnded())) return true
     }
     const share = hasBadRecord && recording.exits >= crashLoopExits ? crashLoopPatienceShare : 1
     return stalledMs > share * patienceMs + 2 * pace.pauseMs + 4 * run.startupMs

@@ -392,7 +392,7 @@ export class Run {
   /** Reads everything again from the start. The service must have stopped. */
   async conclude(): Promise<Recording> {
     const { cluster, reads, check } = this.setup
-    await this.until(async () => (await cluster.listOpenTransactions()).length === 0, shutdownMs)
+    await this.until(() => cluster.haveTransactionsEnded(), shutdownMs)
     await this.refreshTimeline()
     await this.#readCommitted()
     const topics = (await cluster.listTopics()).filter(

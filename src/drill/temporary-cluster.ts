@@ -185,10 +185,24 @@ export class TemporaryCluster {
     )
   }
 
-  async listOpenTransactions(): Promise<string[]> {
-    return (await listTransactions(this.client))
+  async haveTransactionsEnded(): Promise<boolean> {
+    const { ids, isComplete } = await this.#listOpenTransactions()
+    return isComplete && ids.length === 0
+  }
+
+  /** The list is incomplete while a restart leaves some transactions without a coordinator. */
+  async #listOpenTransactions(): Promise<{ ids: string[]; isComplete: boolean }> {
+    let isComplete = true
+    const listings = await listTransactions(this.client, {
+      onError(brokerId, error) {
+        if (brokerId !== null) throw error
+        isComplete = false
+      },
+    })
+    const ids = listings
       .filter(({ state }) => state === 'Ongoing' || state.startsWith('Prepare'))
       .map(({ transactionalId }) => transactionalId)
+    return { ids, isComplete }
   }
 
   /**
@@ -199,7 +213,7 @@ export class TemporaryCluster {
     const ignoreRefusal = (error: unknown) => {
       if (!(error instanceof KafkaError)) throw error
     }
-    for (const id of await this.listOpenTransactions()) {
+    for (const id of (await this.#listOpenTransactions()).ids) {
       if (isDead(id)) await fenceProducer(this.client, id).catch(ignoreRefusal)
     }
     for (const member of await this.listMembers()) {

@@ -6,6 +6,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { listGroups } from '../../src/client/admin/list-groups.ts'
 import { Cluster } from '../../src/client/cluster.ts'
 import { silenceMs } from '../../src/client/health.ts'
+import type { MetadataResponse } from '../../src/client/metadata-cache.ts'
 import { pause } from '../../src/host/clock.ts'
 import { apiVersions } from '../../src/protocol/apis/api-versions.ts'
 import { listGroups as listGroupsApi } from '../../src/protocol/apis/list-groups.ts'
@@ -27,7 +28,7 @@ async function begin(random: SeededRandom) {
   const partitions = scripted.addTopic(offsetsTopic, preferred)
   const story: string[] = []
   const describe = scripted.brokers.get(1)!.scriptOf(metadata)!
-  const capture = () => describe({ topics: [{ name: offsetsTopic }] }, null as never)
+  const capture = () => describe({ topics: [{ name: offsetsTopic }] }, null!) as MetadataResponse
   const views = [{ at: Number.NEGATIVE_INFINITY, view: capture() }]
   const wait = (maxMs: number) => pause(clock, random.number() * maxMs)
 
@@ -35,11 +36,12 @@ async function begin(random: SeededRandom) {
     const lagMs = random.pick([0, 0, 100, 1000])
     const readView = () => views.findLast(({ at }) => at <= clock.monotonic() - lagMs)!.view
     broker.edit(apiVersions, () => wait(1000))
-    broker.on(metadata, readView)
+    // A broker may hold the response back until an election is over.
+    broker.on(metadata, () => wait(300).then(readView))
     broker.on(listGroupsApi, async () => {
       await wait(500)
-      const led = readView().topics[0].partitions.filter(({ leaderId }) => leaderId === id)
-      const groups = led.map((at) => ({ groupId: allGroups[at.partitionIndex], protocolType: '' }))
+      const led = readView().topics[0]!.partitions.filter(({ leaderId }) => leaderId === id)
+      const groups = led.map((at) => ({ groupId: allGroups[at.partitionIndex]!, protocolType: '' }))
       return { errorCode: 0, groups }
     })
   }

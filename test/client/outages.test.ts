@@ -3,6 +3,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { listGroups } from '../../src/client/admin/list-groups.ts'
 import { listOffsets } from '../../src/client/admin/offsets.ts'
 import { listTopics } from '../../src/client/admin/topics.ts'
+import { listTransactions } from '../../src/client/admin/transactions.ts'
 import { Cluster } from '../../src/client/cluster.ts'
 import { Consumer } from '../../src/client/consumer.ts'
 import { silenceMs } from '../../src/client/health.ts'
@@ -14,6 +15,7 @@ import { apiVersions } from '../../src/protocol/apis/api-versions.ts'
 import { initProducerId } from '../../src/protocol/apis/init-producer-id.ts'
 import { listGroups as listGroupsApi } from '../../src/protocol/apis/list-groups.ts'
 import { listOffsets as listOffsetsApi } from '../../src/protocol/apis/list-offsets.ts'
+import { listTransactions as listTransactionsApi } from '../../src/protocol/apis/list-transactions.ts'
 import { metadata } from '../../src/protocol/apis/metadata.ts'
 import { produce } from '../../src/protocol/apis/produce.ts'
 import { encodeBatch } from '../../src/protocol/batch/encode.ts'
@@ -203,6 +205,26 @@ test('a list of groups fails if the coordinators never stop moving', async () =>
     scripted.move(offsetsTopic, 1, 3 - (count % 2))
   })
   await expect(readNames(world)).rejects.toThrow('the leaders of __consumer_offsets keep changing')
+})
+
+test('a list of transactions names the partitions that have no coordinator', async () => {
+  const { scripted, cluster, clock } = await begin()
+  scripted.addTopic('__transaction_state', [1, -1, 3])
+  scripted.fenced.add(2)
+  for (const [id, broker] of scripted.brokers) {
+    const listing = { transactionalId: `t${id}`, producerId: 1n, transactionState: 'Ongoing' }
+    broker.on(listTransactionsApi, () => ({
+      errorCode: 0,
+      unknownStateFilters: [],
+      transactionStates: [listing],
+    }))
+  }
+  const message = '1 of the 3 partitions of __transaction_state are offline on broker 2'
+  const errors: string[] = []
+  const onError = (_: unknown, error: Error) => void errors.push(error.message)
+  const listed = await play(clock, listTransactions(cluster, { onError }))
+  expect([listed.map(({ coordinator }) => coordinator), errors]).toEqual([[1, 3], [message]])
+  await expect(play(clock, listTransactions(cluster))).rejects.toThrow(message)
 })
 
 test('probes become rarer while a slow broker answers them', async () => {

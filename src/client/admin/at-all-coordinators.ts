@@ -1,11 +1,10 @@
 /** Requests for lists of groups or transactions, of which each broker has those it coordinates. */
 import { KafkaError } from '../../protocol/errors.ts'
-import { offsetsTopic } from '../../protocol/names.ts'
 import type { Connection } from '../../wire/connection.ts'
 import type { Call, Cluster } from '../cluster.ts'
 import type { PartitionMetadata } from '../metadata-cache.ts'
 import { done, failed, type Result } from '../result.ts'
-import { Unavailable } from '../unavailable.ts'
+import { explainLeaderless, Unavailable } from '../unavailable.ts'
 
 /** Only a change of leaders causes another round, and a broker's restart makes two of them. */
 const roundsMax = 10
@@ -24,10 +23,7 @@ export async function requestAtAllCoordinators<T>(
 ): Promise<Map<number, Result<T>>> {
   const { cache, outages } = cluster
   const follows = !cluster.settings.hasJavaTimeouts
-  const readTopic = (on: Connection) => cluster.metadata([topic], { on })
-  // Another topic is only looked up after a failure: a broker counts a missing one as an error.
-  const readBrokers = (on: Connection) =>
-    cluster.metadata(follows && topic === offsetsTopic ? [topic] : [], { on })
+  const readTopic = (on: Connection) => cluster.metadata(follows ? [topic] : [], { on })
 
   /** Null if the topic's metadata is unavailable. Without the topic, nothing is coordinated yet. */
   function listPartitions(): readonly PartitionMetadata[] | null {
@@ -60,8 +56,9 @@ export async function requestAtAllCoordinators<T>(
         }
         const connection = await cluster.requireBroker(id, { mayFailOver: hasSuccessor(id) })
         attempt.begin()
-        // A broker answers in order, so the confirmation follows the list without a round trip.
-        const [value] = await Promise.all([request(connection, id), confirmLeader(connection, id)])
+        // A broker answers in order, so the confirmations enclose the list without a round trip.
+        const confirm = () => confirmLeader(connection, id)
+        const [, value] = await Promise.all([confirm(), request(connection, id), confirm()])
         return done(value)
       })
     } catch (error) {
@@ -82,7 +79,7 @@ export async function requestAtAllCoordinators<T>(
   }
 
   for (let round = 0; round < roundsMax; round++) {
-    await cluster.withConnection(call, () => cluster.any(), readBrokers)
+    await cluster.withConnection(call, () => cluster.any(), readTopic)
     const before = formatLeaders()
     // Outdated metadata may not list a leader that has just restarted.
     const leaders = listPartitions()?.map(({ leaderId }) => leaderId) ?? []
@@ -93,4 +90,22 @@ export async function requestAtAllCoordinators<T>(
     return new Map(results.flatMap((result, at) => (result ? [[ids[at]!, result]] : [])))
   }
   throw new KafkaError('COORDINATOR_NOT_AVAILABLE', `the leaders of ${topic} keep changing`)
+}
+
+/**
+ * A broker that is down isn't listed, so only the topic reveals what has no coordinator. Call this
+ * after `requestAtAllCoordinators`. Null if all partitions have leaders, or in a script for Kafka.
+ */
+export function findOfflineCoordinators(
+  { cache, settings }: Cluster,
+  topic: string,
+): Unavailable | null {
+  const partitions = cache.topics.get(topic)?.partitions ?? []
+  const causes = partitions.flatMap(
+    ({ partition }) => explainLeaderless(cache, { topic, partition }) ?? [],
+  )
+  if (causes.length === 0 || settings.hasJavaTimeouts) return null
+  const brokers = [...new Set(causes.flatMap((cause) => cause.brokers))].sort((a, b) => a - b)
+  const text = `${causes.length} of the ${partitions.length} partitions of ${topic} are offline on broker ${brokers.join(', ')}`
+  return new Unavailable('leaderless', brokers, text)
 }

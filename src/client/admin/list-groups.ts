@@ -6,8 +6,8 @@ import type { Connection } from '../../wire/connection.ts'
 import type { Cluster } from '../cluster.ts'
 import { rememberCoordinator } from '../coordinators.ts'
 import { ensureNone } from '../result.ts'
-import { explainLeaderless, Unavailable } from '../unavailable.ts'
-import { requestAtAllCoordinators } from './at-all-coordinators.ts'
+import { Unavailable } from '../unavailable.ts'
+import { findOfflineCoordinators, requestAtAllCoordinators } from './at-all-coordinators.ts'
 import type { Node } from './cluster.ts'
 import type { TimeoutOption } from './topics.ts'
 
@@ -53,19 +53,8 @@ export async function listGroups(
       rememberCoordinator(cluster, listing.groupId, id)
     }
   }
-  const offline = findOfflineGroups(cluster)
+  const offline = findOfflineCoordinators(cluster, offsetsTopic)
   return { groups: [...groups.values()], errors: offline === null ? errors : [...errors, offline] }
-}
-
-function findOfflineGroups(cluster: Cluster): Unavailable | null {
-  const partitions = cluster.cache.topics.get(offsetsTopic)?.partitions ?? []
-  const causes = partitions.flatMap(
-    ({ partition }) => explainLeaderless(cluster.cache, { topic: offsetsTopic, partition }) ?? [],
-  )
-  if (causes.length === 0 || cluster.settings.hasJavaTimeouts) return null
-  const brokers = [...new Set(causes.flatMap((cause) => cause.brokers))].sort((a, b) => a - b)
-  const text = `${causes.length} of the ${partitions.length} partitions of ${offsetsTopic} are offline on broker ${brokers.join(', ')}`
-  return new Unavailable('leaderless', brokers, text)
 }
 
 /** Names the broker, with the message of Kafka's admin client. */

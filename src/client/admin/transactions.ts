@@ -11,7 +11,7 @@ import type { Cluster } from '../cluster.ts'
 import { coordinatorOf } from '../coordinators.ts'
 import { ensureNone, errorOf } from '../result.ts'
 import { partitionKey, type TopicPartition } from '../topic-partition.ts'
-import { requestAtAllCoordinators } from './at-all-coordinators.ts'
+import { findOfflineCoordinators, requestAtAllCoordinators } from './at-all-coordinators.ts'
 import { missingPartition, topicError } from './at-leaders.ts'
 
 export interface TransactionListing {
@@ -51,12 +51,12 @@ export async function listTransactions(
   {
     durationMs = -1n,
     pattern = null,
-    onError,
+    onError = rethrow,
   }: {
     durationMs?: bigint
     pattern?: string | null
-    /** Receives the error of a broker, which is otherwise thrown. */
-    onError?: (brokerId: number, error: unknown) => void
+    /** Receives the error of a broker, or of offline partitions (null). By default it's thrown. */
+    onError?: (brokerId: number | null, error: KafkaError) => void
   } = {},
 ): Promise<TransactionListing[]> {
   const request = {
@@ -77,12 +77,14 @@ export async function listTransactions(
   }
   const call = { callName: 'listTransactions' }
   const results = await requestAtAllCoordinators(cluster, call, transactionsTopic, list)
-  return [...results].flatMap(([id, result]) => {
-    if (result.ok) return result.value
-    if (onError === undefined) throw result.error
-    onError(id, result.error)
-    return []
-  })
+  for (const [id, result] of results) if (!result.ok) onError(id, result.error)
+  const offline = findOfflineCoordinators(cluster, transactionsTopic)
+  if (offline !== null) onError(null, offline)
+  return [...results.values()].flatMap((result) => (result.ok ? result.value : []))
+}
+
+function rethrow(_: unknown, error: KafkaError): never {
+  throw error
 }
 
 export async function describeTransaction(

@@ -178,9 +178,10 @@ async function openTransactions(
   gaps: Gaps,
 ): Promise<OpenTransaction[]> {
   if (partitions.length === 0) return []
+  const wanted = { subject: 'transactional-ids', isDetail: true } as const
   const listed = await gaps.attempt(
-    { subject: 'transactional-ids', isDetail: true },
-    listTransactions(cluster),
+    wanted,
+    listTransactions(cluster, { onError: (_, error) => gaps.add(wanted, error) }),
   )
   const known = new Map(listed?.map((each) => [each.producerId, each]))
   const found = await Promise.all(

@@ -149,7 +149,7 @@ async function findOpenTransactions(
     const open = (await describeProducers(cluster, at))
       .filter(({ currentTxnStartOffset: start }) => start >= 0n && start <= lastOffset)
       .map(({ producerId }) => producerId)
-    return (await listTransactions(cluster))
+    return (await listTransactions(cluster, { onError() {} }))
       .filter(({ producerId }) => open.includes(producerId))
       .map(({ transactionalId }) => transactionalId)
   } catch (error) {

@@ -14,8 +14,10 @@ export const list: Command<TransactionsOption> = ({ options, withCluster, form, 
     const durationMs = options.long('duration-filter') ?? -1n
     const pattern = options.text('transactional-id-pattern') ?? null
     const what = 'Failed to list transactions'
-    const onError = (id: number, error: unknown) =>
-      void gaps.add({ part: `the transactions of broker ${id}` }, error)
+    const onError = (id: number | null, error: unknown) => {
+      const part = id === null ? 'some transactions' : `the transactions of broker ${id}`
+      gaps.add({ part }, error)
+    }
     const listings = listTransactions(cluster, { durationMs, pattern, onError }).catch((error) => {
       throw logInvalidPattern(error, cluster, machine)
     })
