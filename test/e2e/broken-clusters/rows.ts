@@ -38,6 +38,8 @@ const readEnds = 'get-offsets --topic $NEW'
 const readCommits = 'consumer-groups --describe --group $NEW'
 const lagOf = (partition: number) => new RegExp(`orders +${partition} +1 +3 +2 `)
 const lags = { answer: [0, 1, 2].map(lagOf), rest: [0, 2].map(lagOf) }
+/** In a rolling restart, any one of the three may be fenced. */
+const twoBrokers = (label: string) => [new RegExp(`${label}(\\d) .*${label}(?!\\1)\\d `, 'ms')]
 const perBroker = { isPerBroker: true } as const
 const unaffected = { isUnaffected: true } as const
 
@@ -92,13 +94,13 @@ export const rows: readonly Row[] = [
   { command: 'transactions', line: 'describe-producers --topic orders --partition 1', answer: [/ProducerId.*\n\d+/] },
   { command: 'transactions', line: 'find-hanging --topic orders', answer: ['ProducerId'] },
   { command: 'configs', line: '--describe --topic orders', answer: ['retention.ms=-1'], ...unaffected },
-  { command: 'configs', line: '--describe --entity-type brokers --all', answer: ['node.id=1', 'node.id=2', 'node.id=3'], offlineAnswer: ['node.id=1', 'node.id=3'], rest: ['node.id=1', 'node.id=3'], ...perBroker },
+  { command: 'configs', line: '--describe --entity-type brokers --all', answer: ['node.id=1', 'node.id=2', 'node.id=3'], offlineAnswer: ['node.id=1', 'node.id=3'], failoverAnswer: twoBrokers(' node.id='), rest: ['node.id=1', 'node.id=3'], ...perBroker },
   { command: 'configs', line: '--alter --topic $NEW --add-config retention.ms=123456789', answer: ['Completed'], effect: ['topics --describe --topic $NEW', /retention.ms=123456789/], ...unaffected },
   { command: 'client-metrics', line: '--list', answer: [], ...unaffected },
   { command: 'acls', line: '--list', answer: ['User:ANONYMOUS'], ...unaffected },
   { command: 'acls', line: '--add --allow-principal User:a --operation Read --topic $NEW', answer: [], effect: ['acls --list --topic $NEW', /User:a/], ...unaffected },
-  { command: 'cluster', line: 'list-endpoints', answer: [/^1 /m, /^3 /m], ...unaffected },
-  { command: 'broker-api-versions', line: '', answer: [1, 2, 3].map((id) => new RegExp(`id: ${id} .*-> \\(\\n`)), offlineAnswer: ['id: 1', 'id: 3'], rest: ['id: 1', 'id: 3'], ...perBroker },
+  { command: 'cluster', line: 'list-endpoints', answer: [/^1 /m, /^3 /m], failoverAnswer: twoBrokers('^'), ...unaffected },
+  { command: 'broker-api-versions', line: '', answer: [1, 2, 3].map((id) => new RegExp(`id: ${id} .*-> \\(\\n`)), offlineAnswer: ['id: 1', 'id: 3'], failoverAnswer: twoBrokers('id: '), rest: ['id: 1', 'id: 3'], ...perBroker },
   { command: 'log-dirs', line: '--describe --topic-list orders', answer: ['orders-0', 'orders-1', 'orders-2'], offlineAnswer: ['orders-0', 'orders-2'], rest: ['orders-0', 'orders-2'], ...perBroker },
   { command: 'leader-election', line: '--election-type preferred --topic orders --partition 0', answer: ['Valid replica already elected'], ...unaffected },
   { command: 'reassign-partitions', line: '--list', answer: ['No partition reassignments'], ...unaffected },
