@@ -37,7 +37,7 @@ export async function openProducer(
   }: { tool: string; server: Server; options: Options; machine: Machine },
   properties: ReadonlyMap<string, string>,
   events: Partial<Pick<ProducerSettings, 'onDelivered' | 'onFailure'>>,
-  { sized = { batch: true, memory: true } } = {},
+  { sized = { batch: true, memory: true }, hasDefaultRetries = false } = {},
 ): Promise<OpenProducer> {
   ensureAddressText(server)
   ensureWritable(server, 'nothing was written')
@@ -50,6 +50,7 @@ export async function openProducer(
   )
   const producer = new Producer(new Cluster(connecting), {
     ...producerOptions(configs, { sized }),
+    awaitsFailover: hasDefaultRetries && !contact.hasJavaTimeouts,
     transactionalId: configs.get('transactional.id'),
     transactionTimeoutMs: configs.get('transaction.timeout.ms'),
     ...events,

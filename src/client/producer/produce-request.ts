@@ -12,7 +12,7 @@ import type { PartitionBatch } from './partition-queue.ts'
 import type { FailedRecord, ProducerSettings } from './settings.ts'
 import { beforeVersion2 } from './transaction.ts'
 
-type ProduceRequest = RequestOf<typeof produce>
+export type ProduceRequest = RequestOf<typeof produce>
 export type ProduceResponse = ResponseOf<typeof produce>
 export type PartitionResponse = ProduceResponse['responses'][number]['partitionResponses'][number]
 
@@ -47,14 +47,18 @@ export function produceRequest(
   return { request, highest: everyTopicHasId ? produce.stable : 12 }
 }
 
-/** The response for each partition, by `partitionKey`. */
+/**
+ * The response for each partition, by `partitionKey`. The request names the topics, because the
+ * cache forgets a new topic if a broker hasn't heard of it yet.
+ */
 export function responsesByPartition(
-  cluster: Cluster,
+  { topicData }: ProduceRequest,
   { responses }: ProduceResponse,
 ): Map<string, PartitionResponse> {
+  const names = new Map(topicData.map(({ topicId, name }) => [topicId, name]))
   const byPartition = new Map<string, PartitionResponse>()
   for (const { name, topicId, partitionResponses } of responses) {
-    const topic = name === '' ? (cluster.cache.nameOf(topicId) ?? '') : name
+    const topic = name || (names.get(topicId) ?? '')
     for (const each of partitionResponses) byPartition.set(partitionKey(topic, each.index), each)
   }
   return byPartition

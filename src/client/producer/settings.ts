@@ -20,6 +20,8 @@ export type ProducerSettings = {
   maxRequestSize: number
   maxInFlight: number
   retries: number
+  /** Attempts that fail during a failover don't count towards `retries`. Not one of Kafka's. */
+  awaitsFailover: boolean
   requestTimeoutMs: number
   deliveryTimeoutMs: number
   maxBlockMs: number
@@ -98,6 +100,7 @@ export function producerSettings(
     maxRequestSize: 1024 * 1024,
     maxInFlight: 5,
     retries: 2 ** 31 - 1,
+    awaitsFailover: false,
     requestTimeoutMs,
     deliveryTimeoutMs: 120_000,
     maxBlockMs: 60_000,

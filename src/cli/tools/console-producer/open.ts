@@ -15,7 +15,7 @@ import { InputReader, type OpenInput } from './input.ts'
 import { prepareLineReader } from './line-reader.ts'
 import { OwnJsonWarning } from './own-json.ts'
 import { type ProducePlan, wrappingOptions } from './plan.ts'
-import { limitRecordInput, producerProperties, sizedBy } from './settings.ts'
+import { limitRecordInput, producerProperties, setsRetries, sizedBy } from './settings.ts'
 import { createSource, type Source, type SourceOptions } from './source.ts'
 import { Summary } from './summary.ts'
 import { readTopicRules, type TopicRules } from './topic-rules.ts'
@@ -51,7 +51,7 @@ export async function open(plan: ProducePlan, invocation: Invocation): Promise<J
       onFailure: (failure) => failures.take(failure),
       onDelivered: (delivery) => failures.noteDelivery(delivery),
     },
-    { sized: sizedBy(options) },
+    { sized: sizedBy(options), hasDefaultRetries: !setsRetries(options, server) },
   )
   ensureNoTransactions(configs)
   const { cluster } = producer
