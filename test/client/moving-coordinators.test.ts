@@ -9,9 +9,11 @@ import { silenceMs } from '../../src/client/health.ts'
 import type { MetadataResponse } from '../../src/client/metadata-cache.ts'
 import { pause } from '../../src/host/clock.ts'
 import { apiVersions } from '../../src/protocol/apis/api-versions.ts'
+import { describeGroups } from '../../src/protocol/apis/describe-groups.ts'
 import { listGroups as listGroupsApi } from '../../src/protocol/apis/list-groups.ts'
 import { metadata } from '../../src/protocol/apis/metadata.ts'
-import { offsetsTopic } from '../../src/protocol/names.ts'
+import { code } from '../../src/protocol/errors.ts'
+import { coordinatorPartition, offsetsTopic } from '../../src/protocol/names.ts'
 import { SeededRandom } from '../sim/random.ts'
 import { runsAll } from '../support/level.ts'
 import { ScriptedCluster } from './support/scripted-cluster.ts'
@@ -21,6 +23,7 @@ const ids = [1, 2, 3]
 const preferred = [1, 2, 3, 1, 2, 3]
 /** Group `gn` belongs to partition n of the offsets topic. */
 const allGroups = preferred.map((_, partition) => `g${partition}`)
+const deadGroup = { groupState: 'Dead', protocolType: '', protocolData: '', members: [] }
 
 async function begin(random: SeededRandom) {
   const scripted = await ScriptedCluster.start(ids.length)
@@ -34,14 +37,25 @@ async function begin(random: SeededRandom) {
 
   for (const [id, broker] of scripted.brokers) {
     const lagMs = random.pick([0, 0, 100, 1000])
-    const readView = () => views.findLast(({ at }) => at <= clock.monotonic() - lagMs)!.view
+    const readView = (delayMs = 0) =>
+      views.findLast(({ at }) => at <= clock.monotonic() - lagMs - delayMs)!.view
+    // Kafka's coordinator hears of an election later than the broker's metadata does.
+    const loadMs = random.pick([0, 300, 2000])
+    const isLoaded = (partition: number) =>
+      [0, loadMs].every((ms) => readView(ms).topics[0]!.partitions[partition]!.leaderId === id)
+    broker.on(describeGroups, ({ groups }) => ({
+      groups: groups.map((groupId) => {
+        const isOwn = isLoaded(coordinatorPartition(groupId, preferred.length))
+        return { ...deadGroup, groupId, errorCode: isOwn ? 0 : code('NOT_COORDINATOR') }
+      }),
+    }))
     broker.edit(apiVersions, () => wait(1000))
     // A broker may hold the response back until an election is over.
-    broker.on(metadata, () => wait(300).then(readView))
+    broker.on(metadata, () => wait(300).then(() => readView()))
     broker.on(listGroupsApi, async () => {
       await wait(500)
-      const led = readView().topics[0]!.partitions.filter(({ leaderId }) => leaderId === id)
-      const groups = led.map((at) => ({ groupId: allGroups[at.partitionIndex]!, protocolType: '' }))
+      const loaded = allGroups.filter((_, partition) => isLoaded(partition))
+      const groups = loaded.map((groupId) => ({ groupId, protocolType: '' }))
       return { errorCode: 0, groups }
     })
   }

@@ -12,6 +12,7 @@ import type { ClientSettings } from '../../src/client/settings.ts'
 import { toGap } from '../../src/client/unavailable.ts'
 import { pause } from '../../src/host/clock.ts'
 import { apiVersions } from '../../src/protocol/apis/api-versions.ts'
+import { describeGroups } from '../../src/protocol/apis/describe-groups.ts'
 import { initProducerId } from '../../src/protocol/apis/init-producer-id.ts'
 import { listGroups as listGroupsApi } from '../../src/protocol/apis/list-groups.ts'
 import { listOffsets as listOffsetsApi } from '../../src/protocol/apis/list-offsets.ts'
@@ -135,6 +136,7 @@ test.each([
 function addGroups({ scripted }: World, leaders: number[]) {
   const partitions = leaders.length > 0 ? scripted.addTopic(offsetsTopic, leaders) : []
   for (const [id, broker] of scripted.brokers) {
+    broker.on(describeGroups, () => ({ groups: [] }))
     broker.on(listGroupsApi, () => ({
       errorCode: 0,
       groups: partitions.flatMap(({ leader }, n) =>

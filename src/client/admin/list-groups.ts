@@ -1,7 +1,8 @@
+import { describeGroups } from '../../protocol/apis/describe-groups.ts'
 import { listGroups as listGroupsApi } from '../../protocol/apis/list-groups.ts'
 import { errorTexts } from '../../protocol/error-texts.ts'
-import { KafkaError } from '../../protocol/errors.ts'
-import { offsetsTopic } from '../../protocol/names.ts'
+import { errorName, KafkaError } from '../../protocol/errors.ts'
+import { coordinatorPartition, offsetsTopic } from '../../protocol/names.ts'
 import type { Connection } from '../../wire/connection.ts'
 import type { Cluster } from '../cluster.ts'
 import { rememberCoordinator } from '../coordinators.ts'
@@ -26,6 +27,9 @@ export const isShareGroup = ({ type }: GroupListing): boolean => type?.toLowerCa
 export const readsTopics = ({ protocolType }: GroupListing): boolean =>
   ['', 'consumer', 'share', 'streams'].includes(protocolType)
 
+/** Enough to find a name for each of thousands of partitions. */
+const probeNamesMax = 100_000
+
 export type GroupFilter = { states?: readonly string[]; types?: readonly string[] }
 
 /**
@@ -37,9 +41,11 @@ export async function listGroups(
   { timeoutMs, states = [], types = [] }: TimeoutOption & GroupFilter = {},
 ): Promise<{ groups: GroupListing[]; errors: KafkaError[] }> {
   const call = { callName: 'listConsumerGroups', timeoutMs }
-  const results = await requestAtAllCoordinators(cluster, call, offsetsTopic, (connection) =>
-    sendListGroups(connection, { states, types }),
-  )
+  const list = async (connection: Connection, brokerId: number) => {
+    const loaded = ensureLoaded(cluster, connection, brokerId)
+    return (await Promise.all([loaded, sendListGroups(connection, { states, types })]))[1]
+  }
+  const results = await requestAtAllCoordinators(cluster, call, offsetsTopic, list)
   const groups = new Map<string, GroupListing>()
   const errors: KafkaError[] = []
   for (const [id, result] of results) {
@@ -55,6 +61,31 @@ export async function listGroups(
   }
   const offline = findOfflineCoordinators(cluster, offsetsTopic)
   return { groups: [...groups.values()], errors: offline === null ? errors : [...errors, offline] }
+}
+
+/**
+ * Kafka's broker names itself as a leader before it tells its coordinator, and meanwhile lists none
+ * of that partition's groups. A request about one group does fail, whether the group exists or not.
+ */
+async function ensureLoaded(
+  { cache, settings }: Cluster,
+  connection: Connection,
+  brokerId: number,
+): Promise<void> {
+  const partitions = cache.topics.get(offsetsTopic)?.partitions ?? []
+  const led = partitions.filter(({ leaderId }) => leaderId === brokerId)
+  if (led.length === 0 || settings.hasJavaTimeouts) return
+  const unprobed = new Set(led.map(({ partition }) => partition))
+  const groups: string[] = []
+  for (let count = 0; unprobed.size > 0 && count < probeNamesMax; count++) {
+    const name = `jackdaw-probe-${count}`
+    if (unprobed.delete(coordinatorPartition(name, partitions.length))) groups.push(name)
+  }
+  // Later versions have an error for a group that doesn't exist, which brokers count.
+  const response = await connection.call(describeGroups, { groups }, { highest: 5 })
+  const errors = response.groups.map(({ errorCode }) => errorName(errorCode))
+  const error = errors.find((name) => name.includes('COORDINATOR'))
+  if (error !== undefined) throw new KafkaError(error)
 }
 
 /** Names the broker, with the message of Kafka's admin client. */
