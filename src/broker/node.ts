@@ -402,6 +402,10 @@ export class BrokerNode implements Broker {
       void this.#updateListeners()
       quorum.onCommitted((delta) => {
         applyChanges(this, this.image, delta)
+        for (const id of delta.brokers) {
+          // A broker that is cut off never answers, and later requests would wait behind these.
+          if (this.image.brokers.get(id)?.fenced) this.shareStates.connections.drop(id)
+        }
         if (delta.snapshot || delta.configs.has(resourceTypes.broker)) quorum.configsChanged()
         if (delta.snapshot || delta.configs.has(resourceTypes.broker)) void this.#updateListeners()
         else if (delta.clientQuotas) void this.#listeners.limitsChanged()

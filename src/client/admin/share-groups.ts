@@ -3,11 +3,14 @@ import { alterShareGroupOffsets as alterApi } from '../../protocol/apis/alter-sh
 import { deleteShareGroupOffsets as deleteApi } from '../../protocol/apis/delete-share-group-offsets.ts'
 import { describeShareGroupOffsets as describeOffsetsApi } from '../../protocol/apis/describe-share-group-offsets.ts'
 import { shareGroupDescribe } from '../../protocol/apis/share-group-describe.ts'
+import { KafkaError } from '../../protocol/errors.ts'
+import type { ResponseOf } from '../../protocol/schema.ts'
 import type { Cluster } from '../cluster.ts'
 import { type Result, resultOf } from '../result.ts'
 import { byTopic, partitionKey, type TopicPartition } from '../topic-partition.ts'
 import { type AtCoordinator, requestAtCoordinators } from './at-coordinators.ts'
 import { type GroupDescription, partitionsOf } from './describe-groups.ts'
+import { mayFailOver, sendUnlessFenced } from './share-failover.ts'
 import type { TimeoutOption } from './topics.ts'
 
 export async function describeShareGroups(
@@ -75,21 +78,42 @@ export async function shareGroupOffsets(
   { timeoutMs, needsAll = false, keepsFailed = false }: TimeoutOption & OnErrors = {},
 ): Promise<Map<string, Result<ShareOffset[]>>> {
   const call = { callName: 'listShareGroupOffsets', api: 'DESCRIBE_SHARE_GROUP_OFFSETS', timeoutMs }
-  return requestAtCoordinators(cluster, call, groupIds, (at) =>
-    shareOffsetsAtCoordinator(at, { needsAll, keepsFailed }),
-  )
+  const { host, failoverMs, retryBackoffMaxMs } = cluster.settings
+  const waitsUntil = host.clock.monotonic() + failoverMs
+  return requestAtCoordinators(cluster, call, groupIds, async (at) => {
+    const groups = at.groupIds.map((groupId) => ({ groupId, topics: null }))
+    const deadline = host.clock.monotonic() + at.attempt.leftMs
+    const send = () => at.connection.call(describeOffsetsApi, { groups })
+    const response = await sendUnlessFenced(cluster, at, send)
+    // A part of the answer is better than a timeout.
+    const mayWait = host.clock.monotonic() < Math.min(waitsUntil, deadline - 2 * retryBackoffMaxMs)
+    if (mayWait && (await mayFailOver(cluster, at, listPartitions(response)))) {
+      throw new KafkaError('COORDINATOR_LOAD_IN_PROGRESS')
+    }
+    return toShareOffsets(response, { needsAll, keepsFailed })
+  })
 }
 
 /** `keepsFailed`: a partition with an error is listed with `hasFailed`. */
 type OnErrors = { readonly needsAll?: boolean; readonly keepsFailed?: boolean }
 
-export async function shareOffsetsAtCoordinator(
-  { connection, groupIds }: Pick<AtCoordinator, 'connection' | 'groupIds'>,
+type OffsetsResponse = ResponseOf<typeof describeOffsetsApi>
+
+const listPartitions = ({ groups }: OffsetsResponse) =>
+  groups
+    .flatMap(({ topics }) => topics)
+    .flatMap(({ topicName: topic, partitions }) =>
+      partitions.map(({ partitionIndex: partition, errorCode }) => ({
+        topic,
+        partition,
+        errorCode,
+      })),
+    )
+
+function toShareOffsets(
+  response: OffsetsResponse,
   { needsAll, keepsFailed }: OnErrors,
-): Promise<Map<string, Result<ShareOffset[]>>> {
-  const response = await connection.call(describeOffsetsApi, {
-    groups: groupIds.map((groupId) => ({ groupId, topics: null })),
-  })
+): Map<string, Result<ShareOffset[]>> {
   return new Map(
     response.groups.map((group) => {
       const parts = needsAll ? group.topics.flatMap(({ partitions }) => partitions) : []
