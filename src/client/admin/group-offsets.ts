@@ -2,6 +2,7 @@
 import { deleteGroups as deleteGroupsApi } from '../../protocol/apis/delete-groups.ts'
 import { offsetCommit } from '../../protocol/apis/offset-commit.ts'
 import { offsetDelete } from '../../protocol/apis/offset-delete.ts'
+import { errorName } from '../../protocol/errors.ts'
 import type { Cluster } from '../cluster.ts'
 import {
   type CommittedOffset,
@@ -124,10 +125,17 @@ export async function deleteGroups(
   { timeoutMs }: TimeoutOption = {},
 ): Promise<Map<string, Result<null>>> {
   const call = { callName: 'deleteConsumerGroups', api: 'DELETE_GROUPS', timeoutMs }
+  // While a follower is dead, the coordinator times out, but the deletion takes effect later.
+  const timedOut = new Set<string>()
+  function toResult(groupId: string, errorCode: number): Result<null> {
+    const error = errorName(errorCode)
+    if (error === 'COORDINATOR_NOT_AVAILABLE' && !cluster.settings.hasJavaTimeouts)
+      timedOut.add(groupId)
+    const isDeleted = error === 'GROUP_ID_NOT_FOUND' && timedOut.has(groupId)
+    return isDeleted ? done(null) : resultOf(errorCode, null, () => null)
+  }
   return requestAtCoordinators(cluster, call, groupIds, async ({ connection, groupIds: some }) => {
-    const response = await connection.call(deleteGroupsApi, { groupsNames: some })
-    return new Map(
-      response.results.map((each) => [each.groupId, resultOf(each.errorCode, null, () => null)]),
-    )
+    const { results } = await connection.call(deleteGroupsApi, { groupsNames: some })
+    return new Map(results.map(({ groupId, errorCode }) => [groupId, toResult(groupId, errorCode)]))
   })
 }
