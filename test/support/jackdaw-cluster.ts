@@ -41,6 +41,8 @@ export type Jackdaw = {
   /** Lets a broker stand still. It ends with this process all the same. */
   pause(id: number): Promise<void>
   resume(id: number): Promise<void>
+  /** Isolates a broker from the others and from clients. Returns the function that ends this. */
+  cutOff(id: number): Promise<() => Promise<unknown>>
   /** Stops the brokers and keeps the home. */
   halt(): Promise<void>
   /** Starts the cluster of this home again. */
@@ -109,6 +111,10 @@ export async function startJackdaw({
     stopBroker: (id) => kafka.stop(id),
     pause: (id) => kafka.pause(id),
     resume: (id) => kafka.resume(id),
+    async cutOff(id) {
+      const failure = await kafka.fail({ cutOff: id, from: 'everybody' })
+      return () => failure.end()
+    },
     halt: () => kafka.stop(...ids),
     stop: () => kafka.stop(),
   }

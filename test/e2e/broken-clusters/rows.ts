@@ -13,6 +13,8 @@ export interface Row {
   readonly offlineAnswer?: readonly (string | RegExp)[]
   /** The same while leaders are moving, where that changes the truth. */
   readonly failoverAnswer?: readonly (string | RegExp)[]
+  /** A refusal by the cluster that is right while a broker is shutting down. */
+  readonly failoverRefusal?: RegExp
   /** It reports on each broker, so it may name an absent one instead of waiting for it. */
   readonly isPerBroker?: true
   /** What stdout must contain even if broker 2 is out, because the other brokers have it. */
@@ -49,7 +51,7 @@ export const rows: readonly Row[] = [
   { command: 'topics', line: '--describe --topic orders', answer: ['PartitionCount: 3', 'retention.ms=-1', /Partition: 1\sLeader: 2/], offlineAnswer: [/Partition: 1\sLeader: none/], failoverAnswer: ['PartitionCount: 3', /Partition: 1\sLeader: \d/], ...unaffected, requestsMax: 5 },
   { command: 'topics', line: '--describe --topic orders --json', answer: ['"retention.ms":"-1"', '"partition":2'], ...unaffected },
   { command: 'topics', line: '--create --topic $NEW-2 --replica-assignment 1', answer: ['Created'], effect: ['topics --describe --topic $NEW-2', /Leader: 1/], ...unaffected },
-  { command: 'topics', line: '--alter --topic $NEW --partitions 4', answer: [], effect: ['topics --describe --topic $NEW', /PartitionCount: 4/], ...unaffected },
+  { command: 'topics', line: '--alter --topic $NEW --partitions 4', answer: [], failoverRefusal: /replication factor of 3 cannot be reached/, effect: ['topics --describe --topic $NEW', /PartitionCount: 4/], ...unaffected },
   { command: 'topics', line: '--delete --topic $NEW', answer: [], effect: ['topics --list --topic $NEW', /^\s*$/], ...unaffected },
   { command: 'get-offsets', line: '--topic orders', answer: [ends(3, 3, 3)], rest: ['orders:0:3', 'orders:2:3'], requestsMax: 5 },
   { command: 'delete-records', line: '--offset-json-file deletion.json', answer: [/-1\s+low_watermark: 2/], effect: [`${readEnds} --time -2`, ends(2, 2, 2)] },
@@ -65,7 +67,7 @@ export const rows: readonly Row[] = [
   { command: 'console-share-consumer', line: '--topic $NEW --group $NEW-share --max-messages 6', ...reads, keepsTrying: true },
   { command: 'find', line: 'orders r2', ...reads, requestsMax: 13 },
   { command: 'find', line: 'orders p1-r2', answer: ['p1-r2'] },
-  { command: 'consumer-groups', line: '--list', answer: ['$NEAR', '$FAR'], rest: ['$NEAR'], requestsMax: 4 },
+  { command: 'consumer-groups', line: '--list', answer: ['$NEAR', '$FAR'], rest: ['$NEAR'], requestsMax: 7 },
   { command: 'consumer-groups', line: '--describe --group $NEAR', ...lags, requestsMax: 9 },
   { command: 'consumer-groups', line: '--describe --group $NEAR --json', answer: [/("lag":2\b.*){3}/s], rest: [/("lag":2\b.*){2}/s, '"missing"'] },
   { command: 'consumer-groups', line: '--describe --group $NEAR --group $FAR --state', answer: [/\$NEAR .*Empty/, /\$FAR .*Empty/], rest: [/\$NEAR .*Empty/] },

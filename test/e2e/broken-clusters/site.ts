@@ -53,6 +53,7 @@ export async function openSite({ isApache = false, isReplicated = false }) {
       async () => (await coordinatorOf(admin, 'group', group)).id,
     )
   let count = 0
+  let reconnect: (() => Promise<unknown>) | undefined
 
   async function findName(prefix: string, isWanted: (coordinator: number) => boolean) {
     for (;;) {
@@ -108,9 +109,12 @@ export async function openSite({ isApache = false, isReplicated = false }) {
     stopBroker: (id = 2) => kafka.stopBroker(id),
     startBroker: (id = 2) => kafka.startBroker(id),
     killBroker: () => ('socket' in kafka ? kafka.kill(2) : kafka.killBroker(2)),
-    async suspendBroker(isSuspended: boolean) {
-      if ('socket' in kafka) await (isSuspended ? kafka.pause(2) : kafka.resume(2))
-      else process.kill(kafka.brokers[1]!.pid()!, isSuspended ? 'SIGSTOP' : 'SIGCONT')
+    /** Jackdaw's brokers notice a suspended process at once, but not a network partition. */
+    async silenceBroker(isSilent: boolean) {
+      if (!('socket' in kafka))
+        process.kill(kafka.brokers[1]!.pid()!, isSilent ? 'SIGSTOP' : 'SIGCONT')
+      else if (isSilent) reconnect = await kafka.cutOff(2)
+      else await reconnect?.()
     },
     /** Waits until every replica is in sync, and if `isPreferred`, until the first ones lead. */
     async awaitHealth({ isPreferred }: { isPreferred: boolean }) {

@@ -48,6 +48,7 @@ async function judge(row: Row, condition: Condition, scratch?: string): Promise<
   const { connections, requests } = run.traffic
   expect(connections, story).toBeLessThanOrEqual(isAbsence ? absenceConnectionsMax : connectionsMax)
   if (row.isPerBroker && isAbsence && namesAbsent.test(output)) return requests
+  if (isFailover && row.failoverRefusal?.test(output)) return requests
   // A fenced broker is no longer part of the cluster.
   const moved =
     row.failoverAnswer ?? (row.isPerBroker && row.command !== 'doctor' && row.offlineAnswer)
@@ -101,8 +102,8 @@ const failovers: Record<string, Failover> = {
     end: () => runner.site.startBroker(),
   },
   'while a broker is silent until it is replaced': {
-    begin: () => runner.site.suspendBroker(true),
-    end: () => runner.site.suspendBroker(false),
+    begin: () => runner.site.silenceBroker(true),
+    end: () => runner.site.silenceBroker(false),
   },
   'during a rolling restart': {
     // On a long link, each command lasts until a restart hits it.
