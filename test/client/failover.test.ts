@@ -7,6 +7,7 @@ import { silenceMs } from '../../src/client/health.ts'
 import { Producer } from '../../src/client/producer.ts'
 import { orThrow } from '../../src/client/result.ts'
 import { pause } from '../../src/host/clock.ts'
+import { listBrokers } from '../../src/operations/copy/sides.ts'
 import { readTopicConfigs } from '../../src/operations/copy/topic-configs.ts'
 import { deleteGroups as deleteGroupsApi } from '../../src/protocol/apis/delete-groups.ts'
 import { describeConfigs } from '../../src/protocol/apis/describe-configs.ts'
@@ -142,3 +143,15 @@ test.each([
     expect(clock.monotonic()).toBeLessThan(limitMs)
   },
 )
+
+test('copy lists the brokers although one restarts during the request', async () => {
+  const { scripted, cluster, clock } = await begin()
+  let isDue = true
+  for (const broker of scripted.brokers.values()) {
+    broker.edit(metadata, (_, { call }) => {
+      if (isDue) call.drop()
+      isDue = false
+    })
+  }
+  expect(await play(clock, listBrokers({ cluster } as never))).toEqual([1, 2, 3])
+})

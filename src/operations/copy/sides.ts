@@ -18,7 +18,7 @@ export type Side = {
 export type Sides = { readonly source: Side; readonly target: Side }
 
 export async function listBrokers({ cluster }: Side): Promise<number[]> {
-  await cluster.ensureFresh()
+  await cluster.retrying({ callName: 'metadata' }, () => cluster.ensureFresh())
   return [...cluster.cache.brokers.keys()].sort((a, b) => a - b)
 }
 

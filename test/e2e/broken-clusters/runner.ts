@@ -86,7 +86,7 @@ export async function openRunner(options: Parameters<typeof openSite>[0]) {
         const { code, timedOut, ...streams } = await command.finished.finally(proxy.close)
         const [stdout, stderr] = [String(streams.stdout), String(streams.stderr)]
         const output = stdout + stderr
-        const story = `${JSON.stringify(proxyOptions)}: exit code ${code}\n${stdout.slice(0, 1500)}\n--- stderr\n${stderr.slice(0, 1500)}`
+        const story = `${JSON.stringify(proxyOptions)}: exit code ${code}\n${stdout.slice(0, 1500)}\n--- stderr\n${stderr.slice(-1500)}`
         expect(timedOut, story).toBe(false)
         expect(output, story).not.toMatch(/Call\(callName|node assignment|--debug to see|TypeError/)
         return { code, stdout, output, story }
