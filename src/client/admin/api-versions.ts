@@ -12,7 +12,7 @@ export type BrokerVersions = {
 /** The API versions of each broker, or the error of its connection. */
 export async function brokerVersions(cluster: Cluster): Promise<BrokerVersions[]> {
   const { nodes } = await describeCluster(cluster)
-  await cluster.refresh()
+  await cluster.metadata([])
   return Promise.all(
     nodes.map(async (node) => ({ node, versions: await versionsOf(cluster, node.id) })),
   )
