@@ -101,14 +101,60 @@ describe('a producer with enlarged batches', () => {
     expect(new Set(failures.map(({ mayBeAppended }) => mayBeAppended))).toEqual(new Set([true]))
   })
 
-  test('names socket.request.max.bytes for the batches that exceed it, and delivers the later ones', async () => {
+  test.each([3, 8, 15])(
+    'splits the batches that exceed a socket.request.max.bytes of %i kB',
+    async (kilobytes) => {
+      const cluster = await ScriptedCluster.start(1)
+      cluster.requestBytesMax = kilobytes * 1000
+      const { written, lost, largest } = await send(cluster)
+      expect(largest).toBeGreaterThan(cluster.requestBytesMax)
+      expect([written, lost]).toEqual([values, []])
+      expect(cluster.clock.monotonic()).toBeLessThan(20_000)
+    },
+  )
+
+  test('splits batches of a size that the broker accepted before its limit was lowered', async () => {
     const cluster = await ScriptedCluster.start(1)
-    cluster.requestBytesMax = 8 * batchSize
-    const { written, lost, failures } = await send(cluster)
+    const isLate = () => cluster.topics.get('t')!.partitions[0]!.values.length > 1500
+    cluster.produceFault = () => {
+      if (isLate()) cluster.requestBytesMax = 3 * batchSize
+      return null
+    }
+    const { written } = await send(cluster)
+    expect(written).toEqual(values)
+  })
+
+  test('stores no record twice if it splits a batch that the broker has appended', async () => {
+    const cluster = await ScriptedCluster.start(1)
+    cluster.produceFault = (_, bytes) => (bytes > 8 * batchSize ? { kind: 'lose-response' } : null)
+    const { written, failures } = await send(cluster)
+    expect(written).toEqual(values)
+    expect(new Set(failures.map(({ mayBeAppended }) => mayBeAppended))).toEqual(new Set([true]))
+  })
+
+  test.each(Array.from({ length: Number(process.env.JACKDAW_BATCH_SEEDS ?? 12) }, (_, n) => n))(
+    'stores each record once or reports it, under a request limit and faults (seed %i)',
+    async (seed) => {
+      const random = new SeededRandom(seed)
+      const cluster = await ScriptedCluster.start(1)
+      const limit = random.pick([3000, 8000, 15_000])
+      const faults: Fault[] = [{ kind: 'drop' }, { kind: 'lose-response' }]
+      cluster.produceFault = (_, bytes) =>
+        bytes > limit || random.chance(0.1) ? random.pick(faults) : null
+      const { written, lost } = await send(cluster)
+      const stored = new Set(written)
+      expect(written).toEqual(values.filter((value) => stored.has(value)))
+      expect(without(lost).filter((value) => !stored.has(value))).toEqual([])
+    },
+  )
+
+  test('without idempotence, names socket.request.max.bytes and delivers the later batches', async () => {
+    const cluster = await ScriptedCluster.start(1)
+    cluster.requestBytesMax = 3 * batchSize
+    const { written, lost, failures } = await send(cluster, { acks: 1 })
     expect(written).toEqual(without(lost))
-    expect(failures.length).toBeLessThanOrEqual(5)
+    expect(lost.length).toBeLessThan(values.length / 10)
     expect(failures[0]!.error.message).toMatch(/^broker 1 closes .*socket.request.max.bytes/)
-    expect(cluster.clock.monotonic()).toBeLessThan(20_000)
   })
 
   test('keeps the usual batches for small input, however it trickles in', async () => {

@@ -20,9 +20,13 @@ export class RequestSizes {
   isOnTrial = false
   readonly #usualBytes: number
   #answeredBytes = 0
+  /** The same, but only since the broker last kept hanging up. */
+  #trustedBytes = 0
   #lostBytes = Number.POSITIVE_INFINITY
   #losses = 0
   #lastLost: Connection | null = null
+  /** The connections that have ended since the last response, at a request of any size. */
+  readonly #unanswered = new Set<Connection>()
 
   /** Requests of up to `usualBytes` are never under suspicion. */
   constructor(usualBytes: number) {
@@ -30,7 +34,9 @@ export class RequestSizes {
   }
 
   noteAnswer(bytes: number): void {
+    this.#unanswered.clear()
     this.#answeredBytes = Math.max(this.#answeredBytes, bytes)
+    this.#trustedBytes = Math.max(this.#trustedBytes, bytes)
     this.bytesMax = Math.max(this.bytesMax, bytes)
     if (bytes < this.#lostBytes) return
     this.bytesMax = this.#lostBytes = Number.POSITIVE_INFINITY
@@ -39,7 +45,12 @@ export class RequestSizes {
 
   /** The broker has closed the connection. Returns whether the size is the likely cause. */
   noteLoss(connection: Connection, bytes: number): boolean {
-    const safeBytes = Math.max(this.#answeredBytes, this.#usualBytes)
+    if (this.#unanswered.add(connection).size >= lossesToGiveUp) {
+      // The broker may have restarted with a lower limit.
+      this.#trustedBytes = 0
+      this.#unanswered.clear()
+    }
+    const safeBytes = Math.max(this.#trustedBytes, this.#usualBytes)
     if (bytes <= safeBytes) return false
     // All requests in flight fail together, and the largest is the suspect.
     const isNew = connection !== this.#lastLost
@@ -51,8 +62,12 @@ export class RequestSizes {
     return true
   }
 
+  get keepsHangingUp(): boolean {
+    return this.#losses >= lossesToGiveUp
+  }
+
   /** Whether another attempt with a request of this size is pointless. */
   isHopeless(bytes: number): boolean {
-    return this.#losses >= lossesToGiveUp && bytes > clearlyLarger * this.#answeredBytes
+    return this.keepsHangingUp && bytes > clearlyLarger * this.#answeredBytes
   }
 }

@@ -45,8 +45,8 @@ export class ScriptedCluster {
   readonly clock = new SimClock()
   readonly brokers = new Map<number, ScriptedBroker>()
   readonly topics = new Map<string, { id: string; partitions: ScriptedPartition[] }>()
-  /** Called for every Produce request. */
-  produceFault: (brokerId: number) => Fault | null = () => null
+  /** Called for every Produce request, with the size of its records. */
+  produceFault: (brokerId: number, bytes: number) => Fault | null = () => null
   /** Called for every Fetch request. An error is returned for all its partitions. */
   fetchFault: (brokerId: number) => ErrorName | null = () => null
   /** The aborted transactions in responses to Fetch with read_committed. */
@@ -176,9 +176,9 @@ export class ScriptedCluster {
     },
     call: Call,
   ) {
-    const fault = this.produceFault(id)
     const batches = topicData.flatMap(({ partitionData }) => partitionData)
     const bytes = batches.reduce((sum, { records }) => sum + records!.length, 0)
+    const fault = this.produceFault(id, bytes)
     if (fault?.kind === 'drop' || bytes > this.requestBytesMax) {
       call.drop()
       return null
