@@ -19,6 +19,7 @@ import {
   type ProducerOptions,
   type ProducerSettings,
   producerSettings,
+  type RecordRange,
 } from './producer/settings.ts'
 import { requestIdentity, Transaction } from './producer/transaction.ts'
 import type { ClientOptions } from './settings.ts'
@@ -68,6 +69,11 @@ export class Producer {
   /** Bytes of records that are neither delivered nor failed. */
   get bufferedBytes(): number {
     return this.#buffer.bytes
+  }
+
+  /** The numbers of the records that are neither delivered nor failed, in no particular order. */
+  listUnconfirmed(): RecordRange[] {
+    return this.#buffer.listUnconfirmed()
   }
 
   get hasRoom(): boolean {

@@ -1,6 +1,7 @@
 /** What the tools advise while the only replica of a partition is on a broker that doesn't run. */
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { atTerminal, hasTerminals } from '../../support/terminal.ts'
+import { until } from '../../support/until.ts'
 import { newSession, type Session } from '../session.ts'
 
 let session: Session
@@ -37,4 +38,19 @@ test.skipIf(!hasTerminals)('after Ctrl-C, produce says what it is waiting for', 
   ])
   expect(text).toContain('1 more were not acknowledged')
   expect(code).toBe(130)
+})
+
+test('after SIGTERM, produce names the unacknowledged lines and still delivers them', async () => {
+  await session.sh(`jackdaw stop 3; printf 'b\\nc\\n' > lines`)
+  const producer = session.start('exec jackdaw produce t < lines')
+  await until(() => expect(String(producer.stderr())).toMatch(/no leader|broker 3/))
+  producer.child.kill('SIGTERM')
+  await until(() =>
+    expect(String(producer.stderr())).toContain(
+      'Still waiting for the brokers. Nothing was sent. Not acknowledged yet: lines 1 to 2.\n',
+    ),
+  )
+  await session.sh('jackdaw start 3')
+  expect(await producer.finished).toMatchObject({ code: 143 })
+  expect((await session.sh('jackdaw consume t --to end --output plain')).stdout).toBe('a\nb\nc\n')
 })

@@ -1,4 +1,4 @@
-import type { Delivery, DeliveryFailure } from '../../../client/producer/settings.ts'
+import type { Delivery, DeliveryFailure, RecordRange } from '../../../client/producer/settings.ts'
 import { javaText } from '../../../compat/exceptions.ts'
 import { ToolError } from '../../../compat/tool-error.ts'
 import type { Suggest } from '../../../inspect/connect-options.ts'
@@ -138,6 +138,21 @@ export class Failures {
     const refusal = writeRefusal(this.first, { topic, user }, this.#style.suggest)
     if (refusal === null || !isForPerson(this.#machine)) return null
     return new ToolError(refusal.reason, { hint: refusal.remedy })
+  }
+
+  /** Such as `lines 3 to 7`, or `2 lines between 3 and 7`. There must be at least one range. */
+  formatLines(ranges: readonly RecordRange[]): string {
+    const { unit = 'line' } = this.#style
+    let [from, to, total] = [Number.POSITIVE_INFINITY, 0, 0]
+    for (const { first, count } of ranges) {
+      from = Math.min(from, this.linesBefore + first + 1)
+      to = Math.max(to, this.linesBefore + first + count)
+      total += count
+    }
+    if (total === 1) return `${unit} ${from}`
+    return total > to - from
+      ? `${unit}s ${from} to ${to}`
+      : `${total} ${unit}s between ${from} and ${to}`
   }
 
   /** Logs what Kafka's producer logs before it throws this error. */

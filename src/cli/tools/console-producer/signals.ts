@@ -12,9 +12,8 @@ import { applies } from '../../run/terminal-rules.ts'
 import type { Feed } from './feed.ts'
 import type { ProducePlan } from './plan.ts'
 
-/** Just longer than a pipe is drained. */
+/** Longer than a pipe is drained, and shorter than the ten seconds that `docker stop` waits. */
 const silenceMsMax = 6000
-const stillSending = 'Still waiting for the brokers. Press Ctrl-C again to give up.'
 const nothingSent = 'Stopped before the first record. Nothing was sent.'
 
 /** Unwinds the steps before the first record. */
@@ -45,8 +44,7 @@ export class Signals {
     const { machine, presentation } = this.invocation
     machine.onSignal((signal) => {
       stdin.interrupt(signal)
-      if (!shows('progress', machine)) return
-      machine.clock.schedule(silenceMsMax, () => presentation.warn(stillSending))
+      machine.clock.schedule(silenceMsMax, this.#reportUnconfirmed)
     }, this.#reportStop)
     try {
       const code = await runSteps()
@@ -65,6 +63,15 @@ export class Signals {
     const result = await this.stdin.awaitSetup(step)
     if (result === null) throw new Abandoned()
     return result
+  }
+
+  readonly #reportUnconfirmed = (): void => {
+    const { machine, presentation } = this.invocation
+    const isWatched = shows('progress', machine)
+    if (presentation.isKafkaScript && !isWatched) return
+    const state = this.feed?.describeUnconfirmed() ?? 'Nothing was sent.'
+    const advice = isWatched ? ' Press Ctrl-C again to give up.' : ''
+    presentation.warn(`Still waiting for the brokers. ${state}${advice}`)
   }
 
   readonly #reportStop = (): void => {
