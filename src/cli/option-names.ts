@@ -4,7 +4,7 @@ import type { BrokerApiVersionsOption } from './tools/broker-api-versions/declar
 import type { ClientMetricsOption } from './tools/client-metrics/declaration.ts'
 import type { ClusterOption } from './tools/cluster/declaration.ts'
 import type { ConfigsOption } from './tools/configs/declaration.ts'
-import type { consoleConsumerDeclaration } from './tools/console-consumer/declaration.ts'
+import type { ConsoleConsumerOption } from './tools/console-consumer/declaration.ts'
 import type { consoleProducerDeclaration } from './tools/console-producer/declaration.ts'
 import type { ConsoleShareConsumerOption } from './tools/console-share-consumer/declaration.ts'
 import type { ConsumerGroupsOption } from './tools/consumer-groups/declaration.ts'
@@ -40,7 +40,7 @@ export type ToolOption =
   | ClientMetricsOption
   | ClusterOption
   | ConfigsOption
-  | OptionName<typeof consoleConsumerDeclaration>
+  | ConsoleConsumerOption
   | OptionName<typeof consoleProducerDeclaration>
   | ConsoleShareConsumerOption
   | ConsumerGroupsOption

@@ -28,8 +28,10 @@ export function revealCharacters(text: string): string {
   })
 }
 
+export type Matcher = Pick<RegExp, 'test'>
+
 /** Whether the pattern matches the text as it's stored, or what its JSON strings contain. */
-export function matchesText(pattern: RegExp, text: string): boolean {
+export function matchesText(pattern: Matcher, text: string): boolean {
   if (pattern.test(text)) return true
   const unescaped = unescapeJson(text)
   return unescaped !== text && pattern.test(unescaped)

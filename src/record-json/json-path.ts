@@ -1,10 +1,17 @@
 /** Values inside of JSON, named by paths such as `$.user.id`, `$.tags[0]` or `$["a b"]`. */
 import { elementsOf, membersOf, withoutBlanks } from './json-text.ts'
 
+/**
+ * A name that needs no quotes in a path, as the source of a regular expression with the `u` flag.
+ */
+export const bareName = String.raw`[\p{L}\p{M}\p{N}_@-]+`
+
+const wholeBareName = new RegExp(`^${bareName}$`, 'u')
+const step = new RegExp(String.raw`\.(${bareName})|\[(\d+)\]|\["([^"]*)"\]|\['([^']*)'\]`, 'uy')
+
 /** The names and indexes on the way to a value. Null if the text is not a path. */
 export function pathSteps(path: string): string[] | null {
   const steps: string[] = []
-  const step = /\.([\w-]+)|\[(\d+)\]|\["([^"]*)"\]|\['([^']*)'\]/y
   step.lastIndex = 1
   while (step.lastIndex < path.length) {
     const match = step.exec(path)
@@ -70,7 +77,7 @@ export function fieldPaths(texts: Iterable<string>): string[] {
     for (const [name, each] of members) {
       // A path cannot name a quotation mark.
       if (name.includes('"')) continue
-      collect(each, `${path}${/^[\w-]+$/.test(name) ? `.${name}` : `["${name}"]`}`, depth + 1)
+      collect(each, `${path}${wholeBareName.test(name) ? `.${name}` : `["${name}"]`}`, depth + 1)
     }
   }
   for (const text of texts) {

@@ -2,6 +2,7 @@
  * What the bytes of a record must contain to meet a condition of `--where`. A search tests this
  * first, because decoding a record takes much longer.
  */
+import { bareName } from './json-path.ts'
 import { type Comparison, type Expression, tryParseExpression } from './where-syntax.ts'
 
 /**
@@ -26,10 +27,11 @@ function listHints(expression: Expression): string[] {
 
 function findHint({ field, operator, wanted }: Comparison): string | null {
   if (operator?.startsWith('!') === true) return null
+  // A null key, value or header equals `null`, and so does a missing field. None has any bytes.
+  if (operator === '=' && wanted === 'null') return null
   if (field.startsWith('$')) return jsonHint(field, operator, wanted)
   if (!/^(?:key|value|headers?\..*)$/s.test(field)) return null
-  // A null key, value or header equals `null`, and has no bytes.
-  if (operator === '=') return wanted === 'null' ? null : textHint(wanted)
+  if (operator === '=') return textHint(wanted)
   const literal = operator === '~' ? /^\^?([\w -]+)\$?$/.exec(wanted)?.[1] : undefined
   return literal === undefined ? null : `${bytesPattern(literal)}|${escaped}`
 }
@@ -37,13 +39,15 @@ function findHint({ field, operator, wanted }: Comparison): string | null {
 /** In JSON any character may be written as an escape sequence, which begins like this. */
 const escaped = '\\\\u'
 
+/** Digits may be an index in an array. */
+const lastName = new RegExp(String.raw`\.(?!\d+$)(${bareName})$`, 'u')
+
 function jsonHint(path: string, operator: string | undefined, wanted: string): string | null {
   // The length of an array is not in its bytes.
   if (/\blength\W*$/.test(path)) return null
   const value = operator === '=' ? jsonValueHint(wanted) : null
   if (value !== null) return value
-  // Digits may be an index in an array.
-  const name = /\.(?!\d+$)([\w-]+)$/.exec(path)?.[1]
+  const name = lastName.exec(path)?.[1]
   return name === undefined ? null : `${bytesPattern(name)}|${escaped}`
 }
 

@@ -11,6 +11,8 @@
  * comparison.
  */
 
+import { bareName } from './json-path.ts'
+
 /** The text is not a valid condition. The message explains the syntax. */
 export class ConditionError extends Error {
   override name = 'ConditionError'
@@ -46,10 +48,10 @@ const operators: { readonly [spelling: string]: Operator } = {
 
 const nestingMax = 100
 
-const pathStep = String.raw`\.[\w-]+|\[(?:\d+|"[^"]*"|'[^']*')\]`
+export const pathStep = String.raw`\.${bareName}|\[(?:\d+|"[^"]*"|'[^']*')\]`
 const fieldPattern = new RegExp(
   String.raw`(?:key|value|partition|offset|timestamp)\b|\$(?:${pathStep})*|headers?\.(?=[^=!<>~])`,
-  'y',
+  'uy',
 )
 const operatorPattern = /\s*(===|!==|==|=~|!=|!~|<>|<=|>=|[=~<>])\s*/y
 const joinerPattern = /\s*(&&|\|\|)|(?:\s+|(?<=[)"']))(and|or)(?=[\s(])/iy
@@ -59,7 +61,7 @@ const blanksPattern = /\s*/y
 /** Without an operator, only these fields can't be mistaken for a word of the previous value. */
 const lonePattern = new RegExp(
   String.raw`(?:\$(?:${pathStep})+|headers?\.[^\s=!<>~()&|]+)(?=\s*(?:$|\)|&&|\|\|)|\s+(?:and|or)[\s(])`,
-  'iy',
+  'iuy',
 )
 const headerNamePattern = /[^=!<>~]{1,256}/y
 

@@ -5,17 +5,19 @@
  *   $.user.age>=18   $.tags[0]=red   $.error             $.status>=500 and (key=a or key=b)
  *
  * A field alone means that it exists and is not null. Two numbers are ordered as numbers, and two
- * texts as text. A number and a text have no order, unless quotes ask for that of text. If several
- * headers have the name, one match is enough; `!=` and `!~` mean that none matches.
+ * texts as text. A number and a text have no order, unless quotes ask for that of text, or they are
+ * a year and a date. If several headers have the name, one match is enough; `!=` and `!~` mean that
+ * none matches.
  */
 
 import { memoizeLast } from '../base/memoize-last.ts'
 import { momentForms, parseMoment } from '../base/moment.ts'
 import { recordHeaders, recordKey, recordValue } from '../protocol/batch/reader.ts'
-import { matchesText } from './json-escapes.ts'
+import { type Matcher, matchesText } from './json-escapes.ts'
 import { pathSteps, sourceAt, valueAt } from './json-path.ts'
 import { withoutBlanks } from './json-text.ts'
 import type { RecordView } from './record-view.ts'
+import { refuseMistakes } from './where-mistakes.ts'
 import {
   type Comparison,
   ConditionError,
@@ -29,12 +31,19 @@ export { ConditionError }
 export type Condition = (record: RecordView) => boolean
 
 /** An integer above 2^53 is a bigint, because a number would round it. */
-type Candidate = string | number | boolean | bigint | null | object
+type Candidate = string | number | boolean | bigint | null | Container
+/** A JSON object or array. Its text is only needed for some operators. */
+type Container = { readonly text: () => string }
 /** The values of a field: none, one, or several for headers. */
 type Field = (record: RecordView) => readonly Candidate[]
 
-type Given = {
+/** The values of a field that is missing from a JSON object. They equal a bare `null`. */
+const missing: readonly Candidate[] = []
+
+export type Given = {
   readonly now: number
+  /** Wraps each regular expression, so that a slow one can be interrupted. */
+  readonly guardPattern?: ((pattern: RegExp) => Matcher) | undefined
   /** The option or field that takes the condition, for messages. */
   readonly name: string
 }
@@ -81,22 +90,37 @@ export function compileComparison(
   const isNegative = operator.startsWith('!')
   const meet = (fits: (value: Candidate) => boolean) => (values: readonly Candidate[]) =>
     values.some(fits) !== isNegative
+  refuseMistakes(comparison, text, given.name)
   if (operator.endsWith('~')) {
-    const pattern = regularExpression(comparison.wanted, text)
+    const pattern = compilePattern(comparison.wanted, text, given)
     const fits = (value: Candidate) => value !== null && matchesText(pattern, textOf(value))
     return { read, isComparable, isMetBy: meet(fits) }
   }
-  validateValue(comparison, given)
+  if (['partition', 'offset'].includes(field) && !numeric.test(comparison.wanted)) {
+    throw new ConditionError(`${given.name} ${field} takes a number, not "${comparison.wanted}"`)
+  }
   const wanted = field === 'timestamp' ? timestampOf(comparison.wanted, given) : comparison.wanted
   const number = numberOf(wanted)
   if (operator === '=' || operator === '!=') {
+    const spellings = field.startsWith('$') && !isQuoted ? compileIntegerText(wanted) : null
     const fits = (value: Candidate) =>
-      textOf(value) === wanted || (typeof value === 'number' && value === number)
-    return { read, isComparable, isMetBy: meet(fits) }
+      textOf(value) === wanted ||
+      (typeof value === 'number' && value === number) ||
+      (typeof value === 'string' && spellings !== null && spellings.test(value))
+    const isMetBy = meet(fits)
+    if (isQuoted || wanted !== 'null') return { read, isComparable, isMetBy }
+    return {
+      read,
+      isComparable,
+      isMetBy: (values) => isMetBy(values === missing ? [null] : values),
+    }
   }
+  const isYear = /^\d{4}$/.test(wanted)
+  const isOrderedAsText = (value: string) => isQuoted || (isYear && isoDate.test(value))
   const hasOrder = (value: Candidate) =>
     value !== null &&
-    ((numberOf(value) === null) === (number === null) || (isQuoted && typeof value === 'string'))
+    ((numberOf(value) === null) === (number === null) ||
+      (typeof value === 'string' && isOrderedAsText(value)))
   const isInOrder = orderings[operator as keyof typeof orderings]
   return {
     read,
@@ -105,40 +129,23 @@ export function compileComparison(
   }
 }
 
+const isoDate = /^\d{4}-(?:0[1-9]|1[0-2])(?:$|-\d\d)/
+
+/**
+ * Matches the JSON numbers without an exponent that equal this integer, such as `0.0` for `0`. CSV
+ * input stores numbers as such strings. Null unless `wanted` is a JSON integer, so `007` stays
+ * text.
+ */
+function compileIntegerText(wanted: string): RegExp | null {
+  if (!/^-?(?:0|[1-9]\d*)$/.test(wanted)) return null
+  return new RegExp(`^${Number(wanted) === 0 ? '-?0' : wanted}(?:\\.0+)?$`)
+}
+
 const orderings = {
   '<': (order: number) => order < 0,
   '<=': (order: number) => order <= 0,
   '>': (order: number) => order > 0,
   '>=': (order: number) => order >= 0,
-}
-
-/** A number or a quoted text, then `and` or `or`. */
-const unfinished = /^(?:[-+]?\d[\d.]*|"[^"]*"|'[^']*')\s+(and|or|&&|\|\|)(?:\s+(.*))?$/is
-
-/** A further condition on a JSON field, in a syntax that we lack. */
-const strayCondition =
-  /(?:\s(?:and|or)\b|[&|,;])(?:[\s(!]|not\b){0,20}(?:\$\.[a-z_]|\.[\w-]+\s*[=!<>~])/i
-
-/** Refuses values that can only be mistakes, and that would otherwise be compared as text. */
-function validateValue({ field, operator, wanted, isQuoted }: Comparison, { name }: Given): void {
-  const [, joiner, rest = ''] = (isQuoted ? null : unfinished.exec(wanted)) ?? []
-  const isOrdering = Object.hasOwn(orderings, operator!)
-  if (joiner !== undefined && (isOrdering || (field.startsWith('$') && /[=<>~]/.test(rest)))) {
-    throw new ConditionError(
-      `${name} needs a complete comparison after "${joiner}", such as $.status<300` +
-        `${rest === '' ? '' : `, not "${rest}"`}; to compare with the whole text, put it in double quotes`,
-    )
-  }
-  const stray = wanted.search(strayCondition)
-  if (stray >= 0 && !isQuoted) {
-    throw new ConditionError(
-      `${name} can't read "${wanted.slice(stray).trim()}" as a further comparison, such as "and $.ok!=true"` +
-        '; to compare with the whole text, put it in double quotes',
-    )
-  }
-  if (['partition', 'offset'].includes(field) && !numeric.test(wanted)) {
-    throw new ConditionError(`${name} ${field} takes a number, not "${wanted}"`)
-  }
 }
 
 /** A number is milliseconds, as records have it. */
@@ -188,9 +195,25 @@ function jsonField(steps: readonly string[]): Field {
     const value = recordValue(cursor)
     if (value === null) return []
     const json = bufferOf(value).toString()
-    const at = valueAt(parseJson(json), steps)
-    if (at === undefined) return []
-    return [mayBeRounded(at, json) ? exactly(sourceAt(json, steps)) : (at as Candidate)]
+    const root = parseJson(json)
+    const at = valueAt(root, steps)
+    if (at === undefined) return canHaveField(root, steps[0]) ? missing : []
+    if (mayBeRounded(at, json)) return [exactly(sourceAt(json, steps))]
+    if (typeof at !== 'object' || at === null) return [at as Candidate]
+    return [{ text: () => stringify(at) ?? withoutBlanks(sourceAt(json, steps)) }]
+  }
+}
+
+const canHaveField = (root: unknown, name = ''): boolean =>
+  typeof root === 'object' && root !== null && (!Array.isArray(root) || /^\d+$/.test(name))
+
+/** Null if the value is nested too deeply: `JSON.stringify` is recursive, unlike `JSON.parse`. */
+function stringify(value: object): string | null {
+  try {
+    return JSON.stringify(value)
+  } catch (error) {
+    if (error instanceof RangeError) return null
+    throw error
   }
 }
 
@@ -216,9 +239,13 @@ const exactly = (json: string): Candidate =>
   integer.test(json) ? BigInt(json) : numeric.test(json) ? Number(json) : withoutBlanks(json)
 
 /** Throws a ConditionError that names `origin`, where the expression was given. */
-export function regularExpression(source: string, origin: string): RegExp {
+export function compilePattern(
+  source: string,
+  origin: string,
+  { guardPattern = (pattern) => pattern }: Pick<Given, 'guardPattern'>,
+): Matcher {
   try {
-    return new RegExp(source, 'u')
+    return guardPattern(new RegExp(source, 'u'))
   } catch (cause) {
     throw new ConditionError(`${(cause as Error).message} (in "${origin}")`, { cause })
   }
@@ -231,7 +258,7 @@ const partText = (part: Uint8Array | null): string | null =>
   part === null ? null : bufferOf(part).toString()
 
 const textOf = (candidate: Candidate): string =>
-  typeof candidate === 'object' ? JSON.stringify(candidate) : String(candidate)
+  typeof candidate === 'object' && candidate !== null ? candidate.text() : String(candidate)
 
 const numeric = /^[-+]?(\d+(\.\d*)?|\.\d+)(e[-+]?\d+)?$/i
 

@@ -142,13 +142,49 @@ test.each([
   ['$.status<"abc"', order, false, 'a JSON number is never text'],
   ['$.day>="2026"', order, true, 'quotes ask for the order of text'],
   ['$.day>=2026-11', order, true, 'two texts have an order'],
+  ['$.day>=2026', order, true, 'a year is ordered against a date as text'],
+  ['$.day<2026', order, false, 'so a day of that year comes after it'],
+  ['$.path>=2026', order, false, 'but not against other text'],
+  ['$.day>=202', order, false, 'and no other number is'],
+  ['$.error=null', order, true, 'a missing field equals null'],
+  ['$.error.code!=null', order, false, 'at any depth'],
+  ['$.error="null"', order, false, 'but not the text null'],
+  ['$.error=null', 'no json', false, 'text has no fields that could be missing'],
+  ['$.error!=null', '[1]', true, 'nor has an array'],
+  ['header.none=null', order, false, 'a missing header is not null'],
+  ['$.n=0', '{"n":"0.0"}', true, 'a numeric string equals a bare integer'],
+  ['$.n=0', '{"n":"-0.00"}', true, 'whatever the sign of zero'],
+  ['$.n="0"', '{"n":"0.0"}', false, 'but not a quoted one'],
+  ['$.n=7', '{"n":"007"}', false, 'leading zeros make it text'],
+  ['$.n=007', '{"n":"7"}', false, 'on either side'],
+  ['$.n=1.10', '{"n":"1.1"}', false, 'a fraction stays text'],
+  ['$.n=100', '{"n":"1e2"}', false, 'and so does an exponent'],
+  ['$.n=9007199254740992', '{"n":"9007199254740993.0"}', false, 'nothing is rounded'],
+  ['value=0', '0.0', false, 'this only applies to JSON paths'],
+  ['$.größe>2 and $.@type=a', '{"größe":3,"@type":"a"}', true, 'names take any letters and @'],
+  ['$.नाम', '{"नाम":1}', true, 'and combining marks'],
+  ['$.s=$.50', '{"s":"$.50"}', true, 'a price is no path'],
+  ['$.s="$.due"', '{"s":"$.due"}', true, 'quotes keep a path as text'],
+  ['$.s=rock and roll', '{"s":"rock and roll"}', true, 'no operator follows the name'],
+  ['$.s~^(a or b=c)$', '{"s":"a or b=c"}', true, 'a group of a pattern is no comparison'],
   ['$.status>"60"', order, true, 'two numbers stay numbers in quotes'],
 ])('%s on %s is %s: %s', (condition, value, expected) => {
   expect(holds(condition, { value })).toBe(expected)
 })
 
 test.each([
-  ['$.status>100 and status<300', 'needs a complete comparison after "and"'],
+  [
+    '$.status>100 and status<300',
+    'write $.status>100 and $.status<300, and to compare with that text, write $.status>"100 and status<300"',
+  ],
+  [
+    '($.a!=x or 도시=서울 and b.c[0]>1) and key=k',
+    '($.a!=x or $.도시=서울 and $.b.c[0]>1) and key=k',
+  ],
+  ['$.a!="x" && b!=1', 'write $.a!="x" && $.b!=1,'],
+  ['$.a!~^x and (b=1)', 'write $.a!~^x and ($.b=1),'],
+  ['$.paid!=$.due', 'into jq, and to compare with that text, write $.paid!="$.due"'],
+  ['$.paid > $["due"] or key=k', 'with the field $["due"]'],
   ['$.status>100 and <300', 'needs a complete comparison after "and"'],
   ['$.status>100 or', 'needs a complete comparison after "or"'],
   ['$.a!=1 and not $.b=2', 'needs a complete comparison after "and"'],
@@ -184,3 +220,11 @@ test.each([
 ])('a search takes %s as a condition: %s', (text, expected) => {
   expect('where' in filterOf(text)).toBe(expected)
 })
+
+test.each(['$=1', '$.a~\\[\\]', '$.a>x', '$.a[0][0]!=null', '$.b', 'value~x'])(
+  '%s works on a value that is nested 200,000 levels deep',
+  (condition) => {
+    const value = `{"a":${'['.repeat(200_000)}${']'.repeat(200_000)}}`
+    expect(holds(condition, { value })).toBe(/~\\|!=/.test(condition))
+  },
+)

@@ -33,7 +33,6 @@ export const samples = {
   URL: 'http://registry',
   KIND: 'hex',
   SEPARATOR: ':',
-  FORMAT: '%k=%s',
 } satisfies Bindings
 
 /** What a user types before an option of each command. */
@@ -63,6 +62,7 @@ const starts: Record<string, string> = {
 /** The rows for which the start and the samples make no sensible line, by command and option. */
 const lines: Record<string, string> = {
   'consume -b LONE_TOPIC': 'consume -b orders',
+  'consume -f LONE_TOPIC': 'consume -f orders',
   'consume -r TEXT': 'consume -r ord.*',
   'consume -C': 'consume orders -u',
   'consume --proto-file FILE': 'consume typed --proto-file order.proto',

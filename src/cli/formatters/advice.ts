@@ -22,7 +22,8 @@ export function formatAdvice(
 
 /** The words for these options in a suggested command. A registry's password is never repeated. */
 export function repeatOptions(options: readonly Occurrence[]): string[] {
-  return options.flatMap(({ name, value = '' }) => {
+  return options.flatMap(({ name, value }) => {
+    if (value === undefined) return `--${name}`
     const shown = name === 'registry' ? value.replaceAll(/(?<=^|,|\/\/)[^/,]*@/g, '') : value
     return shown.startsWith('-') ? [`--${name}=${shown}`] : [`--${name}`, shown]
   })

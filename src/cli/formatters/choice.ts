@@ -14,6 +14,7 @@ import { withHelp } from '../run/reports.ts'
 import { DefaultFormatter, type Deserialize, formatterSettingNames } from './default.ts'
 import { reportDeprecated } from './deprecated.ts'
 import { deserializerOf } from './deserializers.ts'
+import { parseFormatString } from './format-string.ts'
 import { printsFormats } from './formats.ts'
 import type { Formatter } from './formatter.ts'
 
@@ -54,6 +55,12 @@ export function formatterChoice(
   out: (text: string) => void,
   { isOfSeveral = false } = {},
 ): FormatterChoice {
+  if (options.has('format')) {
+    const other = (['output', ...formatterOptions] as const).find((name) => options.has(name))
+    if (other !== undefined) throw refused(`--format can't be used with --${other}`)
+    const formatter = parseFormatString(options.text('format')!)
+    return { make: async () => formatter, notes: [] }
+  }
   const form = recordForm(options, 'output', formatterOptions)
   if (form === 'pretty') {
     return { make: (machine) => makePretty(machine, { isOfSeveral }), notes: [] }

@@ -71,7 +71,7 @@ export async function loadFormats(
 export function printsFormats(options: Options): boolean {
   const own = ['key-format', 'value-format', 'key-message', 'message'] as const
   if (own.some((name) => options.has(name))) return true
-  const output = options.text('output')
+  const output = options.has('format') ? 'format' : options.text('output')
   const deserializers = sides.flatMap((side) => options.all(`${side}-deserializer`))
   const isOwnName = (name: string) => !name.includes('.') || schemaFile.test(name)
   return output !== undefined && deserializers.some((name) => output !== 'plain' || isOwnName(name))

@@ -1,4 +1,4 @@
-/** Applies the filters of a read, and until a record matches, notes what the records lacked. */
+/** Applies the filters of a read, and notes why they match nothing, or reject nothing. */
 import { nearest } from '../../base/nearest.ts'
 import { recordHeaders, recordValue } from '../../protocol/batch/reader.ts'
 import { fieldPaths } from '../../record-json/json-path.ts'
@@ -7,6 +7,7 @@ import {
   type CompiledComparison,
   type Condition,
   compileComparison,
+  type Given,
 } from '../../record-json/where.ts'
 import {
   type Comparison,
@@ -36,7 +37,12 @@ export interface Diagnosis {
 
 interface Probe extends CompiledComparison {
   readonly comparison: Comparison
+  /** The comparison as the user wrote it. */
+  readonly source: string
+  /** Whether it's negative or about a time, where a mistake lets every record pass. */
+  readonly failsOpen: boolean
   isMet: boolean
+  hasRejected: boolean
   hasField: boolean
   hasValue: boolean
   hasText: boolean
@@ -57,9 +63,11 @@ const shownNamesMax = 8
 const reasonsMax = 5
 
 export class FilterTally {
-  /** The number of records that were tested before the first match. */
-  rejected = 0
+  /** The number of records that the filters have seen. */
+  tested = 0
   readonly #entries: readonly Entry[]
+  /** The probes that may still turn out to make no difference. */
+  #suspects: readonly Probe[]
   /** The JSON paths and `header.NAME`s of the sampled records. */
   readonly #names = new Set<string>()
   /** The longest run of leading filters that one record has passed. */
@@ -67,31 +75,42 @@ export class FilterTally {
   #hasMatch = false
 
   /** A `sample` must come last, so that it's drawn from the records that meet the others. */
-  constructor(filters: readonly Filter[], now: number) {
+  constructor(filters: readonly Filter[], given: Omit<Given, 'name'>) {
     this.#entries = filters.map((filter) => ({
       filter,
-      probes: filter.option === 'where' ? createProbes(filter.values[0]!, now) : [],
+      probes: filter.option === 'where' ? createProbes(filter.values[0]!, given) : [],
       isMet: false,
     }))
+    this.#suspects = this.#entries.flatMap(({ probes }) => probes)
   }
 
+  /** If a test throws, the record may be passed again, and counts once. */
   readonly accepts: Condition = (record) => {
-    const failed = this.#entries.findIndex(({ filter }) => !filter.test(record))
-    if (failed < 0) this.#hasMatch = true
-    else if (!this.#hasMatch) this.#noteRejected(record, failed)
-    return failed < 0
+    const entries = this.#entries
+    let passed = 0
+    while (passed < entries.length && entries[passed]!.filter.test(record)) passed++
+    const isMatch = passed === entries.length
+    if (this.#suspects.length > 0) this.#probeSuspects(record)
+    if (isMatch) this.#hasMatch = true
+    else if (!this.#hasMatch) this.#noteRejected(record, passed)
+    this.tested++
+    return isMatch
+  }
+
+  #probeSuspects(record: RecordView): void {
+    for (const probe of this.#suspects) runProbe(probe, record)
+    if (!this.#suspects.every(isSuspect)) this.#suspects = this.#suspects.filter(isSuspect)
+    const isSampled = this.tested < sampledRecords || this.tested % sampledRecords === 0
+    if (isSampled && this.#suspects.some(({ hasField }) => !hasField)) this.#noteNames(record)
   }
 
   #noteRejected(record: RecordView, failed: number): void {
     this.#passedMax = Math.max(this.#passedMax, failed)
-    const isSampled = this.rejected < sampledRecords || this.rejected % sampledRecords === 0
-    this.rejected++
     for (let index = 0; index < this.#entries.length; index++) {
       const entry = this.#entries[index]!
       if (entry.isMet || entry.filter.option === 'sample') continue
-      entry.isMet = index < failed || (index > failed && entry.filter.test(record))
       for (const probe of entry.probes) if (!probe.isMet) runProbe(probe, record)
-      if (isSampled && entry.probes.some(({ hasField }) => !hasField)) this.#noteNames(record)
+      entry.isMet = index < failed || (index > failed && entry.filter.test(record))
     }
   }
 
@@ -104,9 +123,18 @@ export class FilterTally {
     for (const { key } of recordHeaders(cursor)) this.#names.add(`header.${key}`)
   }
 
+  /** The comparisons that made no difference, in one line. Null if none, or if nothing matched. */
+  describeIneffective(): string | null {
+    if (!this.#hasMatch) return null
+    const reasons = this.#suspects.map((probe) =>
+      probe.hasField ? describeNeverRejected(probe) : this.#diagnoseProbe(probe).reason,
+    )
+    return [...new Set(reasons)].slice(0, reasonsMax).join(', and ') || null
+  }
+
   /** Null if a record has matched, or if none was tested. */
   diagnose(): Diagnosis | null {
-    if (this.#hasMatch || this.rejected === 0) return null
+    if (this.#hasMatch || this.tested === 0) return null
     const filters = this.#entries.map(({ filter }) => filter)
     const relaxed = filters.slice(0, this.#passedMax)
     const last = filters[this.#passedMax]!
@@ -140,14 +168,15 @@ export class FilterTally {
     // From right to left, so that a correction doesn't move the other comparisons.
     for (const probe of unmet.toReversed()) {
       const { start, end } = probe.comparison
-      const { reason, replacement } = this.#diagnoseProbe(probe, text.slice(start, end).trimEnd())
+      const { reason, replacement } = this.#diagnoseProbe(probe)
       reasons.unshift(reason)
       if (replacement) corrected = corrected.slice(0, start) + replacement + corrected.slice(end)
     }
     return { reasons, corrected: corrected === text ? filter : { ...filter, values: [corrected] } }
   }
 
-  #diagnoseProbe(probe: Probe, source: string): { reason: string; replacement?: string } {
+  #diagnoseProbe(probe: Probe): { reason: string; replacement?: string } {
+    const { source } = probe
     const { field, operator, wanted, isQuoted } = probe.comparison
     if (!probe.hasField) {
       const prefix = field.startsWith('$') ? '$' : 'header.'
@@ -178,11 +207,14 @@ export class FilterTally {
   }
 }
 
-function createProbes(text: string, now: number): Probe[] {
+function createProbes(text: string, given: Omit<Given, 'name'>): Probe[] {
   return listComparisons(parseExpression(text, '--where')).map((comparison) => ({
-    ...compileComparison(comparison, text, { now, name: '--where' }),
+    ...compileComparison(comparison, text, { ...given, name: '--where' }),
     comparison,
+    source: text.slice(comparison.start, comparison.end).trimEnd(),
+    failsOpen: comparison.operator?.startsWith('!') === true || comparison.field === 'timestamp',
     isMet: false,
+    hasRejected: false,
     hasField: false,
     hasValue: false,
     hasText: false,
@@ -190,9 +222,26 @@ function createProbes(text: string, now: number): Probe[] {
   }))
 }
 
+const isSuspect = ({ hasField, failsOpen, hasRejected }: Probe): boolean =>
+  !hasField || (failsOpen && !hasRejected)
+
+/** In milliseconds, this is a time in 1973. In seconds, it's beyond the year 5000. */
+const secondsMax = 1e11
+
+function describeNeverRejected({ source, comparison }: Probe): string {
+  const { field, operator, wanted } = comparison
+  const reason = `${source} rejected none of them`
+  if (field === 'timestamp' && Number(wanted) > 0 && Number(wanted) < secondsMax) {
+    return `${reason}; a number is in milliseconds, not seconds`
+  }
+  const hasSlashes = operator === '!~' && /^\/.+\/[a-z]*$/.test(wanted)
+  return hasSlashes ? `${reason}; the slashes are part of the pattern` : reason
+}
+
 function runProbe(probe: Probe, record: RecordView): void {
   const values = probe.read(record)
-  probe.isMet = probe.isMetBy(values)
+  if (probe.isMetBy(values)) probe.isMet = true
+  else probe.hasRejected = true
   for (const value of values) {
     probe.hasField = true
     probe.hasValue ||= value !== null

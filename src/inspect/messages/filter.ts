@@ -6,30 +6,36 @@ import { type Place, readVarint } from '../../base/varint.ts'
 import type { CurrentRecord } from '../../protocol/batch/cursor.ts'
 import { recordHeaders, recordKey, recordValue } from '../../protocol/batch/reader.ts'
 import { unescapeJson } from '../../record-json/json-escapes.ts'
-import type { RecordDecoder } from '../../record-json/record-view.ts'
+import type { RecordDecoder, RecordView } from '../../record-json/record-view.ts'
 import { type Condition, parseWhere } from '../../record-json/where.ts'
 import { listWhereHints } from '../../record-json/where-hint.ts'
 import { type ByteSearch, byteSearch, PatternSearch } from './byte-search.ts'
+import type { PatternGuard } from './pattern-guard.ts'
 import type { MessageFilter } from './types.ts'
 
 export type RecordFilter = {
   /** Whether a record in these bytes can match. */
   mayMatch(bytes: Uint8Array, start: number, end: number): boolean
-  readonly matches: Condition
+  readonly matches: Test
   /** Set if records may have schemas. The bytes of such records say nothing about them. */
-  readonly decoded?: { readonly decoder: RecordDecoder; readonly matches: Condition }
+  readonly decoded?: { readonly decoder: RecordDecoder; readonly matches: Test }
 }
+
+/** A promise stands for a slow regular expression, and gives null if the search is aborted. */
+type Test = (record: RecordView) => boolean | Promise<boolean | null>
 
 type Given = {
   readonly now: number
   readonly since?: number | undefined
   readonly until?: number | undefined
+  readonly guard?: PatternGuard
+  readonly signal?: AbortSignal | undefined
 }
 
 /** Null if every record matches. Throws a ConditionError. */
 export function recordFilter(
   { text = '', ignoresCase = false, key, where = [] }: MessageFilter,
-  { now, since, until }: Given,
+  { now, since, until, guard, signal }: Given,
 ): RecordFilter | null {
   const searches: Pick<ByteSearch, 'find'>[] = []
   const conditions: Condition[] = []
@@ -53,13 +59,16 @@ export function recordFilter(
     )
   }
   for (const each of where) {
-    conditions.push(parseWhere(each, { now, name: 'the filter' }))
+    conditions.push(
+      parseWhere(each, { now, name: 'the filter', guardPattern: guard?.guardPattern }),
+    )
     for (const hint of listWhereHints(each)) searches.push(new PatternSearch(hint))
   }
   if (conditions.length === 0) return null
+  const meetsAll: Condition = (record) => conditions.every((condition) => condition(record))
   return {
     mayMatch: (bytes, start, end) => searches.every((search) => search.find(bytes, start) < end),
-    matches: (record) => conditions.every((condition) => condition(record)),
+    matches: guard === undefined ? meetsAll : (record) => guard.test(meetsAll, record, signal),
   }
 }
 

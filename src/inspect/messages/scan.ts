@@ -111,9 +111,13 @@ export async function scan(
           scanned.tested++
           const asked = decoded === undefined ? record : decoded.decoder.decode(record)
           const shown = asked instanceof Promise ? await asked : asked
-          if (shown === record) {
-            if (!mayMatch || (filter !== null && !filter.matches(record))) continue
-          } else if (!decoded!.matches(shown)) continue
+          const tested =
+            shown === record
+              ? mayMatch && (filter?.matches(record) ?? true)
+              : decoded!.matches(shown)
+          const isMatch = tested instanceof Promise ? await tested : tested
+          if (isMatch === null) return { ...scanned, tested: scanned.tested - 1, next: offset }
+          if (!isMatch) continue
           if (onMatch(matchOf(record, offset))) return { ...scanned, next: offset + 1n }
         }
       }

@@ -11,6 +11,7 @@ import { findExistingTopic } from './existing-topic.ts'
 import { type RecordFilter, recordFilter } from './filter.ts'
 import { follow } from './follow.ts'
 import { decodedView } from './message-view.ts'
+import { PatternGuard } from './pattern-guard.ts'
 import { type OffsetRange, SearchPlan, type Window } from './plan.ts'
 import { findRanges, positionsIn, type SearchRanges } from './ranges.ts'
 import { type Match, messageOf, recordOf, type Scanned } from './scan.ts'
@@ -97,8 +98,9 @@ export async function searchMatches(
 ): Promise<SearchResult> {
   const query = withDecodedKey(given, events.decoder)
   const { since, until, filter = {} } = query
-  const now = cluster.settings.host.clock.now()
-  const compiled = filterFor(filter, { now, since, until }, events.decoder)
+  const { clock } = cluster.settings.host
+  const guarded = { guard: new PatternGuard(clock), signal: events.signal }
+  const compiled = filterFor(filter, { now: clock.now(), since, until, ...guarded }, events.decoder)
   const { partitions, partitionOfKey } = await choosePartitions(cluster, query)
   // Without gaps, or with a timeout that the user has set, the lookup waits for an election.
   const { patienceMs } = cluster.settings

@@ -50,7 +50,9 @@ test.each([
   // kcat
   ['-b h:1 -L -t orders', 'topics describe orders -b h:1'],
   ['-P -t users -l -K: users.txt', 'produce users -K: < users.txt'],
-  ['-C -t t -f %k:%s\\n', `consume t --json | jq -j '"\\(.key):\\(.value)\\n"'`],
+  ['-C -t t -f %k:%s\\n', `consume t -f '%k:%s\\n'`],
+  ['tail -f orders', 'consume orders --tail 10 --follow'],
+  ['consume orders -f', 'consume orders --follow'],
   ['-G billing orders', 'consume orders --group billing'],
   // English
   ['topics purge orders', 'delete-records --topic orders'],

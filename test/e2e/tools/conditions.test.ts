@@ -60,7 +60,21 @@ interface Printed {
 }
 
 /** Works on the generated values, and never sees the text of a condition. */
-function evaluate(operator: string, value: unknown, wanted: string | number, isQuoted: boolean) {
+function evaluate(
+  operator: string,
+  value: unknown,
+  wanted: string | number,
+  isQuoted: boolean,
+  isPath: boolean,
+) {
+  if (
+    value === undefined &&
+    isPath &&
+    wanted === 'null' &&
+    !isQuoted &&
+    /equals|differs/.test(operator)
+  )
+    return operator === 'equals'
   if (operator === 'equals') return value !== undefined && String(value) === String(wanted)
   if (operator === 'differs') return value === undefined || String(value) !== String(wanted)
   const isPresent = value !== undefined && value !== null
@@ -90,7 +104,8 @@ const comparison = fc
     const value = mark + (mark === "'" ? source.replaceAll("'", "''") : source) + mark
     return {
       text: [names[choice % names.length], signs[choice % signs.length], value].join(blank),
-      holds: (record, offset) => evaluate(operator, read(record, offset), wanted, mark !== ''),
+      holds: (record, offset) =>
+        evaluate(operator, read(record, offset), wanted, mark !== '', names[0]!.startsWith('$')),
     }
   })
 

@@ -112,7 +112,6 @@ test.each([
 })
 
 test.each([
-  ["-f '%k %s\\n'", '--json | jq -j'],
   ['-K:', 'print.key=true'],
   ['-e -J', '--json'],
 ])("consume names the form that works for kcat's %s", async (flags, hint) => {

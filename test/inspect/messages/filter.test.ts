@@ -28,7 +28,7 @@ function isFound(text: string, json: string): boolean {
   cursor.next()
   const filter = recordFilter({ text }, { now: 0 })!
   const record = { topic: 't', partition: 0, leaderEpoch: 0, cursor }
-  return filter.mayMatch(batch, 0, batch.length) && filter.matches(record)
+  return filter.mayMatch(batch, 0, batch.length) && filter.matches(record) === true
 }
 
 test('a search finds any part of a JSON string, however its characters are escaped', () => {

@@ -3,10 +3,11 @@
 import { UserError } from '../../../base/user-error.ts'
 import { refused } from '../../../compat/tool-error.ts'
 import type { ConnectOptions } from '../../../inspect/connect-options.ts'
+import { PatternGuard } from '../../../inspect/messages/pattern-guard.ts'
 import { defaultMaxAttempts, redrive, type Selection } from '../../../operations/redrive/redrive.ts'
 import { listWarnings } from '../../../operations/redrive/summary.ts'
 import { findReaders } from '../../../operations/redrive/targets.ts'
-import { describeUndecoded } from '../../../record-json/record-view.ts'
+import { describeUndecoded, type RecordView } from '../../../record-json/record-view.ts'
 import { ConditionError, parseWhere, readsJsonFields } from '../../../record-json/where.ts'
 import { framedPartOf } from '../../../registry/client/record-schemas.ts'
 import { withNamedCluster, withReadOnlyCluster } from '../../connect/cluster.ts'
@@ -45,18 +46,18 @@ export async function runRedrive(
   const { execute = false, reason, from, to, sendTo, topicHeader } = options
   // An unset shell variable must not select everything.
   if (reason?.trim() === '') throw refused("--reason can't be empty")
+  const stop = new AbortController()
   const request = {
     ...{ topic, reason, sendTo, topicHeader },
     from: from === undefined ? undefined : momentOf(from, 'from', now),
     to: to === undefined ? undefined : momentOf(to, 'to', now),
-    matches: await parseConditions(options, machine, reporter),
+    matches: await parseConditions(options, machine, reporter, stop.signal),
     maxAttempts: parseCount(options.maxAttempts, '--max-attempts') ?? defaultMaxAttempts,
     rate: parseCount(options.rate, '--rate'),
     isDryRun: !execute,
     isTransactional: options.transactions !== false,
   }
   return (execute ? withNamedCluster : withReadOnlyCluster)(machine, options, async (cluster) => {
-    const stop = new AbortController()
     let signal: Signal | null = null
     machine.onSignal((received) => {
       signal = received
@@ -105,10 +106,13 @@ async function parseConditions(
   options: RedriveOptions,
   machine: Machine,
   reporter: TerminalReporter,
+  signal: AbortSignal,
 ): Promise<Selection['matches']> {
+  const guard = new PatternGuard(machine.clock)
+  const { guardPattern } = guard
   const conditions = (options.where ?? []).map((text) => {
     try {
-      return parseWhere(text, { now: machine.clock.now(), name: '--where' })
+      return parseWhere(text, { now: machine.clock.now(), name: '--where', guardPattern })
     } catch (error) {
       throw error instanceof ConditionError ? refused(error.message) : error
     }
@@ -116,12 +120,15 @@ async function parseConditions(
   if (conditions.length === 0) return undefined
   const readsFields = options.where!.some(readsJsonFields)
   const decoder = await openDecoder(options, machine, (reason) => reporter.warn(reason))
+  const meetsAll = (record: RecordView) => conditions.every((condition) => condition(record))
   let hasWarned = false
   return async (record) => {
     const decoded = await decoder.decode(record)
     const undecoded = describeUndecoded(decoder)
     if (undecoded !== null && readsFields) throw new UserError(undecoded)
-    const isMatch = conditions.every((condition) => condition(decoded))
+    const isMatch = await guard.test(meetsAll, decoded, signal)
+    // Once one letter has no result, no later one may overtake it.
+    if (isMatch === null || signal.aborted) return false
     if (!readsFields || decoded.schema || framedPartOf(record.cursor, 'value') === null)
       return isMatch
     const problem = `--where can't be checked for ${record.partition}:${record.cursor.offset()}, because its value can't be decoded`

@@ -34,9 +34,6 @@ const forms = {
   URL: 'https?://.+',
   KIND: formatNames.join('|'),
   SEPARATOR: '[^%]+',
-  /** kcat's and rpk's output format, with the fields that `JQ_FORMAT` can translate. */
-  FORMAT: '[^%]*(?:%[tpoksvTdh](?!\\{)[^%]*)+',
-  JQ_FORMAT: '(?!)',
 } as const
 
 export type Placeholder = keyof typeof forms
@@ -62,26 +59,9 @@ export function matchForm(form: string, word: string): Bindings | null {
         : part.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&'),
     )
   const match = new RegExp(`^${source.join('')}$`, 's').exec(word)
-  if (match === null) return null
-  const bindings: Bindings = { ...match.groups }
-  return bindings.FORMAT === undefined ? bindings : { JQ_FORMAT: toJq(bindings.FORMAT) }
+  return match === null ? null : { ...match.groups }
 }
 
 /** A placeholder without a value stays, for the user to fill in. */
 export const fill = (template: string, bindings: Bindings): string =>
   template.replace(placeholder, (name) => bindings[name as Placeholder] ?? name)
-
-const jqFields: { readonly [letter: string]: string } = {
-  t: 'topic',
-  p: 'partition',
-  o: 'offset',
-  k: 'key',
-  s: 'value',
-  v: 'value',
-  T: 'timestamp',
-  d: 'timestamp',
-  h: 'headers',
-}
-
-const toJq = (format: string): string =>
-  `"${format.replaceAll('"', '\\"').replace(/%(.)/g, (_, letter) => `\\(.${jqFields[letter]})`)}"`

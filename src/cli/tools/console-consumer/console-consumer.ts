@@ -1,5 +1,9 @@
+import { durationText } from '../../../base/duration.ts'
+import { within } from '../../../client/within.ts'
 import { isException } from '../../../compat/exceptions.ts'
+import { ToolError } from '../../../compat/tool-error.ts'
 import { systemRandom } from '../../../host/random.ts'
+import type { PatternGuard } from '../../../inspect/messages/pattern-guard.ts'
 import type { ToolDeclaration } from '../../options/declare.ts'
 import { defineTool, joptSimple } from '../../run/define-tool.ts'
 import type { Invocation, LazyInvocation } from '../../run/invocation.ts'
@@ -8,7 +12,7 @@ import { uncaught, withHelp } from '../../run/reports.ts'
 import type { Tool } from '../../run/tool.ts'
 import { consoleConsumerDeclaration } from './declaration.ts'
 import { type ConsumePlan, planConsume } from './plan.ts'
-import { loadPrinting, prepare, reports } from './prepare.ts'
+import { loadPrinting, open, prepare, reports } from './prepare.ts'
 import { Verdict } from './verdict.ts'
 
 export const tool = consumerWith(consoleConsumerDeclaration)
@@ -24,32 +28,55 @@ export function consumerWith(declaration: ToolDeclaration): Tool {
   })
 }
 
-async function run({ machine, resolve }: LazyInvocation): Promise<number> {
+async function run({ options, machine, resolve }: LazyInvocation): Promise<number> {
   const now = machine.clock.now()
+  const mayHavePattern = options.has('grep') || options.all('where').some((text) => /~/.test(text))
+  const guard = mayHavePattern
+    ? new (await import('../../../inspect/messages/pattern-guard.ts')).PatternGuard(machine.clock)
+    : null
+  const given = { now, random: () => systemRandom.number(), guardPattern: guard?.guardPattern }
   const { invocation, plan } = await asUncaught(async () => {
     const invocation = await resolve()
     return {
       invocation,
-      plan: planConsume(invocation, { now, random: () => systemRandom.number() }),
+      plan: planConsume(invocation, given),
     }
   })
-  return consume(plan, invocation)
+  return consume(plan, guard, invocation)
 }
 
 /** Returns 0 only if every requested record was printed and, for a group, committed. */
-async function consume(plan: ConsumePlan, invocation: Invocation): Promise<number> {
+async function consume(
+  plan: ConsumePlan,
+  guard: PatternGuard | null,
+  invocation: Invocation,
+): Promise<number> {
   const printing = await asUncaught(() => loadPrinting(plan, invocation))
-  const read = await prepare(plan, printing, invocation)
+  const opened = await open(plan, invocation)
+  const { clock } = invocation.machine
+  const { deadlineMs } = plan
+  const beganAt = clock.monotonic()
+  const preparing = prepare(plan, { ...printing, ...opened, guard }, invocation)
+  if (deadlineMs !== undefined && !(await within(clock, deadlineMs, preparing)).ended) {
+    throw new ToolError(`timed out after ${durationText(deadlineMs)}, before the read could begin`)
+  }
+  const read = await preparing
+  const cancelDeadline =
+    deadlineMs === undefined
+      ? () => {}
+      : clock.schedule(Math.max(0, beganAt + deadlineMs - clock.monotonic()), () =>
+          read.stop('deadline'),
+        )
   const verdict = new Verdict(read, plan, invocation)
   let signal = null as Signal | null
   invocation.machine.onSignal((received) => {
     signal = received
-    read.stop()
+    read.stop('stopped')
   })
   try {
     // Always wait for the read to end: until then, the position may be past what stdout has
     // accepted.
-    await verdict.judgeEnding(await read.run())
+    await verdict.judgeEnding(await read.run().finally(cancelDeadline))
   } finally {
     await read.close()
     verdict.judgeCommits()

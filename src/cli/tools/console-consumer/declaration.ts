@@ -4,7 +4,7 @@ import {
   helpAndVersion,
   ownOptions,
 } from '../../options/common.ts'
-import type { ToolDeclaration } from '../../options/declare.ts'
+import type { OptionName, ToolDeclaration } from '../../options/declare.ts'
 
 export const defaultFormatter = 'org.apache.kafka.tools.consumer.DefaultMessageFormatter'
 
@@ -135,6 +135,18 @@ export const consoleConsumerDeclaration = {
       ours: true,
     },
     {
+      name: 'format',
+      description:
+        'Print each record with a format string, as kcat does: %k key, %s or %v value, %h headers, %t topic, %p partition, %o offset, %T timestamp, %K and %S sizes, and %R the value’s size as four bytes. No newline is added.',
+      argument: { type: 'String', name: 'format' },
+      ours: true,
+    },
+    {
+      name: 'quiet',
+      description: 'Print only warnings and errors to stderr, without the count and the notes.',
+      ours: true,
+    },
+    {
       name: 'registry',
       description:
         'Schema registry URL (or set SCHEMA_REGISTRY_URL). With it, --output jsonl and objects also decode records, as pretty always does.',
@@ -165,6 +177,19 @@ export const consoleConsumerDeclaration = {
     {
       name: 'follow',
       description: 'Keep waiting for new records when using --from or --tail.',
+      ours: true,
+    },
+    {
+      name: 'timeout',
+      description:
+        'Stop after this long, such as 30s or 30000. The exit code is 1 if --max-messages or the end of the range wasn’t reached.',
+      argument: { type: 'String', name: 'duration' },
+      ours: true,
+    },
+    {
+      name: 'latest-per-key',
+      description:
+        'Read to the current end, and print only the last committed record of each key, without deleted keys. Filters apply afterwards.',
       ours: true,
     },
     {
@@ -251,3 +276,5 @@ export const consoleConsumerDeclaration = {
     },
   ],
 } as const satisfies ToolDeclaration
+
+export type ConsoleConsumerOption = OptionName<typeof consoleConsumerDeclaration>

@@ -90,6 +90,7 @@ function advise(read: EmptyRead): Pick<Advice, 'next'> {
     }
   }
   if (unseen.kind === 'uncommitted') {
+    if (options.has('latest-per-key')) return {}
     return suggestRead('To read those too', untimed, '--isolation-level', 'read_uncommitted')
   }
   if (unseen.kind !== 'empty' && unseen.kind !== 'none known') {
@@ -107,7 +108,12 @@ function advise(read: EmptyRead): Pick<Advice, 'next'> {
 
 /** These change which records a read sees, or what they look like to a filter. */
 const optionsOfFind = ['key-format', 'value-format', 'message', 'key-message', 'registry'] as const
-const optionsOfConsume = ['key-deserializer', 'value-deserializer', 'isolation-level'] as const
+const optionsOfConsume = [
+  'key-deserializer',
+  'value-deserializer',
+  'isolation-level',
+  'latest-per-key',
+] as const
 
 const repeatReadOptions = (options: Options): string[] =>
   repeatOptions(options.inOrder(...optionsOfFind, ...optionsOfConsume))

@@ -1,5 +1,9 @@
-/** Decides when a read says why it prints nothing. `empty-read.ts` decides what it says. */
+/**
+ * Decides when a read says why it prints nothing, or why a condition made no difference.
+ * `empty-read.ts` and the tally decide what it says.
+ */
 
+import { plural } from '../../../base/format.ts'
 import type { Consumer } from '../../../client/consumer.ts'
 import { orThrow } from '../../../client/result.ts'
 import { byTopic } from '../../../client/topic-partition.ts'
@@ -68,6 +72,16 @@ export class Explainer {
     else if (this.#printed.size === 0) await this.#report({ kind: 'none known' })
   }
 
+  /** A mistake in a condition can let every record pass, as well as none. */
+  explainMatches(): void {
+    const { tally } = this.#parts
+    const reason = tally?.describeIneffective() ?? null
+    if (reason === null) return
+    this.#invocation.presentation.warn(
+      `looked at ${plural(tally!.tested, 'record')}, and ${reason}`,
+    )
+  }
+
   async #announceNewGroup(): Promise<void> {
     const { consumer } = this.#parts
     // The first position is the last moment at which this consumer can't have committed yet.
@@ -120,7 +134,7 @@ export class Explainer {
     const { consumer, ledger, tally } = this.#parts
     const { findUnseen } = await import('./unseen.ts')
     const newTopics = (await this.#newTopics) ?? new Set<string>()
-    const hasRecords = (tally?.rejected ?? 0) > 0
+    const hasRecords = (tally?.tested ?? 0) > 0
     try {
       return await findUnseen(consumer, { plan: this.#plan, ledger, newTopics, hasRecords })
     } catch (error) {
@@ -134,7 +148,7 @@ export class Explainer {
     const { tally } = this.#parts
     const { options, presentation, target } = this.#invocation
     const { explainEmptyRead } = await import('./empty-read.ts')
-    const filtered = { rejected: tally?.rejected ?? 0, diagnosis: tally?.diagnose() ?? null }
+    const filtered = { rejected: tally?.tested ?? 0, diagnosis: tally?.diagnose() ?? null }
     const advice = explainEmptyRead({ plan: this.#plan, options, unseen, ...filtered })
     if (advice === null || this.#printed.has(advice.reasons.join())) return
     this.#printed.add(advice.reasons.join())

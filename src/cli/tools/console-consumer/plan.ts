@@ -1,7 +1,9 @@
 /** Decides what a read does, from its command line. Nothing here contacts the cluster. */
+import { readDuration } from '../../../base/duration.ts'
 import { isJavaLong } from '../../../compat/java/numbers.ts'
 import { refused, usageError } from '../../../compat/tool-error.ts'
 import type { Filter } from '../../../inspect/messages/filter-tally.ts'
+import type { Given } from '../../../record-json/where.ts'
 import { findReadOnlyProfile } from '../../connect/server.ts'
 import { type FormatterChoice, formatterChoice } from '../../formatters/choice.ts'
 import { requireExactlyOne, requireOptions } from '../../options/checks.ts'
@@ -31,7 +33,10 @@ export interface ConsumePlan {
   readonly offset: 'earliest' | 'latest' | bigint
   /** Whether the user has set `auto.offset.reset`. */
   readonly hasResetPolicy: boolean
+  /** How long to wait for the next record. */
   readonly timeoutMs: bigint
+  /** How long the whole read may take. */
+  readonly deadlineMs: number | undefined
   readonly formatter: FormatterChoice
   /**
    * The part of the topic to read. With null, the group and its offsets decide, as in Kafka's tool.
@@ -50,8 +55,9 @@ const filterOptions = ['key', 'grep', 'where', 'sample'] as const
 /** Reports mistakes in the same order as Kafka's tool. */
 export function planConsume(
   { options, machine, behaviour, presentation, target }: Invocation,
-  { random, now }: { random: () => number; now: number },
+  given: Omit<Given, 'name'> & { random: () => number },
 ): ConsumePlan {
+  const { random, now } = given
   const { isOwnCommand } = behaviour
   const acceptsMoreForms = applies('acceptMoreForms', machine)
   requireExactlyOne(options, ['topic', 'include'])
@@ -60,6 +66,7 @@ export function planConsume(
   if (target.server.kind === 'none') requireOptions(options, 'bootstrap-server')
   const properties = collectProperties(options, 'consumer.config', presentation.notify)
   const partition = isSelected ? undefined : options.integer('partition')
+  if (options.has('latest-per-key')) checkLatestPerKey(options, properties)
   const ownStart = findOwnStart(options)
   const ignoresGroup = isSelected && ownStart !== undefined
   const group = ignoresGroup ? undefined : onlyGroup(properties.groups, 'consumer.config')
@@ -92,6 +99,7 @@ export function planConsume(
   if (isOwnCommand && !hasIsolation && (hasGroup || options.text('output') !== 'pretty')) {
     merged.set('isolation.level', 'read_committed')
   }
+  if (options.has('latest-per-key')) merged.set('isolation.level', 'read_committed')
   const commits = merged.get('enable.auto.commit')?.trim().toLowerCase() !== 'false'
   return {
     // Kafka's tool only reports a repeated --topic after it has created its consumer.
@@ -107,12 +115,38 @@ export function planConsume(
     offset: selection === null ? startOffset(options) : 'latest',
     hasResetPolicy: properties.merged.has('auto.offset.reset'),
     timeoutMs: options.long('timeout-ms') ?? -1n,
+    deadlineMs: parseDeadline(options.text('timeout')),
     formatter,
     selection,
-    filters: parseFilters(options, { random, now }),
-    explainsItself: presentation.isForPerson || isSelected || filter !== undefined,
+    filters: parseFilters(options, given),
+    explainsItself:
+      presentation.isForPerson || isSelected || filter !== undefined || options.has('timeout'),
     groupNote: describeGroupUse(options, { group, filter, isReadOnly, commits }),
   }
+}
+
+function checkLatestPerKey(
+  options: Options,
+  { isGroupOnCommandLine }: { isGroupOnCommandLine: boolean },
+): void {
+  if (isGroupOnCommandLine) {
+    throw refused("--latest-per-key can't be used with a group, because it reads the whole topic")
+  }
+  if (options.has('isolation-level') && options.text('isolation-level') !== 'read_committed') {
+    throw refused('--latest-per-key only reads committed records; leave out --isolation-level')
+  }
+}
+
+/** Node's timers can't wait longer. */
+const deadlineMsMax = 2 ** 31 - 1
+
+function parseDeadline(text: string | undefined): number | undefined {
+  if (text === undefined) return undefined
+  const ms = /^\d+$/.test(text) ? Number(text) : readDuration(text)
+  if (ms !== null && ms > 0 && ms <= deadlineMsMax) return ms
+  throw refused(
+    `--timeout must be a duration of up to 24 days, such as 30s or 30000, not "${text}"`,
+  )
 }
 
 /** A topic's name can't contain a comma, so `consume` takes one as a separator. */

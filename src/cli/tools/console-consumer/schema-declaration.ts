@@ -25,7 +25,7 @@ export function schemaConsumerDeclaration(
     summary: `This tool reads ${title} records from Kafka and prints them as JSON.`,
     // `jackdaw consume` has the other forms.
     options: consoleConsumerDeclaration.options
-      .filter((option) => !/^(output|(key|value)-format|(key-)?message)$/.test(option.name))
+      .filter((option) => !/^(output|format|(key|value)-format|(key-)?message)$/.test(option.name))
       .map((option) => ({
         ...option,
         ...(option.name === 'formatter' ? formatter : changed[option.name]),

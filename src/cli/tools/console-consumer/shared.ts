@@ -17,7 +17,7 @@ import type { RecordSchemas } from './consume.ts'
 import { defaultFormatter } from './declaration.ts'
 
 /** How long a person at a terminal waits for the last commit. Kafka's consumer waits up to 30 s. */
-export const patienceMs = 5000
+export const lastCommitTimeoutMs = 5000
 
 /** The errors of a tool. Scripts get them as events of this logger. */
 export function reportsOf(logger: string) {
@@ -51,7 +51,7 @@ export async function schemasFor(
   tool: string,
   { options, choice, machine }: { options: Options; choice: FormatterChoice; machine: Machine },
 ): Promise<RecordSchemas | null> {
-  const form = options.text('output') ?? 'plain'
+  const form = options.has('format') ? 'format' : (options.text('output') ?? 'plain')
   const registry = options.text('registry')
   const { schemaProperties: properties } = choice
   const isPlain = form === 'plain' && properties === undefined

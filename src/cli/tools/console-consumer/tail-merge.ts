@@ -65,6 +65,12 @@ export class TailMerge {
     return this.#current !== null
   }
 
+  /** Undoes the last `next`. */
+  putBack(): void {
+    this.#heads.push(this.#current!)
+    this.#current = null
+  }
+
   /** Goes on without the awaited partitions, so that one outage doesn't hold back the others. */
   stopWaiting(): void {
     for (const key of this.#awaited.keys()) this.#late.add(key)

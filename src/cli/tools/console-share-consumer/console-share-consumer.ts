@@ -18,9 +18,9 @@ import type { Ending } from '../console-consumer/consume.ts'
 import { collectProperties, onlyGroup } from '../console-consumer/settings.ts'
 import {
   isTimeout,
+  lastCommitTimeoutMs,
   limit,
   makeFormatter,
-  patienceMs,
   printShutdown,
   progressOf,
   reportsOf,
@@ -150,6 +150,6 @@ function reportFailures(results: readonly Acknowledged[], { stderr }: Machine): 
 }
 
 async function close(consumer: ShareConsumer, machine: Machine): Promise<void> {
-  await consumer.close(applies('giveUpEarly', machine) ? { timeoutMs: patienceMs } : {})
+  await consumer.close(applies('giveUpEarly', machine) ? { timeoutMs: lastCommitTimeoutMs } : {})
   consumer.cluster.close()
 }

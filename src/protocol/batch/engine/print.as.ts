@@ -36,6 +36,10 @@ enum Step {
   jsonHeaders,
   keyText,
   valueText,
+  keySize,
+  valueSize,
+  valueSizeBytes,
+  kcatHeaders,
 }
 
 /** In the order of `words` in `printer.ts`. */
@@ -128,6 +132,19 @@ export function printRecords(
         case Step.jsonHeaders:
           out = writeJsonHeaders(out, source + load<i32>(row, 20), load<i32>(row, 16), embedsJson)
           break
+        case Step.keySize:
+          out = writeInteger(out, keySize)
+          break
+        case Step.valueSize:
+          out = writeInteger(out, valueSize)
+          break
+        case Step.valueSizeBytes:
+          store<i32>(out, bswap<i32>(valueSize))
+          out += 4
+          break
+        case Step.kcatHeaders:
+          out = writeKcatHeaders(out, source + load<i32>(row, 20), load<i32>(row, 16), step)
+          break
         case Step.keyText:
           if (isKeyInexact) out = writeString(copy(out, text, textSize), key, key + keySize, false)
           break
@@ -202,6 +219,27 @@ function writeHeaders(
     at += max(size, 0)
   }
   return out
+}
+
+function writeKcatHeaders(start: usize, from: usize, count: i32, nullStep: usize): usize {
+  let out = start
+  for (let i = 0, at = from; i < count; i++) {
+    if (i > 0) store<u8>(out++, comma)
+    at = readSize(at)
+    out = writeCString(out, at, size)
+    store<u8>(out++, 0x3d)
+    at = readSize(at + size)
+    out = size < 0 ? writeStepText(out, nullStep) : writeCString(out, at, size)
+    at += max(size, 0)
+  }
+  return out
+}
+
+/** kcat prints headers with `printf`, which stops at a zero byte. */
+function writeCString(out: usize, from: usize, bytes: i32): usize {
+  let length = 0
+  while (length < bytes && load<u8>(from + length) !== 0) length++
+  return copy(out, from, length)
 }
 
 function writeJsonHeaders(start: usize, from: usize, count: i32, embedsJson: bool): usize {

@@ -28,18 +28,34 @@ const steps = [
   /** If embedding has dropped whitespace: the text, and the exact JSON as a string. */
   'keyText',
   'valueText',
+  /** In decimal, and −1 for null. */
+  'keySize',
+  'valueSize',
+  /** The same as a big-endian int32. */
+  'valueSizeBytes',
+  /** `name=value`, separated by commas. The text stands for null. */
+  'kcatHeaders',
 ] as const
 
 export type Step = readonly [kind: (typeof steps)[number], text?: string | Uint8Array]
+
+/** The steps that a format string can repeat, and whose output has no fixed limit. */
+const repeatable = ['key', 'value', 'kcatHeaders'] as const
 
 /** The steps for each record, in the engine's form. */
 export class Layout {
   readonly bytes: Uint8Array
   readonly embedsJson: boolean
+  /** How often one part of a record is printed, at most. */
+  readonly repeatsMax: number
 
   /** With `embedsJson`, a JSON object or array is printed as JSON instead of a string. */
   constructor(given: readonly Step[], { embedsJson = false } = {}) {
     this.embedsJson = embedsJson
+    this.repeatsMax = Math.max(
+      1,
+      ...repeatable.map((kind) => given.filter(([other]) => other === kind).length),
+    )
     this.bytes = Buffer.concat(
       given.flatMap(([kind, text = '']) => {
         const bytes = Buffer.from(text)
@@ -66,6 +82,8 @@ const windowBytes = 64 * 1024
 const slack = 64
 /** An escape has six bytes, and embedded JSON may be printed a second time. */
 const growthMax = 7
+/** A step has eight bytes, and may print a number of twenty. */
+const stepGrowthMax = 3
 /** More than the numbers and brackets of a record, or of a header, take. */
 const signsMax = 96
 
@@ -137,13 +155,13 @@ class Printer {
     const count = this.#count
     if (count === 0) return
     this.#count = 0
-    const { bytes: steps, embedsJson } = this.#layout
+    const { bytes: steps, embedsJson, repeatsMax } = this.#layout
     const sourceAt = stepsAt + steps.length + slack
     const size = this.#windowEnd - this.#windowStart
     const outAt = sourceAt + size + slack
-    const fixed = (count + this.#headerCount) * (steps.length + signsMax)
+    const fixed = (count + this.#headerCount) * (stepGrowthMax * steps.length + signsMax)
     this.#headerCount = 0
-    this.#reserve(outAt + growthMax * size + fixed + slack)
+    this.#reserve(outAt + Math.max(growthMax, repeatsMax) * size + fixed + slack)
     const end = this.#print(
       stepsAt,
       stepsAt + steps.length,

@@ -5,8 +5,9 @@ import { matchesText } from '../../../../record-json/json-escapes.ts'
 import {
   type Condition,
   ConditionError,
+  compilePattern,
+  type Given,
   parseWhere,
-  regularExpression,
 } from '../../../../record-json/where.ts'
 import type { Options } from '../../../options/options.ts'
 import { parseBoundary } from '../../../time/moment.ts'
@@ -14,8 +15,9 @@ import { parseBoundary } from '../../../time/moment.ts'
 /** The filters of the command line, in the order in which they're tested. */
 export function parseFilters(
   options: Options,
-  { now, random }: { now: number; random: () => number },
+  { random, ...given }: Omit<Given, 'name'> & { random: () => number },
 ): Filter[] {
+  const { now } = given
   const parseEach = (option: Filter['option'], parse: (text: string) => Condition): Filter[] =>
     options
       .all(option)
@@ -25,8 +27,8 @@ export function parseFilters(
     ...(keys.length === 0 ? [] : [{ option: 'key' as const, values: keys, test: matchKeys(keys) }]),
     ...parseTimeFilter(options, 'from', now),
     ...parseTimeFilter(options, 'to', now),
-    ...parseEach('grep', grep),
-    ...parseEach('where', (text) => parseWhere(text, { now, name: '--where' })),
+    ...parseEach('grep', (source) => grep(source, given)),
+    ...parseEach('where', (text) => parseWhere(text, { ...given, name: '--where' })),
     // The sample comes last, so that it is taken from the records that meet the other conditions.
     ...parseEach('sample', (text) => sample(text, random)),
   ]
@@ -61,8 +63,8 @@ export function matchKeys(keys: readonly string[]): Condition {
   }
 }
 
-function grep(source: string): Condition {
-  const pattern = regularExpression(source, `--grep ${source}`)
+function grep(source: string, given: Pick<Given, 'guardPattern'>): Condition {
+  const pattern = compilePattern(source, `--grep ${source}`, given)
   const fits = (part: Uint8Array | null) =>
     part !== null &&
     matchesText(pattern, Buffer.from(part.buffer, part.byteOffset, part.length).toString())

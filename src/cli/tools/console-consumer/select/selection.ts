@@ -22,11 +22,11 @@ export type Selection = {
   readonly until: number | undefined
 }
 
-const rangeOptions = ['from', 'to', 'tail'] as const
+const rangeOptions = ['from', 'to', 'tail', 'latest-per-key'] as const
 
 /** The option with which the read chooses its own start. Such a read never uses a group. */
 export const findOwnStart = (options: Options): ToolOption | undefined =>
-  (['tail', 'from', 'offset'] as const).find((name) => options.has(name))
+  (['tail', 'from', 'offset', 'latest-per-key'] as const).find((name) => options.has(name))
 
 type Given = {
   readonly now: number
@@ -44,11 +44,10 @@ export function parseSelection(
   const hasRange = rangeOptions.some((name) => options.has(name))
   const offset = readGiven(options, 'offset')
   // rpk writes a start and an end as START:end.
-  const stopsAtEnd = options.has('to') || offset?.endsWith(':end') === true
+  const endOption = (['to', 'latest-per-key'] as const).find((name) => options.has(name))
+  const stopsAtEnd = endOption !== undefined || offset?.endsWith(':end') === true
   if (options.has('follow') && stopsAtEnd) {
-    throw refused(
-      `--follow can't be used with ${options.has('to') ? '--to' : `--offset ${offset}`}`,
-    )
+    throw refused(`--follow can't be used with --${endOption ?? `offset ${offset}`}`)
   }
   if (options.has('partition') && options.has('include')) {
     throw refused("--partition can't be used with --include; name one topic")

@@ -1,6 +1,6 @@
 /**
- * Explains a search without a match. The search skips most batches by their bytes, so this tests
- * the newest records again, one comparison at a time.
+ * Explains a search that matches no record, or every record. The search skips most batches by their
+ * bytes, so this tests a sample of the records again, one comparison at a time.
  */
 import { plural } from '../../../base/format.ts'
 import type { Cluster } from '../../../client/cluster.ts'
@@ -9,11 +9,12 @@ import {
   type FilterOption,
   FilterTally,
 } from '../../../inspect/messages/filter-tally.ts'
+import { PatternGuard } from '../../../inspect/messages/pattern-guard.ts'
 import { recordOf } from '../../../inspect/messages/scan.ts'
 import { type MatchEvents, searchMatches } from '../../../inspect/messages/search.ts'
-import type { MessageQuery } from '../../../inspect/messages/types.ts'
-import type { RecordDecoder } from '../../../record-json/record-view.ts'
-import { parseWhere } from '../../../record-json/where.ts'
+import type { MessageFilter, MessageQuery } from '../../../inspect/messages/types.ts'
+import type { RecordDecoder, RecordView } from '../../../record-json/record-view.ts'
+import { type Given as ConditionContext, parseWhere } from '../../../record-json/where.ts'
 import { ConditionError } from '../../../record-json/where-syntax.ts'
 import { type Advice, formatFilters, repeatOptions } from '../../formatters/advice.ts'
 
@@ -35,17 +36,19 @@ interface Given {
   readonly signal: AbortSignal
 }
 
-const toFilter = (text: string, now: number): Filter => ({
+type Context = Omit<ConditionContext, 'name'>
+
+const toFilter = (text: string, context: Context): Filter => ({
   option: 'where',
   values: [text],
-  test: parseWhere(text, { now, name: '--where' }),
+  test: parseWhere(text, { ...context, name: '--where' }),
 })
 
 /** The condition that a search text such as `status=500` may stand for, if it's a valid one. */
-function listMeantFilters(text: string | undefined, now: number): Filter[] {
+function listMeantFilters(text: string | undefined, context: Context): Filter[] {
   if (text === undefined || !/[=<>~]/.test(text)) return []
   try {
-    return [toFilter(text.replace(/^(\$?\.)?/, '$$.'), now)]
+    return [toFilter(text.replace(/^(\$?\.)?/, '$$.'), context)]
   } catch (error) {
     if (error instanceof ConditionError) return []
     throw error
@@ -59,15 +62,16 @@ export async function explainNoMatch(
   { options, decoder, signal }: Given,
 ): Promise<Advice | null> {
   const { topic, since, until } = query
-  const now = cluster.settings.host.clock.now()
-  const filters = (filter.where ?? []).map((text) => toFilter(text, now))
-  const tally = new FilterTally(filters, now)
-  const meant = listMeantFilters(filter.text, now)
+  const { guard, context, filters, tally } = createTally(cluster, filter)
+  const meant = listMeantFilters(filter.text, context)
+  const isMeant = (record: RecordView) => meant.some(({ test }) => test(record))
   let isMeantFound = false
   const onMatches: MatchEvents['onMatches'] = async (matches) => {
     for (const match of matches) {
       const record = await decoder.decode(recordOf(topic, match))
-      if (tally.accepts(record)) isMeantFound ||= meant.some(({ test }) => test(record))
+      if (await guard.test(tally.accepts, record, signal)) {
+        isMeantFound ||= (await guard.test(isMeant, record, signal)) === true
+      }
     }
   }
   const limit = filters.length + meant.length === 0 ? 1 : sampledRecords
@@ -116,7 +120,7 @@ export async function explainNoMatch(
   }
   const diagnosis = tally.diagnose()
   if (diagnosis === null) return null
-  const records = `${why === 'limit' ? 'the newest ' : ''}${plural(tally.rejected, 'record')}`
+  const records = `${why === 'limit' ? 'the newest ' : ''}${plural(tally.tested, 'record')}`
   const [first, ...others] = diagnosis.reasons
   return {
     reasons: [`checked each condition on ${records}, and ${first}`, ...others],
@@ -125,4 +129,34 @@ export async function explainNoMatch(
         ? { purpose: 'To see the newest records', words: buildFind([...period, '--limit', '5']) }
         : { purpose: 'To search with that', words: buildSearch(diagnosis.corrected, period) },
   }
+}
+
+/**
+ * Names the comparisons that make no difference to a sample of the records. Null if each of them
+ * does.
+ */
+export async function explainAllMatch(
+  cluster: Cluster,
+  { filter = {}, ...query }: MessageQuery,
+  { decoder, signal }: Omit<Given, 'options'>,
+): Promise<Advice | null> {
+  const { guard, tally } = createTally(cluster, filter)
+  const onMatches: MatchEvents['onMatches'] = async (matches) => {
+    for (const match of matches) {
+      await guard.test(tally.accepts, await decoder.decode(recordOf(query.topic, match)), signal)
+    }
+  }
+  const sample = { ...query, limit: sampledRecords, allowsUnorderedTimes: true }
+  const { why } = await searchMatches(cluster, sample, { onMatches, signal })
+  const reason = why === 'stopped' ? null : tally.describeIneffective()
+  if (reason === null) return null
+  return { reasons: [`checked each condition on ${plural(tally.tested, 'record')}, and ${reason}`] }
+}
+
+function createTally(cluster: Cluster, { where = [] }: MessageFilter) {
+  const { clock } = cluster.settings.host
+  const guard = new PatternGuard(clock)
+  const context = { now: clock.now(), guardPattern: guard.guardPattern }
+  const filters = where.map((text) => toFilter(text, context))
+  return { guard, context, filters, tally: new FilterTally(filters, context) }
 }
