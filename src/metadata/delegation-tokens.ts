@@ -55,7 +55,8 @@ export function createToken(
   }
   const secret = secretOf(step)
   const isForeign = renewers.some(({ principalType }) => principalType !== anonymous.type)
-  const error = unavailable(step) ?? (isForeign ? 'INVALID_PRINCIPAL_TYPE' : null)
+  const lacksType = !!ownerPrincipalName && ownerPrincipalType === null
+  const error = unavailable(step) ?? (isForeign || lacksType ? 'INVALID_PRINCIPAL_TYPE' : null)
   if (error !== null || secret === null) {
     return { ...principals, ...noToken, errorCode: code(error ?? disabled) }
   }

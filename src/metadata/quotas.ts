@@ -21,7 +21,7 @@ const ipKeys = { connection_creation_rate: 'int' } as const
 /** An address or a name. The core cannot check whether the name exists. */
 const hostPattern = /^[a-z0-9:.%_-]+$/i
 
-/** The maximum of each type, and Kafka's name for the type. A double can be anything, even NaN. */
+/** The maximum of each type, and Kafka's name for the type. A double has no maximum. */
 const limits = {
   int: { largest: 2 ** 31 - 1, words: 'an INT' },
   long: { largest: 2 ** 63, words: 'a LONG' },
@@ -104,9 +104,12 @@ function checkValue(entity: Entry['entity'], key: string, value: number): void {
   if (!Object.hasOwn(keys, key)) refuse('INVALID_REQUEST', `Invalid configuration key ${key}`)
   if (value <= 0) refuse('INVALID_REQUEST', `Quota ${key} must be greater than 0`)
   const limit = limits[keys[key]!]
-  if (limit === null) return
-  if (value > limit.largest) {
+  if (limit !== null && value > limit.largest) {
     refuse('INVALID_REQUEST', `Proposed value for ${key} is too large for ${limit.words}.`)
   }
-  if (value % 1 > 1e-6) refuse('INVALID_REQUEST', `${key} cannot be a fractional value.`)
+  // Kafka checks this from 4.4 on.
+  if (!Number.isFinite(value)) refuse('INVALID_REQUEST', `Quota ${key} must be a finite number`)
+  if (limit !== null && value % 1 > 1e-6) {
+    refuse('INVALID_REQUEST', `${key} cannot be a fractional value.`)
+  }
 }

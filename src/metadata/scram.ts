@@ -82,6 +82,9 @@ function upsertion(wanted: Upsertion): MetadataRecord {
   const { digest, iterationsMin } = check(name, mechanism)
   if (iterations < iterationsMin) refuse('UNACCEPTABLE_CREDENTIAL', 'Too few iterations')
   if (iterations > iterationsMax) refuse('UNACCEPTABLE_CREDENTIAL', 'Too many iterations')
+  if (saltedPassword.length === 0) {
+    refuse('UNACCEPTABLE_CREDENTIAL', 'Salted password must not be empty')
+  }
   const { storedKey, serverKey } = scramKeys(digest, saltedPassword)
   const credential = { name, mechanism, salt, storedKey, serverKey, iterations }
   return record('userScramCredential', 0, credential)

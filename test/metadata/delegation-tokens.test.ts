@@ -118,6 +118,11 @@ test('a renewer must be a user', () => {
   expect(errorName(create({ renewers }).errorCode)).toBe('INVALID_PRINCIPAL_TYPE')
 })
 
+test('an owner with a name must have a type', () => {
+  const { errorCode } = create({ ownerPrincipalType: null, ownerPrincipalName: 'bob' })
+  expect(errorName(errorCode)).toBe('INVALID_PRINCIPAL_TYPE')
+})
+
 test('all requests fail without delegation.token.secret.key', () => {
   cluster = new Cluster()
   for (const { errorCode } of [create(), renew('ann', new Uint8Array(64))]) {

@@ -153,14 +153,22 @@ test.each([
 })
 
 test.each([
-  ['producer_byte_rate', Number.NaN, 'Java finds NaN neither too small nor too large'],
   ['producer_byte_rate', 2 ** 63, 'the largest long as a double'],
   ['producer_byte_rate', 1.0000001, 'it is almost a whole number'],
-  ['request_percentage', Number.POSITIVE_INFINITY, 'a double has no limit'],
+  ['request_percentage', 1e300, 'a double has no limit'],
 ])('the controller accepts a quota %s of %d: %s', (key, value) => {
   const cluster = new Cluster()
   expect(quota(cluster, [alice], key, value)).toEqual(['NONE', null])
   expect(findQuotas(cluster.image, [], false)[0]!.values).toEqual([{ key, value }])
+})
+
+test.each([
+  ['producer_byte_rate', Number.NaN],
+  ['request_percentage', Number.NaN],
+  ['request_percentage', Number.POSITIVE_INFINITY],
+])('the controller refuses a quota %s of %d', (key, value) => {
+  const refusal = ['INVALID_REQUEST', `Quota ${key} must be a finite number`]
+  expect(quota(new Cluster(), [alice], key, value)).toEqual(refusal)
 })
 
 test('a request with the same entity twice applies the first change and returns an error for the second', () => {

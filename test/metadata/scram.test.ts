@@ -54,6 +54,11 @@ test.each<{ changes: Changes; error: string; message: string }>([
     message: 'A user credential cannot be altered twice in the same request',
   },
   {
+    changes: { upsertions: [{ ...alice, saltedPassword: Buffer.alloc(0) }] },
+    error: 'UNACCEPTABLE_CREDENTIAL',
+    message: 'Salted password must not be empty',
+  },
+  {
     changes: { upsertions: [{ ...alice, iterations: 4095 }, alice] },
     error: 'UNACCEPTABLE_CREDENTIAL',
     message: 'Too few iterations',

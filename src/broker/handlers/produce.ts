@@ -1,3 +1,4 @@
+import { assert } from '../../base/assert.ts'
 import { produce } from '../../protocol/apis/produce.ts'
 import {
   headerSize,
@@ -43,6 +44,7 @@ export default handler(produce, (broker, request, call) => {
   const responses: TopicResponse<PartitionResponse | Promise<PartitionResponse>>[] = []
   // Transactional batches need the transactional id. Without it, Kafka refuses the whole request.
   const lacksId = request.transactionalId === null && request.topicData.some(hasTransactional)
+  if (!lacksId) ensureRecords(broker, request, call)
   for (const { name, topicId, partitionData } of request.topicData) {
     if (partitionData.length === 0) continue
     const topic = requestedTopic(broker.image, { name, topicId }, call.apiVersion >= idsSince)
@@ -59,6 +61,18 @@ export default handler(produce, (broker, request, call) => {
   const respond = responder(broker, request.acks, call)
   return pending ? settle(responses).then(respond) : respond(responses as SettledResponse[])
 })
+
+/** Null records close the connection. No partition is written, since the client gets no result. */
+function ensureRecords({ image }: Broker, request: ProduceRequest, { apiVersion }: Call): void {
+  for (const topic of request.topicData) {
+    for (const { index, records } of topic.partitionData) {
+      if (records !== null) continue
+      const name = requestedTopic(image, topic, apiVersion >= idsSince)
+      if (name === null || image.topicsByName.get(name)?.partitions[index] === undefined) continue
+      throw new CloseConnection(`${refusalPrefixes.noRecords}${name}-${index}`)
+    }
+  }
+}
 
 /**
  * A separate function, so that its closure does not keep the request's batches in memory while
@@ -105,7 +119,7 @@ function append(
   if (topic === null) return produceError(index, 'UNKNOWN_TOPIC_ID')
   const known = broker.image.topicsByName.get(topic)?.partitions[index]
   if (known === undefined) return produceError(index, 'UNKNOWN_TOPIC_OR_PARTITION')
-  if (records === null) throw new CloseConnection(`${refusalPrefixes.noRecords}${topic}-${index}`)
+  assert(records !== null, 'ensureRecords has checked every known partition')
   const { acks } = request
   if (acks !== 0 && acks !== 1 && acks !== -1) return produceError(index, 'INVALID_REQUIRED_ACKS')
   if (isInternalTopic(topic) && call.clientId !== adminClient) {

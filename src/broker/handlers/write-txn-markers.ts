@@ -1,5 +1,6 @@
 import { writeTxnMarkers } from '../../protocol/apis/write-txn-markers.ts'
 import { code } from '../../protocol/errors.ts'
+import { noProducerId } from '../../transactions/state.ts'
 import { handler } from './handler.ts'
 
 export default handler(writeTxnMarkers, async ({ transactions }, request) => ({
@@ -11,6 +12,10 @@ export default handler(writeTxnMarkers, async ({ transactions }, request) => ({
           name,
           partitions: await Promise.all(
             partitionIndexes.map(async (partitionIndex) => {
+              // A marker ends the transaction of one producer.
+              if (marker.producerId === noProducerId) {
+                return { partitionIndex, errorCode: code('INVALID_REQUEST') }
+              }
               const at = { topic: name, partition: partitionIndex }
               const error = await transactions.writeMarker(
                 { ...marker, commit: transactionResult },
