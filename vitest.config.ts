@@ -17,7 +17,7 @@ class WaitingFirst extends BaseSequencer {
 
 /** Tests that run dist/, simulate failures or take several seconds: the quick level omits them. */
 const thorough = [
-  'test/broker/tls.test.ts',
+  'test/broker/{tls,unauthorized-requests}.test.ts',
   'test/chaos/**/*.test.ts',
   'test/cli/{connect/tls,powershell}.test.ts',
   'test/client/{enlarged-batches,group}.test.ts',

@@ -497,9 +497,8 @@ export class BrokerNode implements Broker {
   #authorize(): Authorize | undefined {
     const { authorizer, settings } = this
     if (authorizer === null) return undefined
-    return async (client, api, request, submit) => {
+    return async (client, { api, request, image }, submit) => {
       const access = authorizer.accessOf(client)
-      const { image } = this.quorum
       const asked = { request, access, apiVersion: client.apiVersion, image, settings }
       return authorizeAndHandle(api, { ...asked, isFromQuorum: false }, submit)
     }

@@ -74,6 +74,12 @@ interface Resource {
   readonly resourceName: string
 }
 
+/** Why a resource is invalid, whatever the client's rights. */
+export const configReasons = {
+  repeated: 'Each resource must appear at most once.',
+  unknownType: (resourceType: number): string => `Unknown resource type ${resourceType}`,
+} as const
+
 function alterEach<R extends Resource>(
   step: Step,
   { resources, validateOnly }: { resources: readonly R[]; validateOnly: boolean },
@@ -84,11 +90,11 @@ function alterEach<R extends Resource>(
     const { resourceType, resourceName } = resource
     const answered = attempt(() => {
       if (keys.indexOf(keys[i]!) !== keys.lastIndexOf(keys[i]!)) {
-        refuse('INVALID_REQUEST', 'Each resource must appear at most once.')
+        refuse('INVALID_REQUEST', configReasons.repeated)
       }
       const kind = kinds.find((each) => resourceTypes[each] === resourceType)
       if (kind === undefined) {
-        return refuse('INVALID_REQUEST', `Unknown resource type ${resourceType}`)
+        return refuse('INVALID_REQUEST', configReasons.unknownType(resourceType))
       }
       checkName(kind, resourceName)
       const made = change(kind, resource)

@@ -11,7 +11,7 @@ import {
   manualInSync,
 } from './assignments.ts'
 import { addRecord, type Step } from './controller-state.ts'
-import { batchFault, recordsMax } from './create-topics.ts'
+import { batchFault, duplicateName, recordsMax } from './create-topics.ts'
 import { attempt, fault, refuse } from './faults.ts'
 import { type MutationQuota, mutationQuota } from './mutation-quota.ts'
 import type { MetadataRecord } from './records.ts'
@@ -37,9 +37,7 @@ export function extendTopics(
   const results = request.topics
     .filter(({ name }) => !twice.has(name))
     .map((topic) => ({ name: topic.name, ...attempt(() => extendTopic(step, topic, made, quota)) }))
-  for (const name of twice) {
-    results.push({ name, ...fault('INVALID_REQUEST', 'Duplicate topic name.') })
-  }
+  for (const name of twice) results.push({ name, ...duplicateName })
   if (!request.validateOnly) for (const each of made) addRecord(step, each)
   return { throttleTimeMs: quota.throttleMs, results }
 }

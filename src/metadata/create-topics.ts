@@ -17,7 +17,7 @@ import {
   manualInSync,
 } from './assignments.ts'
 import { addRecord, brokerConfigs, type Step } from './controller-state.ts'
-import { attempt, fault, refuse } from './faults.ts'
+import { attempt, type Fault, fault, refuse } from './faults.ts'
 import type { MetadataImage } from './image.ts'
 import { type MutationQuota, mutationQuota } from './mutation-quota.ts'
 import { type MetadataRecord, record } from './records.ts'
@@ -32,6 +32,15 @@ const quotaErrorSince = 6
 /** As in Apache Kafka. With more, one batch of the log would be too large to be read at once. */
 export const recordsMax = 10_000
 export const batchFault = 'Unable to perform excessively large batch operation.'
+
+export const duplicateName: Fault = fault('INVALID_REQUEST', 'Duplicate topic name.')
+
+/** Why no client can create this topic with this request, or null. */
+export function findCreationFault(name: string, repeatedNames: ReadonlySet<string>): Fault | null {
+  if (repeatedNames.has(name)) return duplicateName
+  if (name !== metadataTopic) return null
+  return fault('INVALID_REQUEST', `Creation of internal topic ${metadataTopic} is prohibited.`)
+}
 
 export function makeTopics(step: Step, request: Request): SentResponseOf<typeof createTopics> {
   const names = request.topics.map(({ name }) => name)
@@ -60,11 +69,8 @@ export function makeTopics(step: Step, request: Request): SentResponseOf<typeof 
     return result ?? { name: topic.name, ...refused }
   })
   if (made.length > recordsMax) return noneOf(batchFault)
-  for (const name of twice)
-    topics.push({ name, ...fault('INVALID_REQUEST', 'Duplicate topic name.') })
-  if (names.includes(metadataTopic) && !twice.has(metadataTopic)) {
-    const message = `Creation of internal topic ${metadataTopic} is prohibited.`
-    topics.push({ name: metadataTopic, ...fault('INVALID_REQUEST', message) })
+  for (const name of new Set([...twice, ...names.filter((name) => name === metadataTopic)])) {
+    topics.push({ name, ...findCreationFault(name, twice)! })
   }
   if (!request.validateOnly) for (const each of made) addRecord(step, each)
   return { throttleTimeMs: quota.throttleMs, topics }

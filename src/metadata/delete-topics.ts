@@ -11,7 +11,8 @@ type Request = RequestOf<typeof deleteTopics>
 type Response = SentResponseOf<typeof deleteTopics>
 type Answer = Response['responses'][number]
 
-interface Requested {
+/** One distinct entry of a request. */
+export interface Deletion {
   readonly name: string | null
   readonly topicId: string
   /** How often the request names it. */
@@ -22,7 +23,7 @@ interface Requested {
 const quotaErrorSince = 5
 
 export function removeTopics(step: Step, request: Request): Response {
-  const requested = distinct(request)
+  const requested = listDeletions(request)
   if (!brokerConfigs(step).get('delete.topic.enable')) {
     return answerOf(requested.map((each) => refusal(each, fault('TOPIC_DELETION_DISABLED'))))
   }
@@ -35,9 +36,9 @@ export function removeTopics(step: Step, request: Request): Response {
   return { throttleTimeMs: quota.throttleMs, responses: answers }
 }
 
-function distinct({ topics, topicNames }: Request): Requested[] {
+export function listDeletions({ topics, topicNames }: Request): Deletion[] {
   const named = topicNames.map((name) => ({ name, topicId: zeroUuid }))
-  const found = new Map<string, Requested>()
+  const found = new Map<string, Deletion>()
   for (const { name, topicId } of [...topics, ...named]) {
     const key = JSON.stringify([name, topicId])
     const known = found.get(key)
@@ -55,8 +56,8 @@ interface Others {
 }
 
 /** One result, or none if another entry of the request names the same topic and has the result. */
-function removeTopic(step: Step, requested: Requested, { ids, names, quota }: Others): Answer[] {
-  const refused = formFault(requested)
+function removeTopic(step: Step, requested: Deletion, { ids, names, quota }: Others): Answer[] {
+  const refused = findDeletionFault(requested)
   if (refused !== null) return [refusal(requested, refused)]
   const { topicsByName, topicsById } = step.image
   const byName = requested.name !== null
@@ -76,7 +77,7 @@ function removeTopic(step: Step, requested: Requested, { ids, names, quota }: Ot
   return [{ name, topicId, ...noFault }]
 }
 
-function formFault({ name, topicId, times }: Requested): Fault | null {
+export function findDeletionFault({ name, topicId, times }: Deletion): Fault | null {
   const invalid = (message: string) => fault('INVALID_REQUEST', message)
   if (name === null && topicId === zeroUuid) {
     return invalid('Neither topic name nor id were specified.')
@@ -88,6 +89,6 @@ function formFault({ name, topicId, times }: Requested): Fault | null {
   return invalid(name === null ? 'Duplicate topic id.' : 'Duplicate topic name.')
 }
 
-const refusal = ({ name, topicId }: Requested, why: Fault): Answer => ({ name, topicId, ...why })
+const refusal = ({ name, topicId }: Deletion, why: Fault): Answer => ({ name, topicId, ...why })
 
 const answerOf = (responses: Response['responses']): Response => ({ throttleTimeMs: 0, responses })

@@ -33,7 +33,7 @@ export interface Requester {
 
 /**
  * The type of the principal in an envelope for a request of the cluster's own nodes or of its
- * owner. No client can log in with it.
+ * owner.
  */
 export const ownerType = 'Owner'
 

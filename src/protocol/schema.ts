@@ -201,6 +201,11 @@ export type ResponseOf<A> = A extends Api<infer _, infer Res> ? Value<Res> : nev
 export type SentRequestOf<A> = A extends Api<infer Req, infer _> ? Sent<Req> : never
 export type SentResponseOf<A> = A extends Api<infer _, infer Res> ? Sent<Res> : never
 
+const firstOwnApiKey = 30_000
+
+/** Whether Kafka lacks this API. Only the cluster's owner may use it, over the unix socket. */
+export const isOwnApi = ({ key }: AnyApi): boolean => key >= firstOwnApiKey
+
 export interface ApiDeclaration<Req extends Shape, Res extends Shape> {
   key: number
   name: string

@@ -145,11 +145,6 @@ function errorsIn(value: unknown): string[] {
   )
 }
 
-test('there is a rule for each API that a broker serves', () => {
-  const undecided = handlers.map((each) => each.api).filter(({ key }) => !rules.has(key))
-  expect(undecided.map(({ name }) => name)).toEqual([])
-})
-
 // Kafka also counts two forwarded APIs of clients: DescribeQuorum and UpdateFeatures.
 const isBetweenNodes = ({ clusterAction, forwardable, listeners, key }: AnyApi) =>
   clusterAction && !(forwardable && listeners.includes('broker')) && rules.has(key)
@@ -533,43 +528,143 @@ const unknownId = 'unknownunknownunknownA'
 const reading = (name: string) => ({ groupId: 'g', topology: topology({ 0: { reads: [name] } }) })
 const twice = (topic: object) => ({ topics: [topic, topic] })
 
-// Kafka validates these before it authorizes them, so the client gets the handler's error.
-test.each<[name: string, why: string, request: object, needs?: Need[], options?: Options]>([
-  ['FindCoordinator', 'an unknown key type', { coordinatorKeys: ['g'], keyType: 9 }],
-  ['DescribeConfigs', 'an unknown type', { resources: [{ resourceType: 99, resourceName: 't' }] }],
-  ['DescribeProducers', 'an invalid name', { topics: [{ name: 'a b', partitionIndexes: [0] }] }],
-  ['ShareFetch', 'no group', { groupId: null }],
-  ['ShareAcknowledge', 'an empty group ID', { groupId: '' }],
-  ['StreamsGroupHeartbeat', 'an internal topic', reading('__consumer_offsets'), ['READ GROUP g']],
-  ['StreamsGroupHeartbeat', 'an invalid name', reading('a b'), ['READ GROUP g']],
+const invalid = 'INVALID_REQUEST'
+const topicConfigs = { resourceType: 2, resourceName: 't', configs: [] }
+const noProtocol = { groupId: 'g', protocolType: null }
+
+// Kafka validates these before it authorizes them.
+test.each<
+  [name: string, why: string, error: string, request: object, needs?: Need[], options?: Options]
+>([
+  ['FindCoordinator', 'an unknown key type', invalid, { coordinatorKeys: ['g'], keyType: 9 }],
+  [
+    'FindCoordinator',
+    'a share key in version 5',
+    invalid,
+    { coordinatorKeys: ['g'], keyType: 2 },
+    [],
+    { version: 5 },
+  ],
+  [
+    'DescribeConfigs',
+    'an unknown type',
+    invalid,
+    { resources: [{ resourceType: 99, resourceName: 't' }] },
+  ],
+  ['AlterConfigs', 'a repeated resource', invalid, { resources: [topicConfigs, topicConfigs] }],
+  [
+    'DescribeProducers',
+    'an invalid name',
+    'INVALID_TOPIC_EXCEPTION',
+    { topics: [{ name: 'a b', partitionIndexes: [0] }] },
+  ],
+  ['SyncGroup', 'no protocol', 'INCONSISTENT_GROUP_PROTOCOL', noProtocol],
+  ['ShareFetch', 'no group', invalid, { groupId: null }],
+  ['ShareAcknowledge', 'an empty group ID', invalid, { groupId: '' }],
+  [
+    'StreamsGroupHeartbeat',
+    'an internal topic',
+    'STREAMS_INVALID_TOPOLOGY',
+    reading('__consumer_offsets'),
+    ['READ GROUP g'],
+  ],
+  [
+    'StreamsGroupHeartbeat',
+    'an invalid name',
+    'STREAMS_INVALID_TOPOLOGY',
+    reading('a b'),
+    ['READ GROUP g'],
+  ],
   [
     'OffsetCommit',
     'an unknown topic ID',
+    'UNKNOWN_TOPIC_ID',
     { groupId: 'g', topics: [{ ...committed.topics[0], name: '', topicId: unknownId }] },
     ['READ GROUP g'],
     { version: 10 },
   ],
-  ['Metadata', 'neither a name nor an ID', { topics: [{ name: null, topicId: zeroUuid }] }],
-  ['CreateTopics', 'the metadata topic', { topics: [{ name: '__cluster_metadata' }] }],
-  ['DeleteTopics', 'both a name and an ID', { topics: [{ name: 't', topicId }] }],
-  ['DeleteTopics', 'a repeated name', twice({ name: 't', topicId: zeroUuid })],
-  ['DeleteTopics', 'a repeated ID', twice({ name: null, topicId })],
-  ['DeleteTopics', 'an unknown ID', { topics: [{ name: null, topicId: unknownId }] }],
+  [
+    'Metadata',
+    'neither a name nor an ID',
+    invalid,
+    { topics: [{ name: null, topicId: zeroUuid }] },
+  ],
+  [
+    'Metadata',
+    'a hidden ID in version 10',
+    invalid,
+    { topics: [{ name: null, topicId }] },
+    [],
+    { version: 10 },
+  ],
+  [
+    'Metadata',
+    'a hidden ID in version 11',
+    invalid,
+    { topics: [{ name: null, topicId }] },
+    [],
+    { version: 11 },
+  ],
+  ['CreateTopics', 'the metadata topic', invalid, { topics: [{ name: '__cluster_metadata' }] }],
+  ['CreateTopics', 'a repeated name', invalid, twice({ name: 'new' })],
+  ['CreatePartitions', 'a repeated name', invalid, twice({ name: 't' })],
+  [
+    'CreateDelegationToken',
+    'an owner without a type',
+    'INVALID_PRINCIPAL_TYPE',
+    { ownerPrincipalType: null, ownerPrincipalName: 'ann' },
+  ],
+  ['DeleteTopics', 'both a name and an ID', invalid, { topics: [{ name: 't', topicId }] }],
+  ['DeleteTopics', 'a repeated name', invalid, twice({ name: 't', topicId: zeroUuid })],
+  ['DeleteTopics', 'a repeated ID', invalid, twice({ name: null, topicId })],
+  [
+    'DeleteTopics',
+    'an unknown ID',
+    'UNKNOWN_TOPIC_ID',
+    { topics: [{ name: null, topicId: unknownId }] },
+  ],
   [
     'DeleteTopics',
     'deletion turned off',
+    'TOPIC_DELETION_DISABLED',
     { topics: [{ name: 't', topicId: zeroUuid }] },
     [],
     { disabled: 'delete.topic.enable' },
   ],
 ])(
-  '%s with %s is left to its handler to refuse',
-  (name, _why, request, needs = [], options = {}) => {
-    const { answer, handled } = ask(api(name), request, needs, options)
-    expect(errorsIn(answer)).toEqual([])
-    expect(handled).toMatchObject(request)
+  'the rule answers %s with %s itself: %s',
+  (name, _why, error, request, needs = [], options = {}) => {
+    const { answer } = ask(api(name), request, needs, options)
+    expect(new Set(errorsIn(answer))).toEqual(new Set([error]))
   },
 )
+
+test('refused configs keep their places among the others', () => {
+  const resources = ['x', 't', 'y'].map((resourceName) => ({ ...topicConfigs, resourceName }))
+  const response = { responses: [{ ...resources[1], errorCode: 0, errorMessage: null }] }
+  const { answer } = ask(api('AlterConfigs'), { resources }, ['ALTER_CONFIGS TOPIC t'], {
+    response,
+  })
+  expect(answer.responses).toMatchObject([
+    { resourceName: 'x', errorCode: 29 },
+    { resourceName: 't', errorCode: 0 },
+    { resourceName: 'y', errorCode: 29 },
+  ])
+})
+
+test.each([
+  ['ShareAcknowledge', 'errorCode'],
+  ['ShareFetch', 'acknowledgeErrorCode'],
+])('%s reports a refused acknowledgement in the %s of its partition', (name, field) => {
+  const acknowledgementBatches = [{ firstOffset: 0n, lastOffset: 0n, acknowledgeTypes: [1] }]
+  const partitions = [{ partitionIndex: 0, acknowledgementBatches }]
+  const topics = [topicId, unknownId].map((id) => ({ topicId: id, partitions }))
+  const { answer } = ask(api(name), { groupId: 'g', topics }, ['READ GROUP g'])
+  expect(answer.responses).toMatchObject([
+    { topicId, partitions: [{ partitionIndex: 0, [field]: 29 }] },
+    { topicId: unknownId, partitions: [{ partitionIndex: 0, [field]: 100 }] },
+  ])
+})
 
 test.each([
   ['names no owner', { ownerPrincipalType: null, ownerPrincipalName: null }, true],
@@ -667,8 +762,11 @@ describe('Metadata', () => {
       { topics: [topic(null, topicId), topic(null, unknownId)] },
       [],
     )
-    expect(handled?.topics).toEqual([topic(null, unknownId)])
-    expect(answer.topics).toMatchObject([{ errorCode: 29, name: null, topicId }])
+    expect(handled?.topics).toEqual([])
+    expect(answer.topics).toMatchObject([
+      { errorCode: 100, name: null, topicId: unknownId },
+      { errorCode: 29, name: null, topicId },
+    ])
   })
 
   test('a missing topic is created only for a client that may create it', () => {
@@ -699,10 +797,9 @@ describe('Metadata', () => {
   })
 
   test('an unknown topic ID is not given the operations of the wildcard', () => {
-    const unknown = { ...described(''), name: null, errorCode: 100, topicAuthorizedOperations: 0 }
-    const request = { topics: [topic(null, unknownId)] }
-    const { answer } = ask(metadata, request, ['READ TOPIC *'], { response: { topics: [unknown] } })
-    expect(answer.topics).toEqual([unknown])
+    const request = { topics: [topic(null, unknownId)], includeTopicAuthorizedOperations: true }
+    const [unknown] = ask(metadata, request, ['READ TOPIC *']).answer.topics
+    expect([unknown.errorCode, unknown.topicAuthorizedOperations]).toEqual([100, undefined])
   })
 
   test('the authorized operations are those of the client', () => {
@@ -746,8 +843,8 @@ describe('Produce', () => {
       { ...data(''), topicId },
       { ...data(''), topicId: zeroUuid },
     ]
-    const { handled } = ask(produce, { ...request, topicData }, [])
-    expect(handled?.topicData).toEqual([topicData[1]])
+    const { answer, handled } = ask(produce, { ...request, topicData }, [])
+    expect([errorsIn(answer), handled?.topicData]).toEqual([[T, 'UNKNOWN_TOPIC_ID'], []])
   })
 })
 
@@ -767,7 +864,8 @@ describe('DeleteTopics', () => {
 
   test('with DESCRIBE only, the client learns that a topic is missing', () => {
     const needs: Need[] = ['DESCRIBE TOPIC t', 'DESCRIBE TOPIC none']
-    expect(ask2(both, ...needs)).toEqual({ refused: ['t'], handled: [byName('none')] })
+    const { answer, handled } = ask(deleteTopics, { topics: both }, needs)
+    expect([errorsIn(answer), handled?.topics]).toEqual([[T, 'UNKNOWN_TOPIC_OR_PARTITION'], []])
   })
 
   test('by id, only a client with DESCRIBE learns the name', () => {

@@ -7,7 +7,7 @@ import { shareGroupHeartbeat } from '../../protocol/apis/share-group-heartbeat.t
 import { streamsGroupDescribe } from '../../protocol/apis/streams-group-describe.ts'
 import { streamsGroupHeartbeat } from '../../protocol/apis/streams-group-heartbeat.ts'
 import { code } from '../../protocol/errors.ts'
-import type { AnyApi } from '../../protocol/schema.ts'
+import { type AnyApi, isOwnApi } from '../../protocol/schema.ts'
 import { errorResponse } from '../faults/error-response.ts'
 import { type GroupProtocol, isProtocolEnabled } from '../groups/protocols.ts'
 import type { AnyAsked } from './rule.ts'
@@ -31,6 +31,8 @@ export function authorizeAndHandle(
   handle: (request: any) => any,
   // biome-ignore lint/suspicious/noExplicitAny: requests and responses of any API
 ): any {
+  // The owner's requests are not authorized, so this one is another client's.
+  if (isOwnApi(api)) return errorResponse(api, {}, code('CLUSTER_AUTHORIZATION_FAILED'))
   const protocol = protocols.get(api.key)
   if (protocol !== undefined && !isProtocolEnabled(asked, protocol)) {
     return errorResponse(api, asked.request, code('UNSUPPORTED_VERSION'))

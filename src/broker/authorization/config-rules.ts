@@ -1,9 +1,14 @@
 /** Who may see and change configurations, by the type of their resource. */
+import { repeated } from '../../base/repeated.ts'
+import { configReasons } from '../../metadata/alter-configs.ts'
+import type { Access } from '../../metadata/authorizer.ts'
+import { fault } from '../../metadata/faults.ts'
 import { type AclOperation, type AclResourceType, clusterResource } from '../../protocol/acls.ts'
+import { describeConfigs } from '../../protocol/apis/describe-configs.ts'
+import { incrementalAlterConfigs } from '../../protocol/apis/incremental-alter-configs.ts'
 import { resourceTypes } from '../../protocol/configs/resource-types.ts'
-import { errorTexts } from '../../protocol/error-texts.ts'
-import { code, type ErrorName } from '../../protocol/errors.ts'
-import { type Asked, errorFor } from './rule.ts'
+import type { ErrorName } from '../../protocol/errors.ts'
+import { errorFor, forEach, type Rule } from './rule.ts'
 
 interface Resource {
   readonly resourceType: number
@@ -19,22 +24,49 @@ const aclTypes: ReadonlyMap<number, AclResourceType> = new Map<number, AclResour
   [resourceTypes.clientMetrics, 'CLUSTER'],
 ])
 
-const errorOf =
-  (operation: AclOperation) =>
-  ({ resourceType, resourceName }: Resource, { access }: Pick<Asked<unknown>, 'access'>) => {
-    const type = aclTypes.get(resourceType)
-    // The handler refuses an unknown type.
-    if (type === undefined) return null
-    const name = type === 'CLUSTER' ? clusterResource : resourceName
-    return access.allows(operation, type, name) ? null : errorFor[type]
-  }
+function findError(
+  access: Access,
+  operation: AclOperation,
+  { resourceType, resourceName }: Resource,
+): ErrorName | null {
+  const type = aclTypes.get(resourceType)
+  if (type === undefined) return 'INVALID_REQUEST'
+  const name = type === 'CLUSTER' ? clusterResource : resourceName
+  return access.allows(operation, type, name) ? null : errorFor[type]
+}
 
-export const describableResource = errorOf('DESCRIBE_CONFIGS')
-export const alterableResource = errorOf('ALTER_CONFIGS')
-
-export const refusedResource = ({ resourceType, resourceName }: Resource, error: ErrorName) => ({
+const refuse = ({ resourceType, resourceName }: Resource, error: ErrorName, message?: string) => ({
   resourceType,
   resourceName,
-  errorCode: code(error),
-  errorMessage: errorTexts[error],
+  ...fault(error, message),
 })
+
+export const mayDescribeConfigs: Rule<typeof describeConfigs> = forEach(
+  describeConfigs,
+  { list: 'resources', results: 'results' },
+  {
+    errorOf: (resource, { access }) => findError(access, 'DESCRIBE_CONFIGS', resource),
+    refused: (resource, error) => ({ ...refuse(resource, error), configs: [] }),
+  },
+)
+
+const toKey = ({ resourceType, resourceName }: Resource): string =>
+  `${resourceType} ${resourceName}`
+
+/** AlterConfigs has the same fields for its resources and results. */
+export const mayAlterConfigs: Rule<typeof incrementalAlterConfigs> = (asked) => {
+  const repeatedKeys = repeated(asked.request.resources.map(toKey))
+  const isRepeated = (resource: Resource) => repeatedKeys.has(toKey(resource))
+  const explainInvalid = (resource: Resource) =>
+    isRepeated(resource) ? configReasons.repeated : configReasons.unknownType(resource.resourceType)
+  return forEach(
+    incrementalAlterConfigs,
+    { list: 'resources', results: 'responses', position: 'in-place' },
+    {
+      errorOf: (resource, { access }) =>
+        isRepeated(resource) ? 'INVALID_REQUEST' : findError(access, 'ALTER_CONFIGS', resource),
+      refused: (resource, error) =>
+        refuse(resource, error, error === 'INVALID_REQUEST' ? explainInvalid(resource) : undefined),
+    },
+  )(asked)
+}

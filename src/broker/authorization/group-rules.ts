@@ -12,50 +12,56 @@ import type { txnOffsetCommit } from '../../protocol/apis/txn-offset-commit.ts'
 import { code, type ErrorName } from '../../protocol/errors.ts'
 import type { SentResponseOf } from '../../protocol/schema.ts'
 import { notRequested } from '../handlers/authorized-operations.ts'
-import { noCoordinator, sharePartitionType } from '../handlers/find-coordinator.ts'
+import { findKeyType, noCoordinator } from '../handlers/find-coordinator.ts'
 import { hasTopicIds, requestedTopic } from '../handlers/requested-topic.ts'
 import {
   type Asked,
   atTop,
+  errorFor,
   everywhere,
   filtered,
   forEach,
   inOrder,
   needs,
-  needsCluster,
   type Rule,
   unlessAllowed,
   type Verdict,
 } from './rule.ts'
 
-/** By key type of FindCoordinator. */
-const coordinated = ['GROUP', 'TRANSACTIONAL_ID'] as const
 const severalKeysSince = 4
-/** Only brokers look for the coordinators of share partitions. */
-const mayFindShareCoordinator = needsCluster<typeof findCoordinator>(
-  'CLUSTER_ACTION',
-  everywhere(findCoordinator),
+
+/** DESCRIBE on the group or the transactional ID. Only brokers look for share coordinators. */
+function findKeyError(
+  key: string,
+  { request, access, apiVersion }: Asked<typeof findCoordinator>,
+): ErrorName | null {
+  const type = findKeyType(request.keyType, apiVersion)
+  if (type === undefined) return 'INVALID_REQUEST'
+  if (type === 'SHARE') {
+    return access.allows('CLUSTER_ACTION', 'CLUSTER', clusterResource) ? null : errorFor.CLUSTER
+  }
+  return access.allows('DESCRIBE', type, key) ? null : errorFor[type]
+}
+
+const mayFindCoordinators = forEach(
+  findCoordinator,
+  { list: 'coordinatorKeys', results: 'coordinators', position: 'in-place' },
+  {
+    errorOf: findKeyError,
+    refused: (key, error) => ({
+      ...noCoordinator(error),
+      key,
+      ...(error !== 'INVALID_REQUEST' && { errorMessage: '' }),
+    }),
+  },
 )
 
 export function mayFindCoordinator(
   asked: Asked<typeof findCoordinator>,
 ): Verdict<typeof findCoordinator> {
-  const { request, apiVersion } = asked
-  if (request.keyType === sharePartitionType) return mayFindShareCoordinator(asked)
-  const type = coordinated[request.keyType]
-  if (type === undefined) return null
-  const errorOf = unlessAllowed('DESCRIBE', type, (key: string) => key)
-  if (apiVersion < severalKeysSince) {
-    const error = errorOf(request.key, asked)
-    return error === null ? null : { refused: noCoordinator(error) }
-  }
-  const lists = { list: 'coordinatorKeys', results: 'coordinators' } as const
-  const refused = (key: string, error: ErrorName) => ({
-    ...noCoordinator(error),
-    key,
-    errorMessage: '',
-  })
-  return forEach(findCoordinator, lists, { errorOf, refused })(asked)
+  if (asked.apiVersion >= severalKeysSince) return mayFindCoordinators(asked)
+  const error = findKeyError(asked.request.key, asked)
+  return error === null ? null : { refused: noCoordinator(error) }
 }
 
 type Heartbeat = typeof consumerGroupHeartbeat | typeof shareGroupHeartbeat
@@ -84,13 +90,12 @@ const mayCommit = (api: typeof offsetCommit): Rule<typeof offsetCommit> =>
     needs('READ', 'GROUP', ({ groupId }) => groupId, everywhere(api)),
     forEach(
       api,
-      { list: 'topics', results: 'topics' },
+      { list: 'topics', results: 'topics', position: 'first' },
       {
         errorOf: (topic, { access, image, apiVersion }) => {
           const name = requestedTopic(image, topic, hasTopicIds(apiVersion, api))
-          return name === null || access.allows('READ', 'TOPIC', name)
-            ? null
-            : 'TOPIC_AUTHORIZATION_FAILED'
+          if (name === null) return 'UNKNOWN_TOPIC_ID'
+          return access.allows('READ', 'TOPIC', name) ? null : 'TOPIC_AUTHORIZATION_FAILED'
         },
         refused: ({ name, topicId, partitions }, error) => ({
           name,

@@ -19,6 +19,9 @@ export interface Asked<A> {
 }
 
 /**
+ * A rule passes on only what it has authorized. If another error takes precedence over a refusal,
+ * as a malformed entry's does in Kafka, the rule writes that error itself.
+ *
  * Null: the request is allowed as it is. `refused`: the response to a request that is not handled.
  * `request`: only this part is handled, and `complete` adds the rest to the response.
  */
@@ -95,17 +98,24 @@ type ListIn<T> = {
 }[keyof T]
 type ItemOf<T, K extends keyof T> = NonNullable<T[K]> extends readonly (infer Item)[] ? Item : never
 
-/**
- * Decides on each item of a list in the request. The refused ones are not handled, and stand at the
- * end of the response's list.
- */
+interface Lists<List, Results> {
+  readonly list: List
+  readonly results: Results
+  /**
+   * Where the refused items stand in the response. `in-place` requires a handler that returns one
+   * result for each item, in order.
+   */
+  readonly position?: 'first' | 'last' | 'in-place'
+}
+
+/** Decides on each item of a list in the request. The refused ones are not handled. */
 export function forEach<
   A extends AnyApi,
   List extends ListIn<RequestOf<A>>,
   Results extends ListIn<SentResponseOf<A>>,
 >(
   api: A,
-  { list, results }: { readonly list: List; readonly results: Results },
+  { list, results, position = 'last' }: Lists<List, Results>,
   rule: {
     /** Null: the client may use the item. */
     readonly errorOf: (item: ItemOf<RequestOf<A>, List>, asked: Asked<A>) => ErrorName | null
@@ -118,23 +128,24 @@ export function forEach<
   type Item = ItemOf<RequestOf<A>, List>
   return (asked) => {
     const items = (asked.request[list] ?? []) as unknown as readonly Item[]
-    const refused: unknown[] = []
-    const allowed = items.filter((item) => {
-      const error = rule.errorOf(item, asked)
-      if (error !== null) refused.push(rule.refused(item, error))
-      return error === null
-    })
-    if (refused.length === 0) return null
+    const errors = items.map((item) => rule.errorOf(item, asked))
+    if (errors.every((error) => error === null)) return null
+    const allowed = items.filter((_, index) => errors[index] === null)
+    const refusals = errors.map((error, index) => error && rule.refused(items[index]!, error))
+    const refused: unknown[] = refusals.filter((refusal) => refusal !== null)
     // Without an error for the request as a whole, there is nothing else to find out.
     if (allowed.length === 0 && !('errorCode' in api.response.fields)) {
       return { refused: { throttleTimeMs: 0, [results]: refused } as never }
     }
+    const merge = (handled: readonly unknown[]): unknown[] => {
+      if (position === 'first') return [...refused, ...handled]
+      if (position === 'last') return [...handled, ...refused]
+      let next = 0
+      return refusals.flatMap((refusal) => refusal ?? handled[next++] ?? [])
+    }
     return {
       request: { ...asked.request, [list]: allowed },
-      complete: (response) => {
-        const handled = (response[results] ?? []) as unknown as readonly unknown[]
-        return { ...response, [results]: [...handled, ...refused] }
-      },
+      complete: (response) => ({ ...response, [results]: merge((response[results] ?? []) as []) }),
     }
   }
 }

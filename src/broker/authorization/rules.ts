@@ -1,17 +1,15 @@
 /**
  * What a client needs for each API, as Kafka's `KafkaApis` and `ControllerApis` check it. The
  * controller applies the rules of requests that brokers forward. A test compares this table with
- * the list of handlers.
+ * the list of handlers. Jackdaw's own APIs have no rule, because `authorize.ts` refuses them all.
  */
 
 import { addOffsetsToTxn } from '../../protocol/apis/add-offsets-to-txn.ts'
 import { addPartitionsToTxn } from '../../protocol/apis/add-partitions-to-txn.ts'
 import { addRaftVoter } from '../../protocol/apis/add-raft-voter.ts'
-import { adoptGivenUp } from '../../protocol/apis/adopt-given-up.ts'
 import { allocateProducerIds } from '../../protocol/apis/allocate-producer-ids.ts'
 import { alterClientQuotas } from '../../protocol/apis/alter-client-quotas.ts'
 import { alterConfigs } from '../../protocol/apis/alter-configs.ts'
-import { alterFaults } from '../../protocol/apis/alter-faults.ts'
 import { alterPartition } from '../../protocol/apis/alter-partition.ts'
 import { alterPartitionReassignments } from '../../protocol/apis/alter-partition-reassignments.ts'
 import { alterReplicaLogDirs } from '../../protocol/apis/alter-replica-log-dirs.ts'
@@ -22,7 +20,6 @@ import { assignReplicasToDirs } from '../../protocol/apis/assign-replicas-to-dir
 import { beginQuorumEpoch } from '../../protocol/apis/begin-quorum-epoch.ts'
 import { brokerHeartbeat } from '../../protocol/apis/broker-heartbeat.ts'
 import { brokerRegistration } from '../../protocol/apis/broker-registration.ts'
-import { completeRollback } from '../../protocol/apis/complete-rollback.ts'
 import { consumerGroupDescribe } from '../../protocol/apis/consumer-group-describe.ts'
 import { consumerGroupHeartbeat } from '../../protocol/apis/consumer-group-heartbeat.ts'
 import { controllerRegistration } from '../../protocol/apis/controller-registration.ts'
@@ -41,16 +38,11 @@ import { describeClientQuotas } from '../../protocol/apis/describe-client-quotas
 import { describeCluster } from '../../protocol/apis/describe-cluster.ts'
 import { describeConfigs } from '../../protocol/apis/describe-configs.ts'
 import { describeDelegationToken } from '../../protocol/apis/describe-delegation-token.ts'
-import { describeDeliveries } from '../../protocol/apis/describe-deliveries.ts'
-import { describeExpiry } from '../../protocol/apis/describe-expiry.ts'
 import { describeGroups } from '../../protocol/apis/describe-groups.ts'
-import { describeHistory } from '../../protocol/apis/describe-history.ts'
 import { describeLogDirs } from '../../protocol/apis/describe-log-dirs.ts'
 import { describeProducers } from '../../protocol/apis/describe-producers.ts'
 import { describeQuorum } from '../../protocol/apis/describe-quorum.ts'
-import { describeReverts } from '../../protocol/apis/describe-reverts.ts'
 import { describeShareGroupOffsets } from '../../protocol/apis/describe-share-group-offsets.ts'
-import { describeTimeline } from '../../protocol/apis/describe-timeline.ts'
 import { describeTopicPartitions } from '../../protocol/apis/describe-topic-partitions.ts'
 import { describeTransactions } from '../../protocol/apis/describe-transactions.ts'
 import { describeUserScramCredentials } from '../../protocol/apis/describe-user-scram-credentials.ts'
@@ -62,7 +54,6 @@ import { expireDelegationToken } from '../../protocol/apis/expire-delegation-tok
 import { fetch } from '../../protocol/apis/fetch.ts'
 import { fetchSnapshot } from '../../protocol/apis/fetch-snapshot.ts'
 import { findCoordinator } from '../../protocol/apis/find-coordinator.ts'
-import { forgetGivenUp } from '../../protocol/apis/forget-given-up.ts'
 import { heartbeat } from '../../protocol/apis/heartbeat.ts'
 import { incrementalAlterConfigs } from '../../protocol/apis/incremental-alter-configs.ts'
 import { initProducerId } from '../../protocol/apis/init-producer-id.ts'
@@ -79,18 +70,13 @@ import { offsetCommit } from '../../protocol/apis/offset-commit.ts'
 import { offsetDelete } from '../../protocol/apis/offset-delete.ts'
 import { offsetFetch } from '../../protocol/apis/offset-fetch.ts'
 import { offsetForLeaderEpoch } from '../../protocol/apis/offset-for-leader-epoch.ts'
-import { prepareRevert } from '../../protocol/apis/prepare-revert.ts'
-import { prepareRollback } from '../../protocol/apis/prepare-rollback.ts'
 import { produce } from '../../protocol/apis/produce.ts'
 import { readShareGroupState } from '../../protocol/apis/read-share-group-state.ts'
 import { readShareGroupStateSummary } from '../../protocol/apis/read-share-group-state-summary.ts'
 import { removeRaftVoter } from '../../protocol/apis/remove-raft-voter.ts'
 import { renewDelegationToken } from '../../protocol/apis/renew-delegation-token.ts'
-import { revertLogs } from '../../protocol/apis/revert-logs.ts'
-import { rollBackMetadata } from '../../protocol/apis/roll-back-metadata.ts'
 import { saslAuthenticate } from '../../protocol/apis/sasl-authenticate.ts'
 import { saslHandshake } from '../../protocol/apis/sasl-handshake.ts'
-import { saveCheckpoint } from '../../protocol/apis/save-checkpoint.ts'
 import { shareAcknowledge } from '../../protocol/apis/share-acknowledge.ts'
 import { shareFetch } from '../../protocol/apis/share-fetch.ts'
 import { shareGroupDescribe } from '../../protocol/apis/share-group-describe.ts'
@@ -108,12 +94,12 @@ import { vote } from '../../protocol/apis/vote.ts'
 import { writeShareGroupState } from '../../protocol/apis/write-share-group-state.ts'
 import { writeTxnMarkers } from '../../protocol/apis/write-txn-markers.ts'
 import { errorTexts } from '../../protocol/error-texts.ts'
-import { code } from '../../protocol/errors.ts'
+import { code, type ErrorName } from '../../protocol/errors.ts'
 import { topicNameFault } from '../../protocol/names.ts'
-import { anonymous, principalText } from '../../protocol/principal.ts'
+import { principalText } from '../../protocol/principal.ts'
 import type { AnyApi } from '../../protocol/schema.ts'
 import { lacksProtocol } from '../handlers/sync-group.ts'
-import { alterableResource, describableResource, refusedResource } from './config-rules.ts'
+import { mayAlterConfigs, mayDescribeConfigs } from './config-rules.ts'
 import {
   mayCommitOffsets,
   mayDescribeGroups,
@@ -135,6 +121,7 @@ import {
   type Rule,
   unlessAllowed,
 } from './rule.ts'
+import { mayAcknowledgeShares, mayFetchShares } from './share-fetch-rules.ts'
 import {
   mayAlterShareOffsets,
   mayDeleteShareOffsets,
@@ -144,6 +131,7 @@ import { mayDescribeStreamsGroups, mayJoinStreamsGroup } from './streams-rules.t
 import {
   clusterOperationsOf,
   isClusterAllowed,
+  mayCreatePartitions,
   mayCreateTopics,
   mayDeleteTopics,
   mayDescribeTopics,
@@ -158,10 +146,8 @@ import {
 
 /** For APIs that every client may use. */
 const everyone: AnyRule = () => null
-/** The handler asks `call.access` itself, because the request does not name all resources. */
+/** For reads whose request doesn't name all resources. The handler authorizes each one it finds. */
 const inHandler: AnyRule = () => null
-/** Only the unix socket serves the API, and its clients may do everything. */
-const onlyOwner: AnyRule = () => null
 /** Tokens have rules of their own, in their handlers (KIP-48). */
 const tokenOwners: AnyRule = () => null
 
@@ -188,20 +174,6 @@ export const rules: ReadonlyMap<number, AnyRule> = new Map([
   entry(apiVersions, everyone),
   entry(saslHandshake, everyone),
   entry(saslAuthenticate, everyone),
-  entry(alterFaults, onlyOwner),
-  entry(describeHistory, onlyOwner),
-  entry(describeTimeline, onlyOwner),
-  entry(describeDeliveries, onlyOwner),
-  entry(forgetGivenUp, onlyOwner),
-  entry(adoptGivenUp, onlyOwner),
-  entry(saveCheckpoint, onlyOwner),
-  entry(prepareRollback, onlyOwner),
-  entry(rollBackMetadata, onlyOwner),
-  entry(completeRollback, onlyOwner),
-  entry(prepareRevert, onlyOwner),
-  entry(revertLogs, onlyOwner),
-  entry(describeReverts, onlyOwner),
-  entry(describeExpiry, onlyOwner),
 
   // Records
   entry(produce, mayProduce),
@@ -209,10 +181,8 @@ export const rules: ReadonlyMap<number, AnyRule> = new Map([
   entry(fetch, (asked) =>
     asked.isFromQuorum ? needsCluster<typeof fetch>('CLUSTER_ACTION', atTop(fetch))(asked) : null,
   ),
-  // The handlers check the topics. A request without a group is invalid.
-  ...[shareFetch, shareAcknowledge].map((api) =>
-    entry(api, (asked) => (asked.request.groupId ? readsGroup(api)(asked) : null)),
-  ),
+  entry(shareFetch, mayFetchShares),
+  entry(shareAcknowledge, mayAcknowledgeShares),
   entry(
     listOffsets,
     forEach(listOffsets, topicsIn, {
@@ -242,21 +212,25 @@ export const rules: ReadonlyMap<number, AnyRule> = new Map([
   ),
   entry(
     describeProducers,
-    forEach(describeProducers, topicsIn, {
-      errorOf: (topic, asked) =>
-        topicNameFault(topic.name) === null
-          ? unlessAllowed('READ', 'TOPIC', nameOf)(topic, asked)
-          : null,
-      refused: ({ name, partitionIndexes }, error) => ({
-        name,
-        partitions: partitionIndexes.map((partitionIndex) => ({
-          partitionIndex,
-          errorCode: code(error),
-          errorMessage: errorTexts[error],
-          activeProducers: [],
-        })),
-      }),
-    }),
+    forEach(
+      describeProducers,
+      { ...topicsIn, position: 'in-place' },
+      {
+        errorOf: ({ name }, { access }) => {
+          if (topicNameFault(name) !== null) return 'INVALID_TOPIC_EXCEPTION'
+          return access.allows('READ', 'TOPIC', name) ? null : 'TOPIC_AUTHORIZATION_FAILED'
+        },
+        refused: ({ name, partitionIndexes }, error) => ({
+          name,
+          partitions: partitionIndexes.map((partitionIndex) => ({
+            partitionIndex,
+            errorCode: code(error),
+            errorMessage: topicNameFault(name) ?? errorTexts[error],
+            activeProducers: [],
+          })),
+        }),
+      },
+    ),
   ),
 
   // Topics and the cluster
@@ -264,17 +238,7 @@ export const rules: ReadonlyMap<number, AnyRule> = new Map([
   entry(describeTopicPartitions, inHandler),
   entry(createTopics, mayCreateTopics),
   entry(deleteTopics, mayDeleteTopics),
-  entry(
-    createPartitions,
-    forEach(
-      createPartitions,
-      { list: 'topics', results: 'results' },
-      {
-        errorOf: unlessAllowed('ALTER', 'TOPIC', nameOf),
-        refused: ({ name }, error) => ({ name, errorCode: code(error) }),
-      },
-    ),
-  ),
+  entry(createPartitions, mayCreatePartitions),
   entry(describeCluster, (asked) =>
     asked.isFromQuorum
       ? needsCluster<typeof describeCluster>('ALTER', atTop(describeCluster))(asked)
@@ -312,27 +276,8 @@ export const rules: ReadonlyMap<number, AnyRule> = new Map([
   entry(removeRaftVoter, needsCluster('ALTER', atTop(removeRaftVoter))),
 
   // Configurations, quotas, users and access control lists
-  entry(
-    describeConfigs,
-    forEach(
-      describeConfigs,
-      { list: 'resources', results: 'results' },
-      {
-        errorOf: describableResource,
-        refused: (resource, error) => ({ ...refusedResource(resource, error), configs: [] }),
-      },
-    ),
-  ),
-  ...[alterConfigs, incrementalAlterConfigs].map((api) =>
-    entry(
-      api,
-      forEach(
-        api as typeof incrementalAlterConfigs,
-        { list: 'resources', results: 'responses' },
-        { errorOf: alterableResource, refused: refusedResource },
-      ) as AnyRule,
-    ),
-  ),
+  entry(describeConfigs, mayDescribeConfigs),
+  ...[alterConfigs, incrementalAlterConfigs].map((api) => entry(api, mayAlterConfigs as AnyRule)),
   entry(listConfigResources, needsCluster('DESCRIBE_CONFIGS', atTop(listConfigResources))),
   entry(describeClientQuotas, needsCluster('DESCRIBE_CONFIGS', atTop(describeClientQuotas))),
   entry(
@@ -360,10 +305,14 @@ export const rules: ReadonlyMap<number, AnyRule> = new Map([
   entry(deleteAcls, needsCluster('ALTER', everywhere(deleteAcls))),
   entry(createDelegationToken, ({ access, request }) => {
     const { ownerPrincipalType: type, ownerPrincipalName: name } = request
-    const owner = name ? principalText({ type: type ?? anonymous.type, name }) : access.principal
+    const refuse = (error: ErrorName) => ({
+      refused: atTop(createDelegationToken)(request, code(error)),
+    })
+    if (!name) return null
+    if (type === null) return refuse('INVALID_PRINCIPAL_TYPE')
+    const owner = principalText({ type, name })
     const isAllowed = owner === access.principal || access.allows('CREATE_TOKENS', 'USER', owner)
-    const errorCode = code('DELEGATION_TOKEN_AUTHORIZATION_FAILED')
-    return isAllowed ? null : { refused: atTop(createDelegationToken)(request, errorCode) }
+    return isAllowed ? null : refuse('DELEGATION_TOKEN_AUTHORIZATION_FAILED')
   }),
   entry(renewDelegationToken, tokenOwners),
   entry(expireDelegationToken, tokenOwners),
@@ -374,7 +323,9 @@ export const rules: ReadonlyMap<number, AnyRule> = new Map([
   entry(joinGroup, readsGroup(joinGroup)),
   // As in Kafka, a member that names no protocol is told so before anything else.
   entry(syncGroup, (asked) =>
-    lacksProtocol(asked.request, asked.apiVersion) ? null : readsGroup(syncGroup)(asked),
+    lacksProtocol(asked.request, asked.apiVersion)
+      ? { refused: atTop(syncGroup)(asked.request, code('INCONSISTENT_GROUP_PROTOCOL')) }
+      : readsGroup(syncGroup)(asked),
   ),
   entry(heartbeat, readsGroup(heartbeat)),
   entry(leaveGroup, readsGroup(leaveGroup)),

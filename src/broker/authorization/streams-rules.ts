@@ -1,9 +1,10 @@
 /** Who may join and see streams groups (KIP-1071). */
+
 import { namedTopics } from '../../groups/streams/topology.ts'
+import { topicNamesFault } from '../../groups/streams/validate.ts'
 import { streamsGroupDescribe } from '../../protocol/apis/streams-group-describe.ts'
 import { streamsGroupHeartbeat } from '../../protocol/apis/streams-group-heartbeat.ts'
 import { code, type ErrorName } from '../../protocol/errors.ts'
-import { isInternalTopic, topicNameFault } from '../../protocol/names.ts'
 import { withOperations } from './group-rules.ts'
 import { atTop, filtered, forEach, inOrder, needs, type Rule, unlessAllowed } from './rule.ts'
 
@@ -14,9 +15,13 @@ import { atTop, filtered, forEach, inOrder, needs, type Rule, unlessAllowed } fr
 export const mayJoinStreamsGroup: Rule<typeof streamsGroupHeartbeat> = inOrder(
   needs('READ', 'GROUP', ({ groupId }) => groupId, atTop(streamsGroupHeartbeat)),
   ({ request, access }) => {
-    const names = request.topology === null ? [] : [...namedTopics(request.topology)]
-    // The coordinator refuses these topologies. As in Kafka, its error comes first.
-    if (names.some((name) => isInternalTopic(name) || topicNameFault(name) !== null)) return null
+    if (request.topology === null) return null
+    const fault = topicNamesFault(request.topology)
+    if (fault !== null) {
+      const response = atTop(streamsGroupHeartbeat)(request, code(fault.error))
+      return { refused: { ...response, errorMessage: fault.message } }
+    }
+    const names = [...namedTopics(request.topology)]
     if (names.every((name) => access.allows('DESCRIBE', 'TOPIC', name))) return null
     return { refused: atTop(streamsGroupHeartbeat)(request, code('TOPIC_AUTHORIZATION_FAILED')) }
   },

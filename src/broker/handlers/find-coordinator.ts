@@ -9,15 +9,20 @@ import { awaitNewLeaders } from '../metadata/failover.ts'
 import { shareStateTopic, transactionsTopic } from '../metadata/internal-topics.ts'
 import { type Call, handler } from './handler.ts'
 
-/** By key type: 0 for groups, 1 for transactional ids, 2 for share partitions. */
-const topics = [offsetsTopic, transactionsTopic, shareStateTopic]
-export const sharePartitionType = 2
+/** In the order of their numbers. */
+const keyTypes = ['GROUP', 'TRANSACTIONAL_ID', 'SHARE'] as const
+const topics = { GROUP: offsetsTopic, TRANSACTIONAL_ID: transactionsTopic, SHARE: shareStateTopic }
 const sharePartitionsSince = 6
 
+/** Undefined if this version has no such key type. */
+export function findKeyType(keyType: number, apiVersion: number): keyof typeof topics | undefined {
+  const type = keyTypes[keyType]
+  return type === 'SHARE' && apiVersion < sharePartitionsSince ? undefined : type
+}
+
 export default handler(findCoordinator, async (broker, request, call) => {
-  const { keyType } = request
-  const isTooNew = keyType === sharePartitionType && call.apiVersion < sharePartitionsSince
-  const topic = isTooNew ? undefined : topics[keyType]
+  const type = findKeyType(request.keyType, call.apiVersion)
+  const topic = type && topics[type]
   if (call.apiVersion >= 4) {
     const coordinators = await Promise.all(
       request.coordinatorKeys.map(async (key) => ({

@@ -1,4 +1,4 @@
-import { rollBackMetadata } from '../../protocol/apis/roll-back-metadata.ts'
+import { isOwnApi } from '../../protocol/schema.ts'
 import { aclHandlers } from './acls.ts'
 import addOffsetsToTxn from './add-offsets-to-txn.ts'
 import addPartitionsToTxn from './add-partitions-to-txn.ts'
@@ -135,21 +135,7 @@ export function servedOn(
 ): ReadonlyMap<number, Handler> {
   return new Map(
     [...byKey].filter(
-      ([key, { api }]) => api.listeners.includes(listener) && (isSocket || !ownKeys.includes(key)),
+      ([, { api }]) => api.listeners.includes(listener) && (isSocket || !isOwnApi(api)),
     ),
   )
 }
-
-/** APIs that Kafka does not have. */
-const ownKeys = [
-  alterFaults,
-  describeHistory,
-  describeTimeline,
-  describeExpiry,
-  saveCheckpoint,
-  prepareRollback,
-  completeRollback,
-  ...revertHandlers,
-  ...deliveryHandlers,
-  { api: rollBackMetadata },
-].map(({ api }) => api.key)

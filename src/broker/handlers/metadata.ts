@@ -29,7 +29,8 @@ interface View {
 }
 
 export default handler(metadata, async (broker, request, call) => {
-  if (!isValid(request, call)) return invalidRequest(request, broker)
+  if (!isValidMetadataRequest(request, call.apiVersion))
+    return refuseMetadataRequest(request, broker.clusterId)
   const created = request.allowAutoTopicCreation ? createMissing(broker, request, call) : null
   // Only local tools use the unix socket. They get the new topics in the first response.
   if (call.listener === unixListener) await created
@@ -65,14 +66,17 @@ export default handler(metadata, async (broker, request, call) => {
 })
 
 /** Versions 10 and 11 have a field for ids, but clients must not use it. */
-const isValid = ({ topics }: MetadataRequest, { apiVersion }: Call): boolean =>
+export const isValidMetadataRequest = ({ topics }: MetadataRequest, apiVersion: number): boolean =>
   (topics ?? []).every(({ name, topicId }) =>
     apiVersion < idsSince
       ? name !== null && topicId === zeroUuid
       : name !== null || topicId !== zeroUuid,
   )
 
-const invalidRequest = ({ topics }: MetadataRequest, { clusterId }: Broker) => ({
+export const refuseMetadataRequest = (
+  { topics }: MetadataRequest,
+  clusterId: string | null,
+): SentResponseOf<typeof metadata> => ({
   brokers: [],
   clusterId,
   topics: (topics ?? []).map(({ name, topicId }) =>

@@ -152,7 +152,8 @@ export function decodeEnvelope(
   const request = decodeFrom(reader, api.request, version)
   const principal = requestPrincipal === null ? anonymous : decodePrincipal(requestPrincipal)
   const clientHost = addressText(clientHostAddress)
-  const isOwner = principal.type === ownerType
+  // A delegation token can give a client a principal of any type.
+  const isOwner = principal.type === ownerType && principal.tokenAuthenticated !== true
   return {
     api,
     request,

@@ -329,7 +329,7 @@ export class MetadataQuorum {
       this.#requests.submit(controller, api, allowed, client)
     const { authorize } = this.#options
     if (authorize === undefined || client === null || client.isOwner) return submit(request)
-    return authorize(client, api, request, submit)
+    return authorize(client, { api, request, image: controller.image }, submit)
   }
 
   /**

@@ -1,6 +1,7 @@
 import type { Clock } from '../../host/clock.ts'
 import type { Random } from '../../host/random.ts'
 import type { FileNameRules } from '../../metadata/controller-state.ts'
+import type { MetadataImage } from '../../metadata/image.ts'
 import type { BrokerConfigs } from '../../protocol/configs/effective.ts'
 import type { Requester } from '../../protocol/principal.ts'
 import type { AnyApi, RequestOf, ResponseOf } from '../../protocol/schema.ts'
@@ -11,10 +12,10 @@ import type { MetadataLog } from './metadata-log.ts'
 import type { Peers } from './peers.ts'
 import type { QuorumFiles } from './quorum-files.ts'
 
+/** `image` is the state that `submit` acts on, which includes uncommitted changes. */
 export type Authorize = <A extends AnyApi>(
   client: Requester,
-  api: A,
-  request: RequestOf<A>,
+  command: { readonly api: A; readonly request: RequestOf<A>; readonly image: MetadataImage },
   submit: (request: RequestOf<A>) => Promise<ResponseOf<A>>,
 ) => Promise<ResponseOf<A>>
 

@@ -38,7 +38,7 @@ export function requestFault(groupId: string, event: StreamsHeartbeatEvent): Fau
   )
 }
 
-function topicNamesFault(topology: Topology): Fault | null {
+export function topicNamesFault(topology: Topology): Fault | null {
   const names = [...namedTopics(topology)]
   const internal = names.filter(isInternalTopic)
   if (internal.length > 0) {

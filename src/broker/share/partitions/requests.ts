@@ -1,4 +1,5 @@
 /** Translates ShareFetch and ShareAcknowledge for the sessions and partitions of this broker. */
+
 import type { shareAcknowledge } from '../../../protocol/apis/share-acknowledge.ts'
 import type { shareFetch } from '../../../protocol/apis/share-fetch.ts'
 import { code, type ErrorName } from '../../../protocol/errors.ts'
@@ -12,6 +13,7 @@ import type { Broker } from '../../broker.ts'
 import type { Call } from '../../handlers/handler.ts'
 import { nodeEndpoints } from '../../handlers/leader-hints.ts'
 import { acquireRecords, type Fetched, refusalOf, waitFor } from './acquire-records.ts'
+import { findGroupRefusal } from './group-refusal.ts'
 import type { LedGroup } from './led-group.ts'
 import { type Acknowledged, type Delivery, noDelivery } from './led-partition.ts'
 import {
@@ -114,15 +116,13 @@ export async function answerAcknowledge(
 }
 
 function memberOf(broker: Broker, { groupId, memberId }: AcknowledgeRequest): Member | Refusal {
-  if ((broker.image.features.get('share.version') ?? 0) === 0) {
-    leaderOf(broker).clear()
-    return refusal('UNSUPPORTED_VERSION')
-  }
-  if (!groupId) return invalid('Invalid group id in the request.')
+  const groupRefusal = findGroupRefusal(broker.image, groupId)
+  if (groupRefusal?.error === 'UNSUPPORTED_VERSION') leaderOf(broker).clear()
+  if (groupRefusal !== null) return groupRefusal
   if (!memberId || memberId.length > memberIdLengthMax) {
     return invalid('Invalid member id in the request.')
   }
-  return { groupId, memberId }
+  return { groupId: groupId!, memberId }
 }
 
 function fetchFault(request: FetchRequest): Refusal | null {
@@ -178,8 +178,7 @@ async function acknowledgeAll(
     }
   }
   const acknowledge = (key: string, topicId: string) => {
-    const topic = readableTopic(context, topicId)
-    if (typeof topic !== 'string') return topic
+    if (!context.broker.image.topicsById.has(topicId)) return refusal('UNKNOWN_TOPIC_ID')
     const batches = batchesOf.get(key)!
     if (!areBatchesValid(batches, { canRenew: isRenewAck })) return refusal('INVALID_REQUEST')
     const led = context.group.partitions.get(key)
