@@ -190,6 +190,7 @@ async function holdRegistryPort(
   const { RegistryPort } = await import('./registry-port.ts')
   return RegistryPort.open({
     ...{ clock: systemClock, disk: systemDisk, processes: systemProcesses, logger },
+    random: systemRandom,
     host: own(properties, 'jackdaw.registry.host'),
     ...{ port, file, program: [program, 'serve-schemas', '--home', home] },
     isFirst: own(properties, 'jackdaw.peers')[0] === properties.get('node.id'),

@@ -10,13 +10,21 @@ import type { Disk } from '../host/disk.ts'
 import { type SocketTaker, startSocketTaker } from '../host/handed-sockets.ts'
 import { listenRaw, type ServerSocket } from '../host/net.ts'
 import { isAlive, type Processes } from '../host/processes.ts'
+import type { Random } from '../host/random.ts'
 import type { Logger } from './logger.ts'
-import { type RegistryHolder, readRegistryHolder } from './registry-holder.ts'
+import {
+  createOwnerToken,
+  type OwnerToken,
+  ownerTokenPath,
+  type RegistryHolder,
+  readRegistryHolder,
+} from './registry-holder.ts'
 
 export interface RegistryPortOptions {
   readonly clock: Clock
   readonly disk: Disk
   readonly processes: Processes
+  readonly random: Random
   readonly logger: Logger
   readonly host: string
   /** 0 for a private cluster: its first broker takes any free port. */
@@ -28,6 +36,7 @@ export interface RegistryPortOptions {
   readonly program: readonly [path: string, ...args: string[]]
 }
 
+const ownerOnly = 0o600
 const lookMs = 1000
 /** For the registry to leave its group, so that the next one need not wait for it. */
 const endTimeoutMs = 1000
@@ -86,15 +95,19 @@ export class RegistryPort {
     }
   }
 
-  /** Writes the file again if it was deleted. */
+  /** Writes the files again if one was deleted. */
   restoreFile(): void {
     const { disk, file } = this.#options
     const address = this.#server?.address
-    if (address && 'port' in address && disk.stat(file) === null) this.#noteHolder(address.port)
+    if (!address || !('port' in address)) return
+    const isMissing = [file, ownerTokenPath(file)].some((path) => disk.stat(path) === null)
+    if (isMissing) this.#noteHolder(address.port)
   }
 
   #noteHolder(port: number): void {
-    const { disk, processes, file, host } = this.#options
+    const { disk, processes, random, file, host } = this.#options
+    const token: OwnerToken = { port, token: createOwnerToken(random) }
+    disk.replaceFile(ownerTokenPath(file), Buffer.from(JSON.stringify(token)), ownerOnly)
     const { pid } = process
     const holder: RegistryHolder = { host, port, pid, identity: processes.identity(pid) }
     disk.writeFile(`${file}.tmp`, Buffer.from(JSON.stringify(holder)))

@@ -15,7 +15,7 @@ import {
 import { type Home, temporaryHome } from './home.ts'
 import type { Login } from './login.ts'
 import { pauseOrResume } from './pause.ts'
-import { runningRegistry } from './registry.ts'
+import { asOwner, runningRegistry } from './registry.ts'
 import { startBrokers, withBrokers } from './start.ts'
 import { votersWanted } from './voters.ts'
 
@@ -89,6 +89,13 @@ export class AttachedCluster {
   /** Null without a schema registry. */
   get registryUrl(): string | null {
     return this.#registryUrl
+  }
+
+  /** The owner's token for the registry. Null while none is running. */
+  readRegistryToken(): string | null {
+    const running = runningRegistry(this.#host, this.home)
+    if (running?.url !== this.#registryUrl) return null
+    return asOwner(this.#host, this.home, running).getOwnerToken()
   }
 
   /**

@@ -14,6 +14,7 @@
  *   <run>/1.json, 1.quorum         its status while it runs, and the socket for its peers
  *   <run>/1.supervisor             the process that restarts it after a crash, if any
  *   <run>/registry                 the process that holds the port of the schema registry
+ *   <run>/registry-token           the secret with which the owner's tools use the registry
  *   <run>/registry-ids             the highest ids that it has given out
  *   <sockets>/1.sock               the socket for clients; the status file has its path
  */

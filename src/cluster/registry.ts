@@ -1,13 +1,19 @@
 /** Where the schema registry of a local cluster answers. */
 import { parseProperties } from '../base/properties.ts'
-import { readRegistryHolder, registryHost } from '../broker/registry-holder.ts'
+import {
+  createOwnerToken,
+  readOwnerToken,
+  readRegistryHolder,
+  registryHost,
+} from '../broker/registry-holder.ts'
+import { isEverywhere } from '../host/http-hosts.ts'
 import { isAlive } from '../host/processes.ts'
 import { brokerIds, ClusterError, type ClusterHost, runningProcess } from './brokers.ts'
 import { type Home, propertiesPath, registryPath } from './home.ts'
 import { chooseRegistryPort } from './ports.ts'
 import { propertiesTextOf, withProperty } from './properties.ts'
 
-export { registryHost }
+export { createOwnerToken, registryHost }
 
 const portProperty = 'jackdaw.registry.port'
 
@@ -29,6 +35,30 @@ export function runningRegistry(
   if (holder === null || !isAlive(host.processes, holder)) return null
   const { host: address = registryHost, port, pid } = holder
   return { url: urlOf(port), host: address, port, pid }
+}
+
+/** Null if this user can't read the token, or if it belongs to a registry on another port. */
+export function findOwnerToken(
+  host: Pick<ClusterHost, 'disk'>,
+  home: Home,
+  port: number,
+): string | null {
+  const found = readOwnerToken(host, registryPath(home))
+  return found?.port === port ? found.token : null
+}
+
+/**
+ * The registry as the owner's tools use it, without ACLs. The token is read for each request,
+ * because it changes when another broker takes over the port.
+ */
+export function asOwner(
+  host: Pick<ClusterHost, 'disk'>,
+  home: Home,
+  { url, host: address, port }: RunningRegistry,
+): { readonly url: string; readonly getOwnerToken: () => string | null } {
+  // If the registry listens elsewhere, another program may answer at its loopback URL.
+  const isAtUrl = address === registryHost || isEverywhere(address)
+  return { url, getOwnerToken: () => (isAtUrl ? findOwnerToken(host, home, port) : null) }
 }
 
 /** Where a cluster that starts will have its registry. Null: nowhere, or on any free port. */

@@ -98,7 +98,9 @@ export class AttachedKafka implements Kafka {
   records(topic: string, options: ReadOptions = {}): Promise<ReadRecord[]> {
     return this.#untilStopped(async () => {
       const { createDecoderFactory, readTopic } = await import('./read.ts')
-      const newDecoder = createDecoderFactory(this.#cluster.registryUrl, clusterHost.clock)
+      const newDecoder = createDecoderFactory(this.#cluster.registryUrl, clusterHost.clock, () =>
+        this.#cluster.readRegistryToken(),
+      )
       return readTopic(this.#connecting, topic, options, { newDecoder })
     })
   }

@@ -17,11 +17,11 @@ export type NewDecoder = () => Promise<RecordDecoder | null>
 
 /** A decoder remembers that an ID is unknown, so each read gets its own. */
 export const createDecoderFactory =
-  (registryUrl: string | null, clock: Clock): NewDecoder =>
+  (registryUrl: string | null, clock: Clock, getOwnerToken?: () => string | null): NewDecoder =>
   async () => {
     if (registryUrl === null) return null
     const { createDecoder } = await import('../registry/client/record-schemas.ts')
-    return createDecoder(registryUrl, clock)
+    return createDecoder(registryUrl, clock, getOwnerToken)
   }
 
 /** `end` is exclusive. */

@@ -5,8 +5,7 @@ import { describeTopics } from '../../client/admin/describe-topics.ts'
 import type { LocalCluster } from '../../cluster/local-cluster.ts'
 import { schemaTopicName } from '../../protocol/names.ts'
 import { type RegistryServer, SchemaRegistry } from '../../registry/client/schema-registry.ts'
-import { withOwnRegistry } from '../../registry/server/own-registry.ts'
-import { serveRegistry } from '../../registry/server/serve.ts'
+import { withOwnRegistry, withTemporaryRegistry } from '../../registry/server/own-registry.ts'
 import type { Side } from './sides.ts'
 
 /** The servers of each side's registry. Null if the user specified none. */
@@ -31,13 +30,7 @@ export async function withReadOnlyRegistry<T>(
   if (servers !== null) return work(new SchemaRegistry(servers))
   const found = (await describeTopics(cluster, [schemaTopicName])).get(schemaTopicName)!
   if (!found.ok) return work(null)
-  const options = { address: '127.0.0.1', ports: [0], readOnly: true, warn }
-  const served = await serveRegistry(cluster, options)
-  try {
-    return await work(new SchemaRegistry([{ url: served.url }]))
-  } finally {
-    await served.end()
-  }
+  return withTemporaryRegistry(cluster, { readOnly: true, warn }, work)
 }
 
 export const withWritableRegistry = <T>(

@@ -1,6 +1,7 @@
 /** Exports a running cluster as a file that `jackdaw apply` accepts. */
 
 import { stringify } from 'yaml'
+import { describeTopics } from '../../client/admin/describe-topics.ts'
 import { listTopics } from '../../client/admin/topics.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { type Gap, toGap } from '../../client/unavailable.ts'
@@ -22,8 +23,8 @@ import type { TopicSchemas } from './export-schemas.ts'
 
 export interface ExportedTopics {
   readonly names: readonly string[]
-  /** Whether a registry stores its schemas in this cluster. */
-  readonly hasOwnSchemas: boolean
+  /** False if no registry stores its schemas in this cluster. */
+  readonly mayHaveOwnSchemas: boolean
 }
 
 type UnreadConfigs = Gap & { readonly topic: string; readonly part: 'configs' }
@@ -38,7 +39,7 @@ interface ExportScope {
 export async function exportCluster(
   cluster: Cluster,
   { includesSettings, format, readSchemas }: ExportScope,
-): Promise<{ text: string; missing: UnreadConfigs[] }> {
+): Promise<{ text: string; missing: UnreadConfigs[]; hidesTopics: boolean }> {
   const listed = await listTopics(cluster)
   const names = listed
     .filter(({ name, isInternal }) => !isInternal && !name.startsWith('__'))
@@ -50,7 +51,8 @@ export async function exportCluster(
     missing.push({ topic, part: 'configs', ...toGap(error) }),
   )
   const hasOwnSchemas = listed.some(({ name }) => name === schemaTopicName)
-  const schemas = await readSchemas({ names, hasOwnSchemas })
+  const hidesTopics = !hasOwnSchemas && (await isHidden(cluster, schemaTopicName))
+  const schemas = await readSchemas({ names, mayHaveOwnSchemas: hasOwnSchemas || hidesTopics })
   const topics = Object.fromEntries(
     names.map((name) => [name, { ...entryOf(now.get(name)!), ...schemas.get(name) }]),
   )
@@ -58,7 +60,13 @@ export async function exportCluster(
   // `apply` refuses this field, so an incomplete file can't reset the configs that it lacks.
   const content = { topics, ...settings, ...(missing.length > 0 && { missing }) }
   const text = format === 'json' ? `${formatJson(content)}\n` : stringify(content, { lineWidth: 0 })
-  return { text, missing }
+  return { text, missing, hidesTopics }
+}
+
+/** A broker lists only the topics that the client may describe, but refuses one by its name. */
+async function isHidden(cluster: Cluster, topic: string): Promise<boolean> {
+  const found = (await describeTopics(cluster, [topic])).get(topic)!
+  return !found.ok && found.error.error === 'TOPIC_AUTHORIZATION_FAILED'
 }
 
 async function settingsOf(cluster: Cluster): Promise<ClusterSettings> {

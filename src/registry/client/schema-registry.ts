@@ -6,6 +6,7 @@ import { HttpClient, type HttpEndpoint, HttpFailure } from '../../host/http-clie
 import type { Dial } from '../../host/routes/dial.ts'
 import type { TlsOptions } from '../../host/tls.ts'
 import type { CompatibilityLevel } from '../../schemas/compatibility.ts'
+import { hiddenTopicsPath, ownerTokenHeader } from '../core/extensions.ts'
 import {
   explainFailure,
   explainResponse,
@@ -54,6 +55,8 @@ export interface RegistryServer {
   readonly token?: string | undefined
   /** Headers that take precedence over both, such as a token that has to be fetched. */
   readonly getHeaders?: (() => Promise<Record<string, string>>) | undefined
+  /** The token of the registry's owner, or null if it isn't available. */
+  readonly getOwnerToken?: (() => string | null) | undefined
   readonly tls?: TlsOptions | undefined
   readonly dial?: Dial | undefined
   readonly connectTimeoutMs?: number | undefined
@@ -73,6 +76,8 @@ const usualTimeoutMs = 10_000
 /** More than the largest schema with each character escaped. */
 const answerBytesMax = 64 * 1024 * 1024
 const pageSize = 200
+/** With names of the largest size, a URL stays below the 8 KiB that gateways accept. */
+const topicsPerQuery = 30
 const mediaType = 'application/vnd.schemaregistry.v1+json'
 
 type Identity = { scope?: { clusters?: Record<string, unknown> } }
@@ -110,6 +115,21 @@ export class SchemaRegistry {
 
   listSubjects(): Promise<string[]> {
     return this.#send('GET', '/subjects', listOf(readText))
+  }
+
+  /** The topics whose subjects ACLs may hide from this caller. Only Jackdaw's registry tells. */
+  async listHiddenTopics(topics: readonly string[]): Promise<string[]> {
+    const hidden: string[] = []
+    for (let start = 0; start < topics.length; start += topicsPerQuery) {
+      const names = topics.slice(start, start + topicsPerQuery)
+      const query = new URLSearchParams(names.map((name): [string, string] => ['topic', name]))
+      const found = await this.#send('GET', `${hiddenTopicsPath}?${query}`, listOf(readText)).catch(
+        recoverFrom(isDeclined)(() => null),
+      )
+      if (found === null) break
+      hidden.push(...found)
+    }
+    return hidden
   }
 
   /** The versions of all subjects in all contexts, including deleted ones. */
@@ -320,7 +340,7 @@ export class SchemaRegistry {
 }
 
 function toEndpoint(server: RegistryServer, timeoutMs: number): HttpEndpoint {
-  const { url, login, token, getHeaders, tls, dial } = server
+  const { url, login, token, getHeaders, getOwnerToken, tls, dial } = server
   const { connectTimeoutMs = timeoutMs, readTimeoutMs = timeoutMs } = server
   const headers = {
     ...(login !== undefined && { authorization: `Basic ${Buffer.from(login).toString('base64')}` }),
@@ -328,7 +348,11 @@ function toEndpoint(server: RegistryServer, timeoutMs: number): HttpEndpoint {
   }
   return {
     ...{ url, tls, dial, connectTimeoutMs, readTimeoutMs, env: process.env },
-    getHeaders: async () => ({ ...headers, ...(await getHeaders?.()) }),
+    async getHeaders() {
+      const ownerToken = getOwnerToken?.()
+      const ofOwner = ownerToken ? { [ownerTokenHeader]: ownerToken } : {}
+      return { ...ofOwner, ...headers, ...(await getHeaders?.()) }
+    },
   }
 }
 

@@ -18,6 +18,8 @@ export interface Answer {
   /** Must be written in this order. */
   readonly records: readonly RegistryRecord[]
   readonly response: RegistryResponse
+  /** The error code in the response, if the request is refused. */
+  readonly refusalCode?: number
 }
 
 /** For any method but GET, the state must be caught up with the end of the topic. */
@@ -46,7 +48,12 @@ export function answer(
     const json = result.text ?? compactJson(result.body ?? null)
     return { records, response: { status, contentType, body: method === 'HEAD' ? '' : json } }
   } catch (error) {
-    return { records: [], response: refusalResponse(toRefusal(error), contentType) }
+    const refusal = toRefusal(error)
+    return {
+      records: [],
+      response: refusalResponse(refusal, contentType),
+      refusalCode: refusal.code,
+    }
   }
 }
 

@@ -12,22 +12,44 @@ import {
   aclResourceTypes,
   everyAcl,
 } from '../../protocol/acls.ts'
-import { describeCluster } from '../../protocol/apis/describe-cluster.ts'
+import { incrementalAlterConfigs } from '../../protocol/apis/incremental-alter-configs.ts'
 import { metadata } from '../../protocol/apis/metadata.ts'
-import { KafkaError } from '../../protocol/errors.ts'
+import { resourceTypes } from '../../protocol/configs/resource-types.ts'
+import { code, KafkaError } from '../../protocol/errors.ts'
+import type { Connection } from '../../wire/connection.ts'
 import { Refusal } from '../core/refusal.ts'
-import type { Rights } from '../core/rights.ts'
+import { isContextWide, type Rights, topicOf } from '../core/rights.ts'
+import { isOwnerToken } from './owner-token.ts'
 
 export interface RegistryLogin {
   readonly user: string
   readonly password: string
 }
 
+export interface Credentials {
+  readonly login: RegistryLogin | null
+  readonly ownerToken: string | null
+}
+
+export interface CallerRights {
+  /**
+   * The caller's rights for these subjects and contexts. Null: it may do everything. Throws a
+   * Refusal for wrong credentials. `listScopes` can take long, so it's only called with ACLs.
+   */
+  rightsOf(credentials: Credentials, listScopes: () => readonly string[]): Promise<Rights | null>
+}
+
+interface Wanted {
+  readonly topics: readonly string[]
+  readonly isConfiguring: boolean
+}
+
 interface Known {
   readonly until: number
   /** The bits of the operations that the caller may use. */
   readonly topics: ReadonlyMap<string, number>
-  readonly cluster: number
+  /** Null if the brokers weren't asked. */
+  readonly mayConfigure: boolean | null
 }
 
 /** So long a caller keeps a right that was taken away. */
@@ -39,9 +61,11 @@ export interface ClusterAccess {
   /** Connects as the caller, who is null without credentials. Null if these can't be verified. */
   connect(login: RegistryLogin | null): Promise<Cluster | null>
   allowsAnonymous(): boolean
+  /** Only the cluster's owner can read it. Null if there is none. */
+  readOwnerToken(): string | null
 }
 
-export class Callers {
+export class Callers implements CallerRights {
   readonly #clock: Clock
   readonly #access: ClusterAccess
   /** Without ACLs, every authenticated caller may do everything. */
@@ -58,14 +82,13 @@ export class Callers {
     this.#hasAcls = hasAcls
   }
 
-  /**
-   * Null: the caller may do everything. Throws a Refusal for a wrong login. `topicsOf` can take
-   * long, so it is only called if there are ACLs.
-   */
   async rightsOf(
-    login: RegistryLogin | null,
-    topicsOf: () => readonly string[],
+    { login, ownerToken }: Credentials,
+    listScopes: () => readonly string[],
   ): Promise<Rights | null> {
+    // An owner who also logs in acts as that user.
+    const claimsOwnership = login === null && ownerToken !== null
+    if (claimsOwnership && isOwnerToken(ownerToken, this.#access.readOwnerToken())) return null
     if (login === null && !this.#access.allowsAnonymous()) {
       throw new Refusal(
         401,
@@ -73,33 +96,36 @@ export class Callers {
       )
     }
     if (!this.#hasAcls && login === null) return null
-    const topics = this.#hasAcls ? topicsOf() : []
+    const scopes = this.#hasAcls ? listScopes() : []
+    const topics = [...new Set(scopes.filter((scope) => !isContextWide(scope)).map(topicOf))]
+    const isConfiguring = scopes.some(isContextWide)
     const name = JSON.stringify(login)
     let known = this.#known.get(name)
     const isKnown =
       known !== undefined &&
       this.#clock.monotonic() < known.until &&
+      !(isConfiguring && known.mayConfigure === null) &&
       topics.every((topic) => known?.topics.has(topic))
     if (known === undefined || !isKnown) {
-      known = await this.#ask(login, topics)
+      known = await this.#ask(login, { topics, isConfiguring })
       this.#known.delete(name)
       this.#known.set(name, known)
       const [oldest] = this.#known.keys()
       if (this.#known.size > callersMax) this.#known.delete(oldest!)
     }
     if (!this.#hasAcls) return null
-    const { topics: operations, cluster } = known
+    const { topics: operations, mayConfigure } = known
     const may = (operation: AclOperation, topic: string) =>
       allows(operations.get(topic) ?? 0, operation)
     return {
       user: login?.user ?? 'ANONYMOUS',
       mayRead: (topic) => may('READ', topic) || may('WRITE', topic),
       mayWrite: (topic) => may('WRITE', topic),
-      mayConfigure: allows(cluster, 'ALTER_CONFIGS'),
+      mayConfigure: mayConfigure ?? false,
     }
   }
 
-  async #ask(login: RegistryLogin | null, topics: readonly string[]): Promise<Known> {
+  async #ask(login: RegistryLogin | null, { topics, isConfiguring }: Wanted): Promise<Known> {
     const cluster = await this.#access.connect(login)
     if (cluster === null) {
       throw new Refusal(
@@ -116,16 +142,13 @@ export class Callers {
           allowAutoTopicCreation: false,
           includeTopicAuthorizedOperations: true,
         })
-        const ofCluster = await connection.call(describeCluster, {
-          includeClusterAuthorizedOperations: true,
-        })
-        ensureNone(ofCluster.errorCode)
+        const mayConfigure = isConfiguring ? await mayAlterConfigs(connection) : null
         return {
           until: this.#clock.monotonic() + knownForMs,
           topics: new Map(
             ofTopics.topics.map((each) => [each.name ?? '', each.topicAuthorizedOperations]),
           ),
-          cluster: ofCluster.clusterAuthorizedOperations,
+          mayConfigure,
         }
       })
     } catch (error) {
@@ -137,12 +160,28 @@ export class Callers {
   }
 }
 
-async function hasAcls(cluster: Cluster): Promise<boolean> {
+/**
+ * Validates an empty change of the cluster's configs. DescribeCluster would only tell this right to
+ * users who also have DESCRIBE.
+ */
+async function mayAlterConfigs(connection: Connection): Promise<boolean> {
+  const { responses } = await connection.call(incrementalAlterConfigs, {
+    resources: [{ resourceType: resourceTypes.broker, resourceName: '', configs: [] }],
+    validateOnly: true,
+  })
+  const { errorCode, errorMessage } = responses[0]!
+  if (errorCode === code('CLUSTER_AUTHORIZATION_FAILED')) return false
+  ensureNone(errorCode, errorMessage)
+  return true
+}
+
+export async function hasAcls(cluster: Cluster): Promise<boolean> {
   try {
     await describeAcls(cluster, { ...everyAcl, resourceType: aclResourceTypes.CLUSTER })
     return true
   } catch (error) {
     if (error instanceof KafkaError && error.error === 'SECURITY_DISABLED') return false
+    if (error instanceof KafkaError && error.error === 'CLUSTER_AUTHORIZATION_FAILED') return true
     throw error
   }
 }

@@ -1,4 +1,5 @@
 /** The registry over HTTP. */
+
 import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http'
 import type { TLSSocket } from 'node:tls'
 import { promisify } from 'node:util'
@@ -6,6 +7,7 @@ import { gzip } from 'node:zlib'
 import { type HttpServer, readBody, serveHttp } from '../../host/http.ts'
 import { hostCheck } from '../../host/http-hosts.ts'
 import { refusalResponse } from '../core/answer.ts'
+import { ownerTokenHeader } from '../core/extensions.ts'
 import { chooseType } from '../core/media-types.ts'
 import { Refusal } from '../core/refusal.ts'
 import type { RegistryResponse } from '../core/request.ts'
@@ -81,7 +83,8 @@ export function registryHandler(options: RegistryServerOptions): RequestListener
     const login = loginIn(headers.authorization)
     if (login === null && isEncrypted(request)) return refuse(401, 'A login is needed.')
     const isForwarded = headers['x-forward'] === 'true'
-    return options.respond({ method, path, accept, contentType, body, isForwarded, login })
+    const credentials = { login, ownerToken: headers[ownerTokenHeader]?.toString() ?? null }
+    return options.respond({ method, path, accept, contentType, body, isForwarded, ...credentials })
   }
 }
 

@@ -6,18 +6,13 @@ import type { Cluster } from '../../client/cluster.ts'
 import { within } from '../../client/within.ts'
 import { HttpClient, HttpFailure } from '../../host/http-client.ts'
 import { type ErrorName, KafkaError } from '../../protocol/errors.ts'
-import { answer, refusalResponse } from '../core/answer.ts'
+import { type Answer, answer, refusalResponse } from '../core/answer.ts'
+import { hiddenTopicsPath } from '../core/extensions.ts'
 import { chooseType } from '../core/media-types.ts'
 import { notPermitted, Refusal, schemaTooLarge } from '../core/refusal.ts'
 import type { RegistryIdentity, RegistryRequest, RegistryResponse } from '../core/request.ts'
-import {
-  ensureMayWrite,
-  listKnownSubjects,
-  type Rights,
-  topicOf,
-  visibleTo,
-} from '../core/rights.ts'
-import type { Callers, RegistryLogin } from './callers.ts'
+import { answerWithRights, hidesSubjects, listKnownSubjects } from '../core/rights.ts'
+import type { CallerRights, Credentials } from './callers.ts'
 import type { Leadership } from './leadership.ts'
 import type { SchemaTopic } from './schema-topic.ts'
 
@@ -30,10 +25,17 @@ const readTimeoutMs = 1000
 
 const tooLargeErrors: readonly ErrorName[] = ['MESSAGE_TOO_LARGE', 'RECORD_LIST_TOO_LARGE']
 
-export interface LiveRequest extends RegistryRequest {
+/** A lookup is repeated if the request or another writer brings up a subject that it lacked. */
+const rightsLookupsMax = 5
+
+export interface LiveRequest extends RegistryRequest, Credentials {
   /** Another registry has passed the request on, because this one leads. */
   readonly isForwarded: boolean
-  readonly login: RegistryLogin | null
+}
+
+interface Decision extends Answer {
+  /** The position in the topic of the state that the answer is based on. */
+  readonly position: bigint
 }
 
 export class LiveRegistry {
@@ -43,7 +45,7 @@ export class LiveRegistry {
   readonly #leadership: Leadership | null
   readonly #identity: RegistryIdentity
   /** Null if everybody who reaches the registry may use it. */
-  readonly #callers: Callers | null
+  readonly #callers: CallerRights | null
   #lastChange: Promise<unknown> = Promise.resolve()
 
   constructor(
@@ -57,7 +59,7 @@ export class LiveRegistry {
       readonly topic: SchemaTopic
       readonly leadership: Leadership | null
       readonly identity: RegistryIdentity
-      readonly callers?: Callers | null
+      readonly callers?: CallerRights | null
     },
   ) {
     this.#cluster = cluster
@@ -72,15 +74,11 @@ export class LiveRegistry {
       const reading = this.#topic.readToEnd()
       if (request.method === 'GET' || request.method === 'HEAD') await this.#waitBriefly(reading)
       else await reading
-      const { state } = this.#topic
-      const rights = await this.#rightsOf(request, listKnownSubjects(state))
-      const seen = rights === null ? state : visibleTo(rights, state)
-      const { records, response } = answer(seen, request, this.#identity)
-      if (records.length === 0) return response
-      if (rights !== null) {
-        const subjects = records.flatMap((each) => ('subject' in each ? each.subject : []))
-        ensureMayWrite((await this.#rightsOf(request, subjects))!, records)
+      if (request.method === 'GET' && request.path.split('?')[0] === hiddenTopicsPath) {
+        return await this.#listHiddenTopics(request)
       }
+      const { records, response } = await this.#decide(request)
+      if (records.length === 0) return response
       const leadership = this.#leadership
       if (leadership === null) throw notPermitted('This registry was started with --read-only.')
       const change = this.#lastChange.then(() => this.#changeAtLeader(request, leadership))
@@ -91,13 +89,34 @@ export class LiveRegistry {
     }
   }
 
-  #rightsOf({ login }: LiveRequest, subjects: Iterable<string>): Promise<Rights | null> {
-    if (this.#callers === null) return Promise.resolve(null)
-    return this.#callers.rightsOf(login, () => {
-      const topics = new Set(Array.from(subjects, topicOf))
-      topics.delete('')
-      return [...topics]
-    })
+  /** Answers the request from the current state, with the caller's rights. It writes nothing. */
+  async #decide(request: LiveRequest): Promise<Decision> {
+    const topic = this.#topic
+    const asked = new Set<string>()
+    const listScopes = () => {
+      for (const subject of listKnownSubjects(topic.state)) asked.add(subject)
+      return [...asked]
+    }
+    for (let lookups = 0; lookups < rightsLookupsMax; lookups++) {
+      const rights = (await this.#callers?.rightsOf(request, listScopes)) ?? null
+      const { state, position } = topic
+      if (rights === null) return { ...answer(state, request, this.#identity), position }
+      const { scopes, ...answered } = answerWithRights(rights, state, request, this.#identity)
+      const needed = [...listKnownSubjects(state), ...scopes]
+      if (needed.every((scope) => asked.has(scope))) return { ...answered, position }
+      for (const scope of scopes) asked.add(scope)
+    }
+    throw new Refusal(50001, 'Subjects were added while your rights were checked. Try again.')
+  }
+
+  async #listHiddenTopics(request: LiveRequest): Promise<RegistryResponse> {
+    const { state } = this.#topic
+    const topics = new URLSearchParams(request.path.split('?')[1]).getAll('topic')
+    const listScopes = () => [...listKnownSubjects(state), ...topics.map((name) => `${name}-value`)]
+    const rights = (await this.#callers?.rightsOf(request, listScopes)) ?? null
+    const isRestricted = rights !== null && hidesSubjects(rights, state)
+    const hidden = isRestricted ? topics.filter((name) => !rights.mayRead(name)) : []
+    return { status: 200, contentType: 'application/json', body: JSON.stringify(hidden) }
   }
 
   async #waitBriefly(reading: Promise<void>): Promise<void> {
@@ -115,6 +134,13 @@ export class LiveRegistry {
       if (request.isForwarded) {
         throw new Refusal(50004, `The registry ${leader} leads, and not this one. Try again.`)
       }
+      // The leader doesn't know the caller. The changes ahead of this one in the queue may have
+      // altered what it would write, for example by setting an alias.
+      if (this.#callers !== null) {
+        await this.#topic.readToEnd()
+        const { records, response } = await this.#decide(request)
+        if (records.length === 0) return response
+      }
       try {
         return await forward(leader, request)
       } catch (error) {
@@ -128,11 +154,10 @@ export class LiveRegistry {
     }
   }
 
-  async #change(request: RegistryRequest): Promise<RegistryResponse> {
+  async #change(request: LiveRequest): Promise<RegistryResponse> {
     const topic = this.#topic
     await topic.prepare()
-    const { position } = topic
-    const { records, response } = answer(topic.state, request, this.#identity)
+    const { records, response, position } = await this.#decide(request)
     if (records.length === 0) return response
     await topic.write(records)
     await topic.readToEnd()

@@ -1,4 +1,5 @@
 /** Serves the schemas of a cluster over HTTP. */
+
 import { describeCluster } from '../../client/admin/cluster.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { serveHandedHttp } from '../../host/http.ts'
@@ -7,11 +8,12 @@ import { listenOn } from '../../host/listen-on.ts'
 import { ownAddresses } from '../../host/names.ts'
 import { systemRandom } from '../../host/random.ts'
 import { uuidText } from '../../schemas/guid.ts'
+import type { RegistryResponse } from '../core/request.ts'
 import type { Callers } from './callers.ts'
 import { registryHandler, startRegistryServer } from './http-server.ts'
 import type { IdMemory } from './id-memory.ts'
 import { groupId, Leadership } from './leadership.ts'
-import { LiveRegistry } from './live-registry.ts'
+import { LiveRegistry, type LiveRequest } from './live-registry.ts'
 import { SchemaTopic } from './schema-topic.ts'
 
 export interface ServeOptions {
@@ -19,6 +21,8 @@ export interface ServeOptions {
   /** The first one that is free. 0 stands for any. */
   readonly ports: readonly number[]
   readonly readOnly: boolean
+  /** Returns the refusal for a request that isn't served. By default, all are. */
+  readonly admit?: (request: LiveRequest) => Promise<RegistryResponse | null>
   readonly warn: (text: string) => void
 }
 
@@ -29,7 +33,7 @@ export interface ServedRegistry {
 
 export async function serveRegistry(
   cluster: Cluster,
-  { address, ports, readOnly, warn }: ServeOptions,
+  { address, ports, readOnly, admit, warn }: ServeOptions,
 ): Promise<ServedRegistry> {
   const { topic, liveAt } = await readSchemas(cluster, warn)
   if (!readOnly) await topic.check()
@@ -37,7 +41,7 @@ export async function serveRegistry(
   const server = await listenOn({ address, ports }, (port) =>
     startRegistryServer({
       ...{ address, port, ...serverOptions(warn) },
-      respond: (request) => live.respond(request),
+      respond: async (request) => (await admit?.(request)) ?? live.respond(request),
     }),
   )
   const host = ['0.0.0.0', '::'].includes(address) ? '127.0.0.1' : inUrl(address)

@@ -1,14 +1,21 @@
 /** The schema registry that every new cluster has. */
-import { readFileSync, writeFileSync } from 'node:fs'
+import { readFileSync, statSync, writeFileSync } from 'node:fs'
+import http from 'node:http'
 import https from 'node:https'
+import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { parseProperties } from '../../../src/base/properties.ts'
-import { statusOf } from '../../../src/cluster/brokers.ts'
-import { findHome } from '../../../src/cluster/home.ts'
+import { ownerTokenPath } from '../../../src/broker/registry-holder.ts'
+import { Cluster } from '../../../src/client/cluster.ts'
+import { answeringBrokers, statusOf } from '../../../src/cluster/brokers.ts'
+import { findHome, registryPath } from '../../../src/cluster/home.ts'
 import { runningRegistry } from '../../../src/cluster/registry.ts'
+import { authorityPath } from '../../../src/cluster/secure.ts'
 import { clusterHost } from '../../../src/cluster/system-host.ts'
 import { startKafka } from '../../../src/library/index.ts'
+import { ownerTokenHeader } from '../../../src/registry/core/extensions.ts'
+import { withTemporaryRegistry } from '../../../src/registry/server/own-registry.ts'
 import { gone, jackdawCommand } from '../../support/jackdaw-cluster.ts'
 import { runChecked } from '../../support/processes.ts'
 import { retryUntil } from '../../support/retry-until.ts'
@@ -181,6 +188,88 @@ test('a secured cluster asks for a login, and its ACLs decide who sees and chang
   } finally {
     await kafka.stop()
   }
+})
+
+test("with ACLs, the owner's tools see every schema, and others only theirs", async () => {
+  const { sh, home, end } = newSession()
+  onTestFinished(end)
+  const run = async (line: string) => {
+    const { code, stdout, stderr } = await sh(line)
+    expect(code, `${line}\n${stderr}`).toBe(0)
+    return stdout
+  }
+  await run(
+    `jackdaw start --secure --override authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer &&
+    jackdaw topics create payroll && jackdaw topics create orders &&
+    for user in alice bob; do jackdaw user add $user --password pw; done &&
+    jackdaw acls --add --allow-principal User:alice --producer --topic orders &&
+    jackdaw acls --add --allow-principal User:bob --operation AlterConfigs --cluster &&
+    cd "$JACKDAW_HOME" && echo '"int"' > pay.avsc && jackdaw schemas register pay.avsc --subject payroll-value`,
+  )
+  const place = findHome(home, {})
+  const { url } = runningRegistry(clusterHost, place)!
+  expect(await run('jackdaw schemas')).toContain('payroll-value')
+  expect(await run(`SCHEMA_REGISTRY_URL=${url} jackdaw schemas`)).toContain('payroll-value')
+  expect(JSON.parse(await run('jackdaw export --json')).topics.payroll.schema).toBeDefined()
+
+  // Neither another user of the machine nor a guess gets the owner's rights.
+  expect(statSync(ownerTokenPath(registryPath(place))).mode & 0o077).toBe(0)
+  for (const headers of [{}, { [ownerTokenHeader]: 'x'.repeat(43) }]) {
+    expect(await (await fetch(`${url}/subjects`, { headers })).json()).toEqual([])
+  }
+
+  const anonymous = await sh(`jackdaw export --json --registry ${url}`)
+  expect(anonymous).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining('no answer for schemas of orders, schemas of payroll'),
+  })
+  await run(
+    'cd "$JACKDAW_HOME" && jackdaw acls --add --allow-principal User:ANONYMOUS --operation All --topic orders',
+  )
+  const { address } = answeringBrokers(clusterHost, place)[0]!
+  expect(await sh(`jackdaw export --bootstrap-server ${address}`)).toMatchObject({
+    code: 0,
+    stderr: 'jackdaw export: only the topics that this user may describe were exported\n',
+  })
+
+  const ca = readFileSync(authorityPath(place))
+  const as = (user: string) => ({
+    url: url.replace('http://127.0.0.1', 'https://localhost'),
+    auth: `${user}:pw`,
+    ca,
+  })
+  const put = (body: object) => ({ method: 'PUT', body: JSON.stringify(body) })
+  const full = put({ compatibility: 'FULL' })
+  expect(await ask(as('bob'), '/config', full)).toMatchObject({ status: 200 })
+  expect(await ask(as('alice'), '/config', full)).toMatchObject({ status: 403 })
+  await ask(as('alice'), '/config/orders-key', full)
+  expect((await ask(as('alice'), '/config/orders-key')).body).toEqual({
+    compatibilityLevel: 'FULL',
+  })
+  await ask(as('alice'), '/config/orders-value', put({ alias: 'payroll-value' }))
+  const registering = { method: 'POST', body: JSON.stringify({ schema: '"int"' }) }
+  expect(await ask(as('alice'), '/subjects/orders-value/versions', registering)).toMatchObject({
+    body: { error_code: 40301 },
+  })
+})
+
+test('a temporary registry serves only the command that started it', async () => {
+  const kafka = await startKafka()
+  onTestFinished(() => kafka.stop())
+  const [host, port] = kafka.bootstrapServers.split(':')
+  const cluster = new Cluster({ bootstrap: [{ host: host!, port: Number(port) }] })
+  onTestFinished(() => cluster.close())
+  const createServer = vi.spyOn(http, 'createServer')
+  onTestFinished(() => createServer.mockRestore())
+  await withTemporaryRegistry(cluster, { readOnly: false, warn() {} }, async (registry) => {
+    expect(await registry.listSubjects()).toEqual([])
+    const served = createServer.mock.results[0]!.value.address() as AddressInfo
+    for (const headers of [{}, { 'x-forward': 'true' }]) {
+      expect((await fetch(`http://127.0.0.1:${served.port}/subjects`, { headers })).status).toBe(
+        403,
+      )
+    }
+  })
 })
 
 function ask(

@@ -1,10 +1,12 @@
 /** Connects the built-in registry to the local cluster over TCP, as its callers would connect. */
+
 import { answeringBrokers } from '../../../cluster/brokers.ts'
 import {
   allowsAnonymous,
   type ClientListener,
   listClientListeners,
 } from '../../../cluster/client-listeners.ts'
+import { findOwnerToken, type RunningRegistry } from '../../../cluster/registry.ts'
 import { authorityPath, securedAddresses } from '../../../cluster/secure.ts'
 import type { ClusterAccess, RegistryLogin } from '../../../registry/server/callers.ts'
 import { connect } from '../../connect/cluster.ts'
@@ -23,10 +25,9 @@ type Route = {
   readonly settings: readonly (readonly [string, string])[]
 }
 
-/** `registryHost` is the address that the registry listens on. */
 export function createClusterAccess(
   { machine, host, home }: Context,
-  registryHost: string,
+  { host: registryHost, port }: RunningRegistry,
 ): ClusterAccess {
   let listeners: readonly ClientListener[] | null = null
   let listedAt = Number.NEGATIVE_INFINITY
@@ -82,6 +83,7 @@ export function createClusterAccess(
 
   return {
     allowsAnonymous: isOpen,
+    readOwnerToken: () => findOwnerToken(host, home, port),
     async connect(login) {
       const route = findRoute(login)
       if (route === null) return null

@@ -66,12 +66,13 @@ export async function registry(
 
 /** The registry of a local cluster. The broker that holds its port starts and ends it. */
 export async function serveSchemas({ machine, host, home }: Context): Promise<number> {
-  const { host: address, port } = runningRegistry(host, home)!
+  const running = runningRegistry(host, home)!
+  const { host: address, port } = running
   const memory = new IdMemory(host.disk, registryIdsPath(home))
   // It must not start brokers that have been stopped.
   const env = { ...machine.env, JACKDAW_NO_START: '1' }
   return withNamedCluster({ ...machine, env }, { home: home.root }, async (cluster) => {
-    const callers = await Callers.of(cluster, createClusterAccess({ machine, host, home }, address))
+    const callers = await Callers.of(cluster, createClusterAccess({ machine, host, home }, running))
     const identity = securedIdentity(host, home)
     const served = await serveHandedRegistry(
       cluster,
