@@ -119,7 +119,7 @@ class SshSupervisor {
     const config = isWindows ? null : await readConfig(this.#destination)
     if (config?.get('controlmaster') === undefined) return { options: [], master: null }
     const { isSet } = config
-    const addsKeepAlives = !isSet('serveraliveinterval') && !config.refusesKeepAlives
+    const addsKeepAlives = !config.setsKeepAlives
     const keepAlive = addsKeepAlives ? ['-o', `ServerAliveInterval=${keepAliveSeconds}`] : []
     const options = ['-N', '-o', 'ClearAllForwardings=yes', ...keepAlive]
     // The limit would include the prompts of a jump host.
