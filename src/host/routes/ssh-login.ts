@@ -119,7 +119,8 @@ class SshSupervisor {
     const config = isWindows ? null : await readConfig(this.#destination)
     if (config?.get('controlmaster') === undefined) return { options: [], master: null }
     const { isSet } = config
-    const addsKeepAlives = !config.setsKeepAlives
+    // With a count of 0, ssh disconnects instead of sending the first keep-alive.
+    const addsKeepAlives = !config.setsKeepAlives && config.get('serveralivecountmax') !== '0'
     const keepAlive = addsKeepAlives ? ['-o', `ServerAliveInterval=${keepAliveSeconds}`] : []
     const options = ['-N', '-o', 'ClearAllForwardings=yes', ...keepAlive]
     // The limit would include the prompts of a jump host.
@@ -134,7 +135,7 @@ class SshSupervisor {
         master: null,
         usersSocket: config.get('controlpath'),
       }
-      if (await this.#hasUsersMaster()) return { ...shared, isUnsupervised: addsKeepAlives }
+      if (await this.#hasUsersMaster()) return { ...shared, isUnsupervised: !config.setsKeepAlives }
       // Without ControlPersist, the user's other sessions would join a master that ends with us.
       if (isSet('controlmaster') && isSet('controlpersist')) {
         await this.#startUsersMaster(options, config)

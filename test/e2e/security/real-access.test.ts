@@ -116,6 +116,7 @@ describe.skipIf(!hasSshd)('a bastion', () => {
     ['', 'ServerAliveInterval=5'],
     ['ServerAliveInterval 60', undefined],
     ['ServerAliveInterval 0', undefined],
+    ['ServerAliveCountMax 0', undefined],
     ['BatchMode yes', 'ServerAliveInterval=5'],
     ['BatchMode yes\nServerAliveInterval 300', undefined],
   ])('with "%s" in the config, the login gets the option %s', async (config, option) => {
