@@ -12,6 +12,7 @@ import { readTopicConfigs } from '../../src/operations/copy/topic-configs.ts'
 import { deleteGroups as deleteGroupsApi } from '../../src/protocol/apis/delete-groups.ts'
 import { describeConfigs } from '../../src/protocol/apis/describe-configs.ts'
 import { describeShareGroupOffsets } from '../../src/protocol/apis/describe-share-group-offsets.ts'
+import { listGroups } from '../../src/protocol/apis/list-groups.ts'
 import { metadata } from '../../src/protocol/apis/metadata.ts'
 import { produce } from '../../src/protocol/apis/produce.ts'
 import { code, type ErrorName } from '../../src/protocol/errors.ts'
@@ -78,12 +79,18 @@ test('a record is delivered although another broker denies knowing its new topic
   expect(errors).toEqual([])
 })
 
-test.each<[string, ErrorName, boolean, boolean]>([
-  ['succeeds after a timeout', 'COORDINATOR_NOT_AVAILABLE', false, true],
-  ['fails after a timeout in a script for Kafka', 'COORDINATOR_NOT_AVAILABLE', true, false],
-  ['fails after an attempt without effect', 'COORDINATOR_LOAD_IN_PROGRESS', false, false],
-])('deleting a group that is gone %s', async (_, first, hasJavaTimeouts, ok) => {
+test.each<[string, ErrorName, string | null, boolean, boolean]>([
+  ['succeeds after a timeout', 'COORDINATOR_NOT_AVAILABLE', 'g', false, true],
+  ['fails if it never existed', 'COORDINATOR_NOT_AVAILABLE', 'other', false, false],
+  ["fails if the coordinator couldn't list it", 'COORDINATOR_NOT_AVAILABLE', null, false, false],
+  ['fails after a timeout in a script for Kafka', 'COORDINATOR_NOT_AVAILABLE', 'g', true, false],
+  ['fails after an attempt without effect', 'COORDINATOR_LOAD_IN_PROGRESS', 'g', false, false],
+])('deleting a group that is gone %s', async (_, first, listed, hasJavaTimeouts, ok) => {
   const { cluster, clock, broker } = await begin({ hasJavaTimeouts })
+  broker.on(listGroups, () => ({
+    errorCode: listed === null ? code('COORDINATOR_NOT_AVAILABLE') : 0,
+    groups: listed !== null && errors.length > 0 ? [{ groupId: listed, protocolType: '' }] : [],
+  }))
   const errors = [first]
   broker.on(deleteGroupsApi, () => ({
     results: [{ groupId: 'g', errorCode: code(errors.shift() ?? 'GROUP_ID_NOT_FOUND') }],

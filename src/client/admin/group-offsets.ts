@@ -2,7 +2,8 @@
 import { deleteGroups as deleteGroupsApi } from '../../protocol/apis/delete-groups.ts'
 import { offsetCommit } from '../../protocol/apis/offset-commit.ts'
 import { offsetDelete } from '../../protocol/apis/offset-delete.ts'
-import { errorName } from '../../protocol/errors.ts'
+import { errorName, KafkaError } from '../../protocol/errors.ts'
+import type { Connection } from '../../wire/connection.ts'
 import type { Cluster } from '../cluster.ts'
 import {
   type CommittedOffset,
@@ -14,6 +15,7 @@ import {
 import { done, errorOf, failed, type Result, resultOf } from '../result.ts'
 import { partitionKey, requestTopics, type TopicPartition } from '../topic-partition.ts'
 import { requestAtCoordinators } from './at-coordinators.ts'
+import { sendListGroups } from './list-groups.ts'
 import type { TimeoutOption } from './topics.ts'
 
 export type GroupOffset = TopicPartition & { result: Result<CommittedOffset> }
@@ -119,23 +121,44 @@ const coordinatorErrors: readonly string[] = [
   'NOT_COORDINATOR',
 ]
 
+/**
+ * While a follower is dead, the coordinator times out, but the deletion takes effect later. The
+ * retry then finds no group, which only counts as success if the coordinator has listed it before.
+ */
 export async function deleteGroups(
   cluster: Cluster,
   groupIds: readonly string[],
   { timeoutMs }: TimeoutOption = {},
 ): Promise<Map<string, Result<null>>> {
   const call = { callName: 'deleteConsumerGroups', api: 'DELETE_GROUPS', timeoutMs }
-  // While a follower is dead, the coordinator times out, but the deletion takes effect later.
+  const verifies = !cluster.settings.hasJavaTimeouts
+  const existed = new Set<string>()
   const timedOut = new Set<string>()
+
+  async function noteExisting(connection: Connection): Promise<void> {
+    try {
+      for (const { groupId } of await sendListGroups(connection)) existed.add(groupId)
+    } catch (error) {
+      if (!(error instanceof KafkaError)) throw error
+    }
+  }
+
   function toResult(groupId: string, errorCode: number): Result<null> {
     const error = errorName(errorCode)
-    if (error === 'COORDINATOR_NOT_AVAILABLE' && !cluster.settings.hasJavaTimeouts)
-      timedOut.add(groupId)
-    const isDeleted = error === 'GROUP_ID_NOT_FOUND' && timedOut.has(groupId)
-    return isDeleted ? done(null) : resultOf(errorCode, null, () => null)
+    if (error === 'COORDINATOR_NOT_AVAILABLE' && verifies) timedOut.add(groupId)
+    if (error !== 'GROUP_ID_NOT_FOUND' || !timedOut.has(groupId)) {
+      return resultOf(errorCode, null, () => null)
+    }
+    if (existed.has(groupId)) return done(null)
+    return failed(new KafkaError(error, `group ${groupId} doesn't exist now`))
   }
+
   return requestAtCoordinators(cluster, call, groupIds, async ({ connection, groupIds: some }) => {
-    const { results } = await connection.call(deleteGroupsApi, { groupsNames: some })
+    // A broker answers in order, so the list costs no round trip.
+    const [, { results }] = await Promise.all([
+      verifies && noteExisting(connection),
+      connection.call(deleteGroupsApi, { groupsNames: some }),
+    ])
     return new Map(results.map(({ groupId, errorCode }) => [groupId, toResult(groupId, errorCode)]))
   })
 }

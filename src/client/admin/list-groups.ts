@@ -98,7 +98,7 @@ function errorOf({ id, host, port, rack }: Node, cause: KafkaError): KafkaError 
 /** The groups that one broker coordinates. */
 export async function sendListGroups(
   connection: Connection,
-  { states, types }: Required<GroupFilter>,
+  { states = [], types = [] }: GroupFilter = {},
 ): Promise<GroupListing[]> {
   const version = connection.version(listGroupsApi) ?? 0
   const tooOld = (needed: number, what: string) =>
