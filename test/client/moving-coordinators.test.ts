@@ -10,9 +10,10 @@ import type { MetadataResponse } from '../../src/client/metadata-cache.ts'
 import { pause } from '../../src/host/clock.ts'
 import { apiVersions } from '../../src/protocol/apis/api-versions.ts'
 import { describeGroups } from '../../src/protocol/apis/describe-groups.ts'
+import { findCoordinator } from '../../src/protocol/apis/find-coordinator.ts'
 import { listGroups as listGroupsApi } from '../../src/protocol/apis/list-groups.ts'
 import { metadata } from '../../src/protocol/apis/metadata.ts'
-import { code } from '../../src/protocol/errors.ts'
+import { code, type ErrorName } from '../../src/protocol/errors.ts'
 import { coordinatorPartition, offsetsTopic } from '../../src/protocol/names.ts'
 import { SeededRandom } from '../sim/random.ts'
 import { runsAll } from '../support/level.ts'
@@ -31,7 +32,14 @@ async function begin(random: SeededRandom) {
   const partitions = scripted.addTopic(offsetsTopic, preferred)
   const story: string[] = []
   const describe = scripted.brokers.get(1)!.scriptOf(metadata)!
-  const capture = () => describe({ topics: [{ name: offsetsTopic }] }, null!) as MetadataResponse
+  /** A broker leaves the ISR when it gives up its partitions. */
+  const outOfSync = new Set<number>()
+  function capture(): MetadataResponse {
+    const view = describe({ topics: [{ name: offsetsTopic }] }, null!) as MetadataResponse
+    const isrNodes = ids.filter((id) => !outOfSync.has(id))
+    for (const partition of view.topics[0]!.partitions) Object.assign(partition, { isrNodes })
+    return view
+  }
   const views = [{ at: Number.NEGATIVE_INFINITY, view: capture() }]
   const wait = (maxMs: number) => pause(clock, random.number() * maxMs)
 
@@ -43,6 +51,13 @@ async function begin(random: SeededRandom) {
     const loadMs = random.pick([0, 300, 2000])
     const isLoaded = (partition: number) =>
       [0, loadMs].every((ms) => readView(ms).topics[0]!.partitions[partition]!.leaderId === id)
+    broker.on(findCoordinator, ({ coordinatorKeys }) => ({
+      coordinators: coordinatorKeys.map((key) => {
+        const { partitions } = readView().topics[0]!
+        const nodeId = partitions[coordinatorPartition(key, partitions.length)]!.leaderId
+        return { key, nodeId, host: `b${nodeId}`, port: 9092, errorCode: 0, errorMessage: null }
+      }),
+    }))
     broker.on(describeGroups, ({ groups }) => ({
       groups: groups.map((groupId) => {
         const isOwn = isLoaded(coordinatorPartition(groupId, preferred.length))
@@ -73,6 +88,7 @@ async function begin(random: SeededRandom) {
   }
 
   function resign(id: number) {
+    outOfSync.add(id)
     elect((leader) => (leader === id ? random.pick(ids.filter((other) => other !== id)) : leader))
   }
 
@@ -91,6 +107,7 @@ async function begin(random: SeededRandom) {
     await wait(2000)
     net.unreachable.delete(`b${id}:9092`)
     fenced.delete(id)
+    outOfSync.delete(id)
     publish(`broker ${id} is back`)
   }
 
@@ -124,4 +141,52 @@ test.each(seeds)('every list of groups during a rolling restart is complete (%i)
     const context = [...story, `${clock.monotonic()} ms: the list is returned`].join('\n')
     expect(found, context).toEqual({ names: allGroups, errors: [] })
   }
+})
+
+/** In each, broker 1 coordinates every group, whatever Kafka's hash says. */
+interface Situation {
+  readonly isUnderReplicated?: true
+  readonly probeError?: ErrorName
+  readonly topicError?: ErrorName
+  readonly loadMs?: number
+}
+
+const failover = { isUnderReplicated: true } as const
+const failingOver = '__consumer_offsets may be failing over'
+
+// biome-ignore format: one row per line
+test.each<[string, Situation, { probes: boolean; doubt: string | null }]>([
+  ['the cluster is healthy', {}, { probes: false, doubt: null }],
+  ["a new leader hasn't told its coordinator", { ...failover, loadMs: 2000 }, { probes: true, doubt: failingOver }],
+  ['the cluster has another hash', failover, { probes: true, doubt: failingOver }],
+  ['the probes are denied', { ...failover, probeError: 'GROUP_AUTHORIZATION_FAILED' }, { probes: true, doubt: failingOver }],
+  ['the offsets topic is denied', { topicError: 'TOPIC_AUTHORIZATION_FAILED' }, { probes: false, doubt: 'you may not describe __consumer_offsets' }],
+  ['the offsets topic is hidden', { topicError: 'UNKNOWN_TOPIC_OR_PARTITION' }, { probes: false, doubt: "the cluster doesn't describe __consumer_offsets" }],
+])("a client's first list is complete if %s", async (_, situation, expected) => {
+  const { isUnderReplicated, probeError, topicError, loadMs = 0 } = situation
+  const scripted = await ScriptedCluster.start(ids.length)
+  const { clock, brokers } = scripted
+  scripted.addTopic(offsetsTopic, preferred)
+  scripted.isReplicated = !isUnderReplicated
+  for (const [id, broker] of brokers) {
+    const isCoordinator = () => id === scripted.coordinator && clock.monotonic() >= loadMs
+    broker.on(describeGroups, ({ groups }) => {
+      const errorCode = code(probeError ?? (isCoordinator() ? 'NONE' : 'NOT_COORDINATOR'))
+      return { groups: groups.map((groupId) => ({ ...deadGroup, groupId, errorCode })) }
+    })
+    broker.on(listGroupsApi, () => ({
+      errorCode: 0,
+      groups: isCoordinator() ? [{ groupId: 'g', protocolType: '' }] : [],
+    }))
+    broker.edit(metadata, ({ topics: [topic] }) => {
+      if (topic && topicError) Object.assign(topic, { errorCode: code(topicError), partitions: [] })
+    })
+  }
+  const cluster = new Cluster({ ...scripted.options(), patienceMs: silenceMs })
+  onTestFinished(() => cluster.close())
+  const { groups, errors, doubt } = await play(clock, listGroups(cluster))
+  const probes = [...brokers.values()].some(({ requests }) => requests.includes('DescribeGroups'))
+  expect([groups.map(({ groupId }) => groupId), errors]).toEqual([['g'], []])
+  expect({ probes, doubt }).toEqual(expected)
+  expect(clock.monotonic()).toBeLessThan(loadMs + 2000)
 })

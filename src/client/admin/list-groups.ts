@@ -1,8 +1,7 @@
-import { describeGroups } from '../../protocol/apis/describe-groups.ts'
 import { listGroups as listGroupsApi } from '../../protocol/apis/list-groups.ts'
 import { errorTexts } from '../../protocol/error-texts.ts'
-import { errorName, KafkaError } from '../../protocol/errors.ts'
-import { coordinatorPartition, offsetsTopic } from '../../protocol/names.ts'
+import { KafkaError } from '../../protocol/errors.ts'
+import { offsetsTopic } from '../../protocol/names.ts'
 import type { Connection } from '../../wire/connection.ts'
 import type { Cluster } from '../cluster.ts'
 import { rememberCoordinator } from '../coordinators.ts'
@@ -10,6 +9,7 @@ import { ensureNone } from '../result.ts'
 import { Unavailable } from '../unavailable.ts'
 import { findOfflineCoordinators, requestAtAllCoordinators } from './at-all-coordinators.ts'
 import type { Node } from './cluster.ts'
+import { probeCoordinator } from './probe-coordinator.ts'
 import type { TimeoutOption } from './topics.ts'
 
 export type GroupListing = {
@@ -27,23 +27,31 @@ export const isShareGroup = ({ type }: GroupListing): boolean => type?.toLowerCa
 export const readsTopics = ({ protocolType }: GroupListing): boolean =>
   ['', 'consumer', 'share', 'streams'].includes(protocolType)
 
-/** Enough to find a name for each of thousands of partitions. */
-const probeNamesMax = 100_000
-
 export type GroupFilter = { states?: readonly string[]; types?: readonly string[] }
 
+export type GroupList = {
+  readonly groups: GroupListing[]
+  /** One for each broker that failed, and one for the coordinators that are offline. */
+  readonly errors: KafkaError[]
+  /** Why it's unknown whether every coordinator has answered. Null if that was checked. */
+  readonly doubt: string | null
+}
+
 /**
- * Asks every broker, since each knows only the groups that it coordinates. `errors` has one for
- * each broker that failed. Throws if there is no list at all.
+ * Asks every broker, since each knows only the groups that it coordinates. Throws if there is no
+ * list at all.
  */
 export async function listGroups(
   cluster: Cluster,
   { timeoutMs, states = [], types = [] }: TimeoutOption & GroupFilter = {},
-): Promise<{ groups: GroupListing[]; errors: KafkaError[] }> {
+): Promise<GroupList> {
   const call = { callName: 'listConsumerGroups', timeoutMs }
   const list = async (connection: Connection, brokerId: number) => {
-    const loaded = ensureLoaded(cluster, connection, brokerId)
-    return (await Promise.all([loaded, sendListGroups(connection, { states, types })]))[1]
+    const [isConfirmed, listings] = await Promise.all([
+      cluster.settings.hasJavaTimeouts || probeCoordinator(cluster, connection, brokerId),
+      sendListGroups(connection, { states, types }),
+    ])
+    return { isConfirmed, listings }
   }
   const results = await requestAtAllCoordinators(cluster, call, offsetsTopic, list)
   const groups = new Map<string, GroupListing>()
@@ -54,38 +62,26 @@ export async function listGroups(
       const broker = cluster.cache.brokers.get(id)
       errors.push(error instanceof Unavailable || !broker ? error : errorOf(broker, error))
     }
-    for (const listing of result.ok ? result.value : []) {
+    for (const listing of result.ok ? result.value.listings : []) {
       groups.set(listing.groupId, listing)
       rememberCoordinator(cluster, listing.groupId, id)
     }
   }
   const offline = findOfflineCoordinators(cluster, offsetsTopic)
-  return { groups: [...groups.values()], errors: offline === null ? errors : [...errors, offline] }
+  if (offline !== null) errors.push(offline)
+  const doubt = [...results.values()].some((result) => result.ok && !result.value.isConfirmed)
+    ? `${offsetsTopic} may be failing over`
+    : explainUnchecked(cluster, groups.size > 0)
+  return { groups: [...groups.values()], errors, doubt }
 }
 
-/**
- * Kafka's broker names itself as a leader before it tells its coordinator, and meanwhile lists none
- * of that partition's groups. A request about one group does fail, whether the group exists or not.
- */
-async function ensureLoaded(
-  { cache, settings }: Cluster,
-  connection: Connection,
-  brokerId: number,
-): Promise<void> {
-  const partitions = cache.topics.get(offsetsTopic)?.partitions ?? []
-  const led = partitions.filter(({ leaderId }) => leaderId === brokerId)
-  if (led.length === 0 || settings.hasJavaTimeouts) return
-  const unprobed = new Set(led.map(({ partition }) => partition))
-  const groups: string[] = []
-  for (let count = 0; unprobed.size > 0 && count < probeNamesMax; count++) {
-    const name = `jackdaw-probe-${count}`
-    if (unprobed.delete(coordinatorPartition(name, partitions.length))) groups.push(name)
-  }
-  // Later versions have an error for a group that doesn't exist, which brokers count.
-  const response = await connection.call(describeGroups, { groups }, { highest: 5 })
-  const errors = response.groups.map(({ errorCode }) => errorName(errorCode))
-  const error = errors.find((name) => name.includes('COORDINATOR'))
-  if (error !== undefined) throw new KafkaError(error)
+function explainUnchecked({ cache }: Cluster, hasGroups: boolean): string | null {
+  const error = cache.topics.get(offsetsTopic)?.error ?? 'UNKNOWN_TOPIC_OR_PARTITION'
+  // The first group creates the topic.
+  if (error === 'NONE' || (error === 'UNKNOWN_TOPIC_OR_PARTITION' && !hasGroups)) return null
+  return error === 'TOPIC_AUTHORIZATION_FAILED'
+    ? `you may not describe ${offsetsTopic}`
+    : `the cluster doesn't describe ${offsetsTopic}`
 }
 
 /** Names the broker, with the message of Kafka's admin client. */

@@ -56,7 +56,7 @@ export async function lag(request: Run): Promise<number> {
   if (violations.length > 0) return 1
   if (!isGate(request)) return 0
   if (gaps.length > 0) return 2
-  warnIfNothingChecked(groups, machine)
+  warnIfUnchecked(measurement, machine)
   return 0
 }
 
@@ -128,7 +128,8 @@ const isIdle = ({ rows, error, state }: GroupLag): boolean =>
   rows.length === 0 && error === null && state !== 'Dead'
 
 /** A broker silently leaves out the groups and topics that the user may not describe. */
-function warnIfNothingChecked(groups: readonly GroupLag[], { stderr }: Machine): void {
+function warnIfUnchecked({ report: { groups }, scope }: Measurement, { stderr }: Machine): void {
+  if (scope.doubt) stderr.write(`couldn't confirm that every group was listed: ${scope.doubt}\n`)
   if (groups.some(({ rows }) => rows.length > 0)) return
   const reason = groups.length === 0 ? 'no groups' : 'no committed offsets or assigned partitions'
   stderr.write(`no lag was measured: there are ${reason}, or you may not describe them\n`)
@@ -270,7 +271,7 @@ async function until(request: Run, measure: Measure): Promise<number> {
       if (look.ok) stdout.write(shown(look, request))
       warn(found, machine)
       if (found.length > 0) stderr.write(`not reached within ${admin.timeoutMs} ms (--timeout)\n`)
-      else if (look.ok) warnIfNothingChecked(look.report.groups, machine)
+      else if (look.ok) warnIfUnchecked(look, machine)
       return found.length === 0 ? 0 : 1
     }
     const signal = await untilSignal(pause(clock, Math.min(intervalMs, left)))

@@ -22,6 +22,8 @@ export type LagScope = {
   readonly isTopicName: boolean
   /** Why some groups couldn't be listed. */
   readonly unlisted: readonly Missing[]
+  /** Why the list of all groups couldn't be confirmed. */
+  readonly doubt?: string | null
 }
 
 export type Measurement = { readonly scope: LagScope; readonly sample: LagSample }
@@ -69,7 +71,8 @@ async function sampleAll(
   sampler: LagSampler,
   { topics, isTopicName }: Pick<LagScope, 'topics' | 'isTopicName'>,
 ): Promise<Measurement> {
-  const { groups, errors } = await listGroups(admin.cluster, { timeoutMs: admin.timeoutMs })
+  const { cluster, timeoutMs } = admin
+  const { groups, errors, doubt } = await listGroups(cluster, { timeoutMs })
   const isWanted = (group: GroupListing) => {
     if (options.has('any-type')) return readsTopics(group) && !isToolGroup(group)
     return isOfAnyType(options) ? readsTopics(group) : isConsumerGroup(group)
@@ -92,7 +95,7 @@ async function sampleAll(
   const unlisted = errors.map((error) => toMissing({ part: 'some groups' }, error))
   return {
     sample: { ...all, groups: sampled },
-    scope: { groupIds, topics, includes, isTopicName, unlisted },
+    scope: { groupIds, topics, includes, isTopicName, unlisted, doubt },
   }
 }
 
