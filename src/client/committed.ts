@@ -1,9 +1,10 @@
 /** Reads committed offsets, for the admin client and the consumer. */
 import { offsetFetch } from '../protocol/apis/offset-fetch.ts'
+import { code } from '../protocol/errors.ts'
 import type { ResponseOf } from '../protocol/schema.ts'
 import { unsupportedVersion } from '../protocol/versions.ts'
 import type { Connection } from '../wire/connection.ts'
-import { type Result, resultOf } from './result.ts'
+import { done, type Result, resultOf } from './result.ts'
 import { byTopic, requestTopics, type TopicPartition } from './topic-partition.ts'
 
 export type CommittedOffset = {
@@ -72,11 +73,26 @@ export async function fetchCommitted(
     },
     { version },
   )
+  const wanted = new Map(groups.map((group) => [group.groupId, group]))
   return new Map(
-    response.groups.map((group) => [
-      group.groupId,
-      resultOf(group.errorCode, null, () => partitionsOf(group.topics)),
-    ]),
+    response.groups.map((group) => [group.groupId, toResult(wanted.get(group.groupId), group)]),
+  )
+}
+
+/**
+ * A group that doesn't exist has no offsets. Kafka says just that, and other brokers return an
+ * error. For a member, the error stands: its group has been deleted.
+ */
+function toResult(
+  wanted: WantedGroup | undefined,
+  { errorCode, topics }: { errorCode: number; topics: readonly TopicInResponse[] },
+): Result<CommittedPartition[]> {
+  if (errorCode !== code('GROUP_ID_NOT_FOUND') || wanted === undefined || wanted.memberId) {
+    return resultOf(errorCode, null, () => partitionsOf(topics))
+  }
+  const result = done({ offset: -1n, leaderEpoch: null, metadata: '' })
+  return done(
+    (wanted.partitions ?? []).map(({ topic, partition }) => ({ topic, partition, result })),
   )
 }
 
@@ -90,7 +106,7 @@ async function fetchOne(
     { groupId, topics: topicsOf(partitions), ...(version >= 7 ? { requireStable } : {}) },
     { version },
   )
-  return resultOf(response.errorCode, null, () => partitionsOf(response.topics))
+  return toResult({ groupId, partitions }, response)
 }
 
 function topicsOf(partitions: readonly TopicPartition[] | null) {
