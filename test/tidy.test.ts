@@ -70,6 +70,7 @@ const variants: { readonly [command: string]: readonly string[] } = {
   'commands/lag': ['tools/consumer-groups'],
   'tools/confluent.ts': ['tools/console-consumer', 'tools/console-producer'],
   'tools/client-metrics': ['tools/configs'],
+  'tools/topics/alter-configs.ts': ['tools/configs'],
   'tools/console-share-consumer': ['tools/console-consumer'],
   'tools/share-consumer-perf-test': ['tools/consumer-perf-test'],
   'tools/verifiable-share-consumer': ['tools/verifiable-consumer'],

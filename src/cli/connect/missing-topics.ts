@@ -15,6 +15,10 @@ import { confirmNewNames } from './new-names.ts'
 
 const created = 'did not exist and was created'
 const awaited = "doesn't exist yet, so this waits for it"
+const notCreated = "doesn't exist, and the cluster hasn't created it, so this waits for it"
+
+/** A cluster that creates topics automatically usually has a new one long before this. */
+const creationMsMax = 3000
 
 export interface TopicUser {
   /** The name of the tool. */
@@ -32,6 +36,9 @@ export async function openTopic<T>(
 ): Promise<T> {
   const missing = await findMissingTopic(topic, user)
   if (missing !== null && !isConfirmed) await confirmNewNames('topic', [topic], user)
+  const cancelNotice = user.machine.clock.schedule(creationMsMax, () => {
+    if (missing !== null) reportMissingTopic(topic, user, { ...missing, became: notCreated })
+  })
   try {
     const opened = await open()
     if (missing !== null) reportMissingTopic(topic, user, { ...missing, became: created })
@@ -39,6 +46,8 @@ export async function openTopic<T>(
   } catch (error) {
     if (missing !== null) reportMissingTopic(topic, user, { ...missing, became: 'does not exist' })
     throw error
+  } finally {
+    cancelNotice()
   }
 }
 

@@ -4,7 +4,7 @@ import { usageError } from '../../compat/tool-error.ts'
 import { addressFault } from '../connect/addresses.ts'
 import type { ToolOption } from '../option-names.ts'
 import { withHelp } from '../run/reports.ts'
-import type { Declarations } from './declare.ts'
+import { type Declarations, isUsedBy } from './declare.ts'
 import type { Options } from './options.ts'
 
 /**
@@ -36,14 +36,17 @@ export function refuseTogether<Name extends ToolOption>(
   }
 }
 
-/** Enforces `actions` and `conflicts`, in the order in which the options are declared. */
+/**
+ * Enforces `isRefusedElsewhere` and `conflicts`, in the order in which the options are declared.
+ */
 export function refuseMisplaced(
   options: Options,
   declarations: Declarations,
   action: ToolOption,
 ): void {
-  for (const { name, actions, isIgnoredElsewhere, conflicts = [] } of declarations) {
-    const isMisplaced = actions !== undefined && !isIgnoredElsewhere && !actions.includes(action)
+  for (const option of declarations) {
+    const { name, isRefusedElsewhere, conflicts = [] } = option
+    const isMisplaced = isRefusedElsewhere && !isUsedBy(option, action)
     const refused = isMisplaced ? [action, ...conflicts] : conflicts
     refuseTogether(options, name as ToolOption, refused as ToolOption[])
   }

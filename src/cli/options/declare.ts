@@ -19,12 +19,16 @@ export type OptionDeclaration = {
   /** The option requires one of these options. */
   readonly availableIf?: readonly string[]
   /**
-   * The actions, such as `create`, that use the option. The help of their short forms describes it,
-   * and `refuseMisplaced` rejects it with any other action.
+   * The actions or commands, such as `create`, that use the option. Each option of a tool with
+   * several must name them, so that `ineffective.ts` can report it with any other.
    */
-  readonly actions?: readonly string[]
-  /** Other actions accept the option and ignore it. */
-  readonly isIgnoredElsewhere?: true
+  readonly actions?: readonly string[] | 'all'
+  /** Kafka's tool refuses the option with other actions, and so does `refuseMisplaced`. */
+  readonly isRefusedElsewhere?: true
+  /** Actions that would change more than the user asked for if they ignored the option. */
+  readonly unsafeWith?: readonly string[]
+  /** Options that leave this one without effect, if the action uses them. */
+  readonly overriddenBy?: readonly string[]
   /** Options that `refuseMisplaced` rejects together with this one. */
   readonly conflicts?: readonly string[]
   /** True for an option that Apache Kafka's tool does not have. */
@@ -63,6 +67,8 @@ export type ToolDeclaration = {
   readonly summary: string
   /** Printed instead of the summary if the user asks for help. */
   readonly helpSummary?: string
+  /** The options that select what a tool without commands does, if it has several. */
+  readonly actions?: readonly string[]
   readonly options: Declarations
   /** The name of the words that belong to no option, if a tool without commands takes them. */
   readonly operands?: string
@@ -102,3 +108,6 @@ export const optionsOf =
       (name) =>
         options.find((option) => option.name === name) as OptionDeclaration & { name: Name },
     )
+
+export const isUsedBy = ({ actions = 'all' }: OptionDeclaration, action: string): boolean =>
+  actions === 'all' || actions.includes(action)

@@ -9,6 +9,8 @@ export type Normalized = {
   readonly ignored: readonly number[]
   /** The first word that looks like an option but is not declared. */
   readonly unknown?: string
+  /** The same word as it was typed, without a value. */
+  readonly unknownAsTyped?: string
 }
 
 /**
@@ -44,7 +46,7 @@ export function normalize(argv: readonly string[], declarations: Declarations): 
       // After a single dash, jopt-simple reads the word letter by letter and reports the first
       // letter.
       const unknown = word.startsWith('--') ? name : ([...name][0] ?? '')
-      return { words, operands, ignored, unknown }
+      return { words, operands, ignored, unknown, unknownAsTyped: word.split('=')[0]! }
     }
     if (declaration.argument === undefined && value !== undefined) ignored.push(i)
     const rest = argv.slice(i + 1)

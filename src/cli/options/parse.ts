@@ -18,7 +18,7 @@ export function parse(
 ): Options {
   const given = new Map<string, string[]>()
   const order: Occurrence[] = []
-  const { words, operands, unknown } = normalize(argv, declarations)
+  const { words, operands, unknown, unknownAsTyped } = normalize(argv, declarations)
   for (const word of words) {
     const { name, value } = splitOption(word)
     const values = given.get(name) ?? []
@@ -27,7 +27,7 @@ export function parse(
   }
   const fault =
     argumentMissing(order.at(-1), declarations) ??
-    unrecognized(unknown, declarations) ??
+    unrecognized(unknown, unknownAsTyped, declarations) ??
     unavailable(given, declarations)
   if (fault !== null) throw report(fault)
   return new Options(given, declarations, { order, operands })
@@ -44,11 +44,16 @@ function argumentMissing(last: Occurrence | undefined, declarations: Declaration
   )
 }
 
-function unrecognized(name: string | undefined, declarations: Declarations): ToolError | null {
+function unrecognized(
+  name: string | undefined,
+  typed: string | undefined,
+  declarations: Declarations,
+): ToolError | null {
   if (name === undefined) return null
   const known = declarations.map((each) => each.name)
   const meant = nearest(name, known)
   return javaError('joptsimple.UnrecognizedOptionException', `${name} is not a recognized option`, {
+    sentence: `unknown option ${typed}`,
     hint: meant === null ? tryHelp : `Did you mean --${meant}?`,
   })
 }

@@ -13,9 +13,12 @@ export function formatShortFormHelp(
 ): string {
   const [does, words] = example!
   const shorts = Object.entries({ ...aliases, '-b': '--bootstrap-server' })
-  const own = tool.options.filter(({ actions }) => actions?.includes(flag!.slice(2)))
-  const output = flag === '--list' || flag === '--describe' ? ['output'] : []
-  const rows = [...own.map(({ name }) => name), ...output, ...connectOptions].flatMap((name) => {
+  const own = tool.options.filter(
+    ({ name, actions = 'all' }) =>
+      actions !== 'all' && actions.includes(flag!.slice(2)) && `--${name}` !== subject,
+  )
+  const names = new Set([...own.map(({ name }) => name), ...(flag === '--list' ? ['output'] : [])])
+  const rows = [...names, ...connectOptions].flatMap((name) => {
     const option = tool.options.find((declared) => declared.name === name)
     const others = shorts.flatMap(([alias, meant]) => (meant === `--${name}` ? alias : []))
     return option === undefined ? [] : [describeToolOption(option, others)]

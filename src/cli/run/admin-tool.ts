@@ -60,15 +60,19 @@ export function adminTool<Declaration extends ToolDeclaration, Wanted = void>(
     configFile?: (options: Options<Declared<Declaration>>, machine: Machine) => string | undefined
   },
 ): Tool {
-  const perform = async ({ resolve }: LazyInvocation<Declared<Declaration>>): Promise<number> => {
+  const plan = async ({ resolve }: LazyInvocation<Declared<Declaration>>) => {
     const invocation = await resolve()
-    const { options, machine, presentation } = invocation
-    let { server } = invocation.target
+    const { options, machine } = invocation
+    const { server } = invocation.target
     const needsServer = server.kind === 'none'
     if (check === undefined && needsServer) requireOptions<ToolOption>(options, 'bootstrap-server')
     requireOptions(options, ...required)
     const wanted = (await check?.(options, { needsServer, server, machine })) as Wanted
-    server = { ...server, brokers: countBrokers?.(options, wanted) }
+    return { invocation, wanted }
+  }
+  const perform = async ({ invocation, wanted }: Awaited<ReturnType<typeof plan>>) => {
+    const { options, machine, presentation, target } = invocation
+    const server = { ...target.server, brokers: countBrokers?.(options, wanted) }
     const form = chosenForm(options, machine)
     const at = { tool: declaration.name, server, machine, file: configFile(options, machine) }
     const gaps = new Gaps(presentation.isKafkaScript)
@@ -78,12 +82,13 @@ export function adminTool<Declaration extends ToolDeclaration, Wanted = void>(
     const gapCode = reportMissing(machine, presentation.name, gaps.missing)
     return (typeof code === 'number' && code) || gapCode
   }
+  const failFor = (call: Call) => (error: unknown) => {
+    throw callFailure?.(error, call) ?? error
+  }
   return defineTool(declaration, {
     parser: joptSimple(parserFailure),
-    run: (invocation) =>
-      perform(invocation).catch((error) => {
-        throw callFailure?.(error, invocation) ?? error
-      }),
+    plan: (invocation) => plan(invocation).catch(failFor(invocation)),
+    run: (invocation, planned) => perform(planned).catch(failFor(invocation)),
     failure,
   })
 }

@@ -1,10 +1,12 @@
 /** The runner of every tool: it parses the command line and hands the tool its invocation. */
 import type { ToolError } from '../../compat/tool-error.ts'
+import type { Target } from '../connect/target.ts'
 import type { ToolOption } from '../option-names.ts'
 import type { OptionName, ToolDeclaration } from '../options/declare.ts'
 import type { Options } from '../options/options.ts'
 import { parse } from '../options/parse.ts'
 import { printsVersion } from '../options/version.ts'
+import { reportIneffective } from './ineffective.ts'
 import { createInvocation, type LazyInvocation } from './invocation.ts'
 import type { Machine } from './machine.ts'
 import type { Tool } from './tool.ts'
@@ -18,26 +20,44 @@ export type Parser = (
 /** The options that a tool can read. */
 export type Declared<Declaration extends ToolDeclaration> = OptionName<Declaration> & ToolOption
 
-export function defineTool<Declaration extends ToolDeclaration>(
+export function defineTool<Declaration extends ToolDeclaration, Plan = void>(
   declaration: Declaration,
   {
     parser = joptSimple(),
+    plan: makePlan,
     run,
     ...traits
-  }: Omit<Tool, 'declaration' | 'run'> & {
+  }: Omit<Tool, 'declaration' | 'run' | 'check'> & {
     parser?: Parser
+    /** The checks that need no cluster, in the order of Kafka's tool. It must change nothing. */
+    plan?: (invocation: LazyInvocation<Declared<Declaration>>) => Promise<Plan>
     /** Returns the exit code. */
-    run: (invocation: LazyInvocation<Declared<Declaration>>) => Promise<number>
+    run: (invocation: LazyInvocation<Declared<Declaration>>, plan: Plan) => Promise<number>
   },
 ): Tool {
+  const prepare = async (machine: Machine, target?: Target) => {
+    const parsed = parser(declaration, machine)
+    if (typeof parsed === 'number') return parsed
+    const options = parsed.options as Options<Declared<Declaration>>
+    const invocation = createInvocation(
+      declaration.name,
+      { options, machine },
+      parsed.command,
+      target,
+    )
+    const plan = (await makePlan?.(invocation)) as Plan
+    reportIneffective(declaration, invocation)
+    return { invocation, plan }
+  }
   return {
     ...traits,
     declaration,
+    async check(machine) {
+      await prepare(machine, { server: { kind: 'local' }, options: {} })
+    },
     async run(machine) {
-      const parsed = parser(declaration, machine)
-      if (typeof parsed === 'number') return parsed
-      const options = parsed.options as Options<Declared<Declaration>>
-      return run(createInvocation(declaration.name, { options, machine }, parsed.command))
+      const prepared = await prepare(machine)
+      return typeof prepared === 'number' ? prepared : run(prepared.invocation, prepared.plan)
     },
   }
 }

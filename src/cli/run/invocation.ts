@@ -58,6 +58,7 @@ export function createInvocation<Name extends ToolOption>(
   tool: string,
   call: Call<Name>,
   command: string | null = null,
+  knownTarget?: Target,
 ): LazyInvocation<Name> {
   const { options } = call
   const machine = { ...call.machine, isKafkaScript: isKafkaScript(call) }
@@ -68,7 +69,10 @@ export function createInvocation<Name extends ToolOption>(
     behaviour: { isOwnCommand: machine.verb !== undefined },
     presentation: resolvePresentation(tool, call),
   }
-  const resolve = async () => ({ ...parts, target: await findTarget(options, machine) })
+  const resolve = async () => ({
+    ...parts,
+    target: knownTarget ?? (await findTarget(options, machine)),
+  })
   return { ...parts, command, resolve }
 }
 

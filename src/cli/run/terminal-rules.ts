@@ -40,7 +40,10 @@ export const terminalRules = {
     'person',
     'Takes `--topic` of `topics --alter` and `--delete` literally, and needs confirmation for a pattern',
   ],
-  alterReplicas: ['person', '`topics --alter` accepts `--replication-factor`'],
+  alterMore: [
+    'person',
+    '`topics --alter` accepts `--replication-factor`, `--config` and `--delete-config`',
+  ],
   refuseStrays: ['person', 'Refuses arguments that belong to no option'],
   refuseEarly: [
     'person',

@@ -13,6 +13,12 @@ export const doctorCommand = defineCommand({
   ],
   options: [
     {
+      flags: '--bootstrap-server <addresses>',
+      aliases: ['-b'],
+      description: 'Another way to pass the address',
+      conflicts: ['address'],
+    },
+    {
       flags: '--command-config <file>',
       description: 'Properties file with the credentials and certificates to test',
       completes: 'file',
@@ -33,5 +39,9 @@ export const doctorCommand = defineCommand({
     },
   ],
   run: async (context, values) =>
-    (await import('./doctor.ts')).doctor(context.machine, values.address, values),
+    (await import('./doctor.ts')).doctor(
+      context.machine,
+      values.address ?? values.bootstrapServer,
+      values,
+    ),
 })

@@ -1,7 +1,7 @@
 /** What a command accepts, read from its declaration, whichever parser it has. */
 import { loadDeclaration } from '../../declarations.ts'
 import { type Command, isShorthand, optionName } from '../../options/command.ts'
-import type { Declarations } from '../../options/declare.ts'
+import { type Declarations, isUsedBy } from '../../options/declare.ts'
 import { toolNames } from '../../tools.ts'
 import { commands, findToolCommands } from '../commands.ts'
 import { listOptions } from '../parse-command.ts'
@@ -56,8 +56,7 @@ export async function findSyntax([
     ...tool.options,
     ...(tool.commands ?? []).flatMap(({ options }) => options),
   ].filter(
-    ({ actions, isIgnoredElsewhere }) =>
-      selected === undefined || isIgnoredElsewhere || (actions?.includes(selected) ?? true),
+    (option) => selected === undefined || !option.isRefusedElsewhere || isUsedBy(option, selected),
   )
   const takesAny = action?.takesSeveral || tool.operands !== undefined
   return {

@@ -22,7 +22,13 @@ import { isForPerson, type Machine } from '../../run/machine.ts'
 import { withHelp } from '../../run/reports.ts'
 import { applies } from '../../run/terminal-rules.ts'
 import type { Tool } from '../../run/tool.ts'
-import { type Action, onlyAction, refuseProfileAsResource, validateOptions } from './checks.ts'
+import {
+  type Action,
+  onlyAction,
+  refuseProfileAsResource,
+  refuseWiderRemoval,
+  validateOptions,
+} from './checks.ts'
 import type { AclsOption } from './declaration.ts'
 import { aclsDeclaration } from './declaration.ts'
 import { anyEntry, entriesOf, patternTypeOf, resourcesOf } from './entries.ts'
@@ -37,6 +43,7 @@ const admin = adminTool(aclsDeclaration, {
     }
     const action = onlyAction(options)
     validateOptions(options)
+    if (action === 'remove' && !isKafkaScript({ options, machine })) refuseWiderRemoval(options)
     if (options.has('command-config') && options.text('command-config') === undefined) {
       if (!isForPerson(machine)) machine.stdout.write(noFileNote)
     }

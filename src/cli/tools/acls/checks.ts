@@ -4,10 +4,10 @@ import { refuseTogether } from '../../options/checks.ts'
 import type { Options } from '../../options/options.ts'
 import { hasOption } from '../../options/words.ts'
 import type { Machine } from '../../run/machine.ts'
-import type { AclsOption } from './declaration.ts'
+import { type AclsOption, aclsDeclaration } from './declaration.ts'
 
-export type Action = 'add' | 'remove' | 'list'
-const actions = ['list', 'add', 'remove'] as const
+const { actions } = aclsDeclaration
+export type Action = (typeof actions)[number]
 
 export function onlyAction(options: Options<AclsOption>): Action {
   const given = actions.filter((action) => options.has(action))
@@ -43,6 +43,23 @@ export function validateOptions(options: Options<AclsOption>): void {
       'With --consumer you must specify a --topic and a --group and no --cluster or --transactional-id option should be specified.',
     )
   }
+}
+
+/** Without a principal, Kafka's tool ignores these options and removes all ACLs of a resource. */
+export function refuseWiderRemoval(options: Options<AclsOption>): void {
+  if (options.has('allow-principal') || options.has('deny-principal')) return
+  const narrowing = (['operation', 'allow-host', 'deny-host', ...conveniences] as const).find(
+    (name) => options.has(name),
+  )
+  const isAll = (name: string) => name.trim().toLowerCase() === 'all'
+  if (narrowing === undefined || (narrowing === 'operation' && options.all(narrowing).every(isAll)))
+    return
+  throw new ToolError(
+    `--${narrowing} only selects ACLs together with a principal, so nothing was removed`,
+    {
+      hint: `Add --allow-principal or --deny-principal, or leave out --${narrowing} to remove all ACLs of the resource.`,
+    },
+  )
 }
 
 function isForConsumer(options: Options<AclsOption>): boolean {

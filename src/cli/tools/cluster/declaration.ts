@@ -1,4 +1,4 @@
-import { outputOption, ownOptions } from '../../options/common.ts'
+import { outputOptionFor, ownOptions } from '../../options/common.ts'
 import type {
   Alternatives,
   Declarations,
@@ -41,7 +41,7 @@ export const clusterDeclaration = {
   name: 'cluster',
   kafkaName: 'kafka-cluster',
   summary: 'The Kafka cluster tool.',
-  options: [...outputOption, ...ownOptions],
+  options: [outputOptionFor('cluster-id', 'list-endpoints', 'api-versions'), ...ownOptions],
   commands: [
     {
       name: 'cluster-id',

@@ -12,20 +12,25 @@ export type Changes = {
 }
 
 export function changesOf(options: Options<ConfigsOption>): Changes {
-  const set = new Map<string, string>()
   const file = options.text('add-config-file')
-  if (file !== undefined) for (const [name, value] of readProperties(file)) set.set(name, value)
+  const fromFile = file === undefined ? [] : readProperties(file)
   const text = options.text('add-config')
-  if (text !== undefined) for (const [name, value] of parseChanges(text)) set.set(name, value)
+  const pairs = [...fromFile, ...(text === undefined ? [] : parseChanges(text))]
+  return buildChanges(pairs, options.all('delete-config'))
+}
+
+/** Each of `removals` is a comma-separated list of names. */
+export function buildChanges(
+  pairs: readonly (readonly [name: string, value: string])[],
+  removals: readonly string[],
+): Changes {
+  const set = new Map(pairs)
   for (const name of set.keys()) {
     if (!/^[a-zA-Z0-9._$-]*$/.test(name)) {
       throw illegalArgument(`Invalid character found for config key: ${name}`)
     }
   }
-  const removed = options
-    .all('delete-config')
-    .flatMap((each) => javaSplit(each, ','))
-    .map((each) => each.trim())
+  const removed = removals.flatMap((each) => javaSplit(each, ',')).map((each) => each.trim())
   return {
     set: new Map(javaHashMapOrder([...set.keys()]).map((each) => [each, set.get(each)!])),
     removed,

@@ -2,7 +2,9 @@ import {
   bootstrapControllerOption,
   bootstrapOption,
   commandConfigOption,
-  usualOptions,
+  helpAndVersion,
+  outputOptionFor,
+  ownOptions,
 } from '../../options/common.ts'
 import type { OptionName, ToolDeclaration } from '../../options/declare.ts'
 
@@ -11,6 +13,7 @@ export const configsDeclaration = {
   kafkaName: 'kafka-configs',
   summary:
     'This tool helps to manipulate and describe entity config for a topic, client, user, broker, ip, client-metrics or group',
+  actions: ['describe', 'alter'],
   options: [
     ...bootstrapOption('server to connect to'),
     ...bootstrapControllerOption('controller to connect to'),
@@ -20,51 +23,72 @@ export const configsDeclaration = {
     {
       name: 'topic',
       description: 'Topic name.',
+      actions: 'all',
       argument: { type: 'String', completes: 'topic' },
     },
     {
       name: 'client',
       description: 'Client ID, for its quotas.',
+      actions: 'all',
       argument: { type: 'String' },
     },
-    { name: 'client-defaults', description: 'Select the default quotas for clients.' },
+    {
+      name: 'client-defaults',
+      description: 'Select the default quotas for clients.',
+      actions: 'all',
+    },
     {
       name: 'user',
       description: 'User name, for its quotas and SCRAM credentials.',
+      actions: 'all',
       argument: { type: 'String' },
     },
-    { name: 'user-defaults', description: 'Select the default quotas for users.' },
+    { name: 'user-defaults', description: 'Select the default quotas for users.', actions: 'all' },
     {
       name: 'broker',
       description: 'Broker ID.',
+      actions: 'all',
       argument: { type: 'String' },
     },
-    { name: 'broker-defaults', description: 'Select the cluster-wide defaults for brokers.' },
+    {
+      name: 'broker-defaults',
+      description: 'Select the cluster-wide defaults for brokers.',
+      actions: 'all',
+    },
     {
       name: 'broker-logger',
       description: 'Broker ID, for its log levels.',
+      actions: 'all',
       argument: { type: 'String' },
     },
     {
       name: 'ip',
       description: 'IP address, for its quotas.',
+      actions: 'all',
       argument: { type: 'String' },
     },
-    { name: 'ip-defaults', description: 'Select the default quotas for IP addresses.' },
+    {
+      name: 'ip-defaults',
+      description: 'Select the default quotas for IP addresses.',
+      actions: 'all',
+    },
     {
       name: 'client-metrics',
       description: 'Name of a client metrics subscription.',
+      actions: 'all',
       argument: { type: 'String' },
     },
     {
       name: 'group',
       description: 'Group ID.',
+      actions: 'all',
       argument: { type: 'String', completes: 'group' },
     },
     {
       name: 'entity-type',
       description:
         'Entity type, for use with --entity-name: topics, clients, users, brokers, ips, client-metrics, groups or broker-loggers.',
+      actions: 'all',
       argument: {
         type: 'String',
         oneOf: [
@@ -82,33 +106,41 @@ export const configsDeclaration = {
     {
       name: 'entity-name',
       description: 'Entity name, for use with --entity-type.',
+      actions: 'all',
       argument: { type: 'String' },
     },
     {
       name: 'entity-default',
       description: 'Select the default entity of --entity-type clients, users, brokers or ips.',
+      actions: 'all',
     },
     {
       name: 'all',
       description: 'Describe all configs, including defaults.',
+      actions: ['describe'],
     },
     {
       name: 'add-config',
       description:
         'Comma-separated configs to set (name=value). Put a value that contains commas in brackets: name=[a,b].',
+      actions: ['alter'],
       argument: { type: 'String', isList: true },
     },
     {
       name: 'add-config-file',
       description: 'Properties file with the configs to set.',
+      actions: ['alter'],
       argument: { type: 'String', completes: 'file' },
     },
     {
       name: 'delete-config',
       description: 'Comma-separated names of the configs to remove.',
+      actions: ['alter'],
       argument: { type: 'String', isList: true },
     },
-    ...usualOptions,
+    ...helpAndVersion,
+    outputOptionFor('describe'),
+    ...ownOptions,
   ],
   examples: [
     {

@@ -10,46 +10,40 @@ import type { Invocation, LazyInvocation } from '../../run/invocation.ts'
 import { exitCodeOf, type Signal } from '../../run/machine.ts'
 import { uncaught, withHelp } from '../../run/reports.ts'
 import type { Tool } from '../../run/tool.ts'
-import { consoleConsumerDeclaration } from './declaration.ts'
+import { type ConsoleConsumerOption, consoleConsumerDeclaration } from './declaration.ts'
 import { type ConsumePlan, planConsume } from './plan.ts'
 import { loadPrinting, open, prepare, reports } from './prepare.ts'
 import { Verdict } from './verdict.ts'
 
 export const tool = consumerWith(consoleConsumerDeclaration)
 
-/** The console consumer with another name and other defaults. */
+/** The console consumer with another name and other defaults, and with some of its options. */
 export function consumerWith(declaration: ToolDeclaration): Tool {
-  const { failure } = reports
-  return defineTool(declaration, {
+  return defineTool(declaration as typeof consoleConsumerDeclaration, {
     parser: joptSimple(withHelp),
-    run,
-    failure,
+    plan: (invocation) => asUncaught(() => makePlan(invocation)),
+    run: (_, { plan, guard, invocation }) => consume(plan, guard, invocation),
+    failure: reports.failure,
     endsWithReader: true,
   })
 }
 
-async function run({ options, machine, resolve }: LazyInvocation): Promise<number> {
+async function makePlan({ options, machine, resolve }: LazyInvocation<ConsoleConsumerOption>) {
   const now = machine.clock.now()
   const mayHavePattern = options.has('grep') || options.all('where').some((text) => /~/.test(text))
   const guard = mayHavePattern
     ? new (await import('../../../inspect/messages/pattern-guard.ts')).PatternGuard(machine.clock)
     : null
   const given = { now, random: () => systemRandom.number(), guardPattern: guard?.guardPattern }
-  const { invocation, plan } = await asUncaught(async () => {
-    const invocation = await resolve()
-    return {
-      invocation,
-      plan: planConsume(invocation, given),
-    }
-  })
-  return consume(plan, guard, invocation)
+  const invocation = await resolve()
+  return { invocation, guard, plan: planConsume(invocation, given) }
 }
 
 /** Returns 0 only if every requested record was printed and, for a group, committed. */
 async function consume(
   plan: ConsumePlan,
   guard: PatternGuard | null,
-  invocation: Invocation,
+  invocation: Invocation<ConsoleConsumerOption>,
 ): Promise<number> {
   const printing = await asUncaught(() => loadPrinting(plan, invocation))
   const opened = await open(plan, invocation)

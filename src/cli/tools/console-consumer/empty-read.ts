@@ -6,8 +6,8 @@
 import { plural } from '../../../base/format.ts'
 import type { Diagnosis, FilterOption } from '../../../inspect/messages/filter-tally.ts'
 import { type Advice, formatFilters, repeatOptions } from '../../formatters/advice.ts'
-import type { ToolOption } from '../../option-names.ts'
 import type { Options } from '../../options/options.ts'
+import type { ConsoleConsumerOption } from './declaration.ts'
 import type { ConsumePlan } from './plan.ts'
 import { findOwnStart } from './select/selection.ts'
 
@@ -22,7 +22,7 @@ export type Unseen =
 
 export interface EmptyRead {
   readonly plan: Pick<ConsumePlan, 'topics' | 'group' | 'isReadOnly' | 'filters'>
-  readonly options: Options
+  readonly options: Options<ConsoleConsumerOption>
   /** The number of records that the filters have rejected. */
   readonly rejected: number
   readonly diagnosis: Diagnosis | null
@@ -41,7 +41,7 @@ export function explainEmptyRead(read: EmptyRead): Advice | null {
 
 function describeUnseen({ plan, options, unseen }: EmptyRead): string | null {
   const { group, topics } = plan
-  const describeOption = (name: ToolOption) => `--${name} ${options.all(name).join(',')}`
+  const describeOption = (name: ConsoleConsumerOption) => `--${name} ${options.all(name).join(',')}`
   switch (unseen.kind) {
     case 'none known':
       return null
@@ -115,7 +115,7 @@ const optionsOfConsume = [
   'latest-per-key',
 ] as const
 
-const repeatReadOptions = (options: Options): string[] =>
+const repeatReadOptions = (options: Options<ConsoleConsumerOption>): string[] =>
   repeatOptions(options.inOrder(...optionsOfFind, ...optionsOfConsume))
 
 /** A command that reads the whole topics without a group: `find` if it can, because it's faster. */

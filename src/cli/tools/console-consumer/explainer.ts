@@ -14,6 +14,7 @@ import { formatAdvice } from '../../formatters/advice.ts'
 import { shows } from '../../output/display.ts'
 import type { Invocation } from '../../run/invocation.ts'
 import type { Consumption } from './consume.ts'
+import type { ConsoleConsumerOption } from './declaration.ts'
 import type { Unseen } from './empty-read.ts'
 import type { Ledger } from './ledger.ts'
 import type { ConsumePlan } from './plan.ts'
@@ -33,14 +34,14 @@ interface Parts {
 export class Explainer {
   readonly #parts: Parts
   readonly #plan: ConsumePlan
-  readonly #invocation: Invocation
+  readonly #invocation: Invocation<ConsoleConsumerOption>
   readonly #printed = new Set<string>()
   #newTopics: Promise<ReadonlySet<string>> | null = null
   #hasStarted = false
   #isWatching = false
   #cancel: Cancel = () => {}
 
-  constructor(parts: Parts, plan: ConsumePlan, invocation: Invocation) {
+  constructor(parts: Parts, plan: ConsumePlan, invocation: Invocation<ConsoleConsumerOption>) {
     this.#parts = parts
     this.#plan = plan
     this.#invocation = invocation

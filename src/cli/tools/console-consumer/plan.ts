@@ -1,7 +1,8 @@
 /** Decides what a read does, from its command line. Nothing here contacts the cluster. */
+
 import { readDuration } from '../../../base/duration.ts'
 import { isJavaLong } from '../../../compat/java/numbers.ts'
-import { refused, usageError } from '../../../compat/tool-error.ts'
+import { refused, ToolError, usageError } from '../../../compat/tool-error.ts'
 import type { Filter } from '../../../inspect/messages/filter-tally.ts'
 import type { Given } from '../../../record-json/where.ts'
 import { findReadOnlyProfile } from '../../connect/server.ts'
@@ -10,6 +11,7 @@ import { requireExactlyOne, requireOptions } from '../../options/checks.ts'
 import type { Options } from '../../options/options.ts'
 import type { Invocation } from '../../run/invocation.ts'
 import { applies } from '../../run/terminal-rules.ts'
+import type { ConsoleConsumerOption } from './declaration.ts'
 import { parseFilters } from './select/conditions.ts'
 import { findOwnStart, hasSelection, parseSelection, type Selection } from './select/selection.ts'
 import { collectProperties, onlyGroup } from './settings.ts'
@@ -54,13 +56,14 @@ const filterOptions = ['key', 'grep', 'where', 'sample'] as const
 
 /** Reports mistakes in the same order as Kafka's tool. */
 export function planConsume(
-  { options, machine, behaviour, presentation, target }: Invocation,
+  { options, machine, behaviour, presentation, target }: Invocation<ConsoleConsumerOption>,
   given: Omit<Given, 'name'> & { random: () => number },
 ): ConsumePlan {
   const { random, now } = given
   const { isOwnCommand } = behaviour
   const acceptsMoreForms = applies('acceptMoreForms', machine)
   requireExactlyOne(options, ['topic', 'include'])
+  if (applies('refuseEarly', machine)) refuseIllegalNames(options, isOwnCommand)
   const isSelected = hasSelection(options, acceptsMoreForms)
   if (!isSelected) checkPartitionOptions(options)
   if (target.server.kind === 'none') requireOptions(options, 'bootstrap-server')
@@ -126,7 +129,7 @@ export function planConsume(
 }
 
 function checkLatestPerKey(
-  options: Options,
+  options: Options<ConsoleConsumerOption>,
   { isGroupOnCommandLine }: { isGroupOnCommandLine: boolean },
 ): void {
   if (isGroupOnCommandLine) {
@@ -150,10 +153,21 @@ function parseDeadline(text: string | undefined): number | undefined {
 }
 
 /** A topic's name can't contain a comma, so `consume` takes one as a separator. */
-function listTopicNames(options: Options, acceptsLists: boolean): string[] {
+function listTopicNames(options: Options<ConsoleConsumerOption>, acceptsLists: boolean): string[] {
   const listed = acceptsLists ? options.all('topic').flatMap((list) => list.split(',')) : []
   const names = [...new Set(listed.map((name) => name.trim()).filter((name) => name !== ''))]
   return names.length > 0 || !options.has('topic') ? names : [options.text('topic')!]
+}
+
+function refuseIllegalNames(options: Options<ConsoleConsumerOption>, acceptsLists: boolean): void {
+  const names = options.all('topic').flatMap((text) => (acceptsLists ? text.split(',') : text))
+  const illegal = names.find((name) => /[^\w.-]/.test(name.trim()))
+  if (illegal === undefined) return
+  const characters = [...new Set(illegal.trim().match(/[^\w.-]/gu))].map((sign) => `"${sign}"`)
+  throw new ToolError(
+    `the topic name "${illegal}" can't contain ${characters.join(' or ')}, only ASCII letters, digits, ".", "_" and "-"`,
+    { hint: 'To read all topics that match a regular expression, pass it to --include instead.' },
+  )
 }
 
 interface GroupUse {
@@ -164,7 +178,7 @@ interface GroupUse {
 }
 
 function describeGroupUse(
-  options: Options,
+  options: Options<ConsoleConsumerOption>,
   { group, filter, isReadOnly, commits }: GroupUse,
 ): string | null {
   if (group === undefined) {
@@ -181,7 +195,7 @@ function describeGroupUse(
   return commits ? `${group} also commits the records that --${filter} leaves out` : null
 }
 
-function checkPartitionOptions(options: Options): void {
+function checkPartitionOptions(options: Options<ConsoleConsumerOption>): void {
   const isOfOne = options.integer('partition') !== undefined
   if (isOfOne && !options.has('topic')) {
     throw usageError('The topic is required when partition is specified.')
@@ -197,7 +211,7 @@ function checkPartitionOptions(options: Options): void {
 const randomGroups = 100_000
 
 function withDefaults(
-  options: Options,
+  options: Options<ConsoleConsumerOption>,
   given: ReadonlyMap<string, string>,
   { group, selection }: { group: string | undefined; selection: Selection | null },
   random: () => number,
@@ -226,7 +240,7 @@ function withDefaults(
   return properties
 }
 
-function startOffset(options: Options): ConsumePlan['offset'] {
+function startOffset(options: Options<ConsoleConsumerOption>): ConsumePlan['offset'] {
   if (!options.has('offset')) return options.has('from-beginning') ? 'earliest' : 'latest'
   const text = options.text('offset')!
   const lower = text.toLowerCase()

@@ -11,12 +11,14 @@ const lagOptions = [
   {
     name: 'watch',
     description: 'Refresh the lag until Ctrl-C, with rates and the estimated time to catch up.',
+    actions: ['describe'],
     availableIf: ['describe'],
     ours: true,
   },
   {
     name: 'interval',
     description: 'Polling interval for --watch and --until-lag, such as 500ms, 2s or 1m.',
+    actions: ['describe'],
     argument: { type: 'String', name: 'duration' },
     default: '1s',
     availableIf: ['watch', 'until-lag'],
@@ -25,6 +27,7 @@ const lagOptions = [
   {
     name: 'top',
     description: 'Number of partitions that --watch shows, highest lag first.',
+    actions: ['describe'],
     argument: { type: 'Integer', name: 'count' },
     default: '20',
     availableIf: ['watch'],
@@ -34,6 +37,7 @@ const lagOptions = [
     name: 'until-lag',
     description:
       'Wait until the total lag of every group is at most this. Exits with code 1 if --timeout expires first.',
+    actions: ['describe'],
     argument: { type: 'Long', name: 'records' },
     availableIf: ['describe'],
     ours: true,
@@ -41,6 +45,7 @@ const lagOptions = [
   {
     name: 'max-lag',
     description: 'Exit with code 1 if the total lag of any group exceeds this.',
+    actions: ['describe'],
     argument: { type: 'Long', name: 'records' },
     availableIf: ['describe'],
     ours: true,
@@ -49,6 +54,7 @@ const lagOptions = [
     name: 'max-time-lag',
     description:
       'Exit with code 1 if a group has an unread record older than this, such as 30s or 5m.',
+    actions: ['describe'],
     argument: { type: 'String', name: 'duration' },
     availableIf: ['describe'],
     ours: true,
@@ -57,6 +63,7 @@ const lagOptions = [
     name: 'since',
     description:
       'Show the lag (or, with --history, the events) over this period, such as 5m or 1h. Requires Jackdaw brokers, which keep about an hour.',
+    actions: ['describe', 'history'],
     argument: { type: 'String', name: 'duration' },
     availableIf: ['describe', 'history'],
     ours: true,
@@ -71,6 +78,7 @@ const lagOptions = [
     name: 'any-type',
     description:
       'Also describe share groups and streams groups. The other lag and history options imply this.',
+    actions: ['describe'],
     availableIf: ['describe'],
     ours: true,
   },
@@ -90,6 +98,15 @@ export const consumerGroupsDeclaration = {
   kafkaName: 'kafka-consumer-groups',
   summary:
     'This tool helps to list all consumer groups, describe a consumer group, delete consumer group info, or reset consumer group offsets.',
+  actions: [
+    'list',
+    'describe',
+    'delete',
+    'delete-offsets',
+    'reset-offsets',
+    'validate-regex',
+    'history',
+  ],
   options: [
     ...bootstrapOption('server to connect to'),
     ...commandConfigOption('command config property file'),
@@ -117,32 +134,43 @@ export const consumerGroupsDeclaration = {
     {
       name: 'group',
       description: 'Consumer group. Repeatable.',
+      actions: ['describe', 'delete', 'delete-offsets', 'reset-offsets', 'history'],
       argument: { type: 'String', name: 'consumer group', completes: 'group' },
     },
-    { name: 'all-groups', description: 'Apply to all consumer groups.' },
+    {
+      name: 'all-groups',
+      description: 'Apply to all consumer groups.',
+      actions: ['describe', 'delete', 'reset-offsets', 'history'],
+    },
     {
       name: 'topic',
       description: 'Topic, optionally with partitions, such as orders:0,2. Repeatable.',
-      actions: ['reset-offsets'],
-      isIgnoredElsewhere: true,
+      actions: ['reset-offsets', 'delete-offsets', 'describe'],
+      overriddenBy: ['all-topics', 'from-file'],
       argument: { type: 'String', name: 'topic', completes: 'topic' },
     },
     {
       name: 'all-topics',
       description: 'Apply to all partitions in which the group has committed offsets.',
+      actions: ['reset-offsets'],
     },
     {
       name: 'offsets',
       description: 'Show offsets and lag. This is the default.',
+      actions: ['describe'],
       availableIf: ['describe'],
     },
-    { name: 'members', description: 'Show the group’s members.', availableIf: ['describe'] },
+    {
+      name: 'members',
+      description: 'Show the group’s members.',
+      actions: ['describe'],
+      availableIf: ['describe'],
+    },
     {
       name: 'state',
       description:
         'Show the group’s state. With --list, add a state column, or filter by a comma-separated list of states.',
-      actions: ['list'],
-      isIgnoredElsewhere: true,
+      actions: listOrDescribe,
       argument: { type: 'String', isList: true, optional: true },
       availableIf: listOrDescribe,
     },
@@ -150,18 +178,28 @@ export const consumerGroupsDeclaration = {
       name: 'type',
       description: 'With --list, add a type column, or filter by a comma-separated list of types.',
       actions: ['list'],
-      isIgnoredElsewhere: true,
       argument: { type: 'String', isList: true, optional: true },
       availableIf: ['list'],
     },
-    { name: 'verbose', description: 'Show additional columns.', availableIf: ['describe'] },
+    {
+      name: 'verbose',
+      description: 'Show additional columns.',
+      actions: ['describe'],
+      availableIf: ['describe'],
+    },
     {
       name: 'timeout',
       description: 'How long to wait for a response, in milliseconds.',
+      actions: 'all',
       argument: { type: 'Long', name: 'timeout (ms)' },
       default: '30000',
     },
-    { name: 'dry-run', description: 'Print the plan of --reset-offsets without applying it.' },
+    {
+      name: 'dry-run',
+      description: 'Print the plan of --reset-offsets without applying it.',
+      actions: ['reset-offsets'],
+      unsafeWith: ['delete', 'delete-offsets'],
+    },
     {
       name: 'execute',
       description: 'Apply the plan of --reset-offsets.',
@@ -218,6 +256,7 @@ export const consumerGroupsDeclaration = {
     ...helpAndVersion,
     {
       ...outputOption[0],
+      actions: ['list', 'describe', 'history', 'delete', 'delete-offsets', 'reset-offsets'],
       description:
         'Output format: table, plain (the same text as Kafka’s tool), json, or prometheus (OpenMetrics, with --describe).',
       argument: {

@@ -5,10 +5,12 @@ export const delegationTokensDeclaration = {
   name: 'delegation-tokens',
   kafkaName: 'kafka-delegation-tokens',
   summary: 'This tool helps to create, renew, expire, or describe delegation tokens.',
+  actions: ['create', 'describe', 'renew', 'expire'],
   options: [
     {
       name: 'bootstrap-server',
       description: 'Comma-separated broker addresses (host:port).',
+      actions: 'all',
       argument: { type: 'String', isList: true },
       required: true,
     },
@@ -16,6 +18,7 @@ export const delegationTokensDeclaration = {
       name: 'command-config',
       description:
         'Properties file with the admin client’s credentials, which must not be a delegation token.',
+      actions: 'all',
       argument: { type: 'String', completes: 'file' },
       required: true,
     },
@@ -26,33 +29,39 @@ export const delegationTokensDeclaration = {
     {
       name: 'owner-principal',
       description: 'Token owner, such as User:alice (default: the authenticated user).',
+      actions: ['create', 'describe'],
       argument: { type: 'String', optional: true },
     },
     {
       name: 'renewer-principal',
       description: 'Principal that may renew the token in addition to its owner. Repeatable.',
+      actions: ['create'],
       argument: { type: 'String', optional: true },
     },
     {
       name: 'max-life-time-period',
       description: 'Maximum lifetime of the token in milliseconds, or -1 for the brokers’ limit.',
+      actions: ['create'],
       argument: { type: 'Long', optional: true },
     },
     {
       name: 'renew-time-period',
       description:
         'Renew the token for this many milliseconds from now, or -1 for the brokers’ default.',
+      actions: ['renew'],
       argument: { type: 'Long', optional: true },
     },
     {
       name: 'expiry-time-period',
       description:
         'Expire the token this many milliseconds from now, or -1 to expire it immediately.',
+      actions: ['expire'],
       argument: { type: 'Long', optional: true },
     },
     {
       name: 'hmac',
       description: 'HMAC of the token.',
+      actions: ['renew', 'expire'],
       argument: { type: 'String', optional: true },
     },
     ...usualOptions,

@@ -2,7 +2,7 @@ import {
   bootstrapControllerOption,
   bootstrapOption,
   commandConfigOption,
-  outputOption,
+  outputOptionFor,
   ownOptions,
 } from '../../options/common.ts'
 import type { OptionName, ToolDeclaration } from '../../options/declare.ts'
@@ -40,7 +40,7 @@ export const featuresDeclaration = {
     ...bootstrapOption('BOOTSTRAP_SERVER'),
     ...bootstrapControllerOption('BOOTSTRAP_CONTROLLER'),
     ...commandConfigOption('COMMAND_CONFIG'),
-    ...outputOption,
+    outputOptionFor('describe', 'version-mapping', 'feature-dependencies'),
     ...ownOptions,
   ],
   alternatives: [{ names: ['bootstrap-server', 'bootstrap-controller'], required: false }],

@@ -1,7 +1,7 @@
 import {
   bootstrapControllerOption,
   bootstrapOption,
-  outputOption,
+  outputOptionFor,
   ownOptions,
 } from '../../options/common.ts'
 import type { OptionName, ToolDeclaration } from '../../options/declare.ts'
@@ -19,9 +19,10 @@ export const metadataQuorumDeclaration = {
       name: 'command-config',
       description:
         'Properties file for the admin client. For add-controller, pass the controller’s own properties file.',
+      actions: 'all',
       argument: { type: 'String', name: 'COMMAND_CONFIG', completes: 'file' },
     },
-    ...outputOption,
+    outputOptionFor('describe'),
     ...ownOptions,
   ],
   alternatives: [{ names: ['bootstrap-server', 'bootstrap-controller'], required: false }],

@@ -1,8 +1,9 @@
 import { usageError } from '../../../compat/tool-error.ts'
+import { isUsedBy } from '../../options/declare.ts'
 import type { Options } from '../../options/options.ts'
-import type { ReassignPartitionsOption } from './declaration.ts'
+import { type ReassignPartitionsOption, reassignPartitionsDeclaration } from './declaration.ts'
 
-export const actions = ['generate', 'execute', 'verify', 'cancel', 'list'] as const
+const { actions, options: declarations } = reassignPartitionsDeclaration
 export type Action = (typeof actions)[number]
 
 const required = {
@@ -12,25 +13,6 @@ const required = {
   cancel: ['reassignment-json-file'],
   list: [],
 } as const satisfies Record<Action, readonly ReassignPartitionsOption[]>
-
-const permitted: Record<Action, readonly ReassignPartitionsOption[]> = {
-  generate: ['disable-rack-aware'],
-  execute: [
-    'additional',
-    'throttle',
-    'replica-alter-log-dirs-throttle',
-    'timeout',
-    'disallow-replication-factor-change',
-  ],
-  verify: ['preserve-throttles'],
-  cancel: ['bootstrap-controller', 'preserve-throttles', 'timeout'],
-  list: ['bootstrap-controller'],
-}
-
-const always = [
-  ...['bootstrap-server', 'command-config'],
-  ...['cluster', 'allow-writes', 'output', 'home', 'no-start', 'debug'],
-]
 
 /**
  * Checks the command line and returns its only action. The order of the checks is that of Kafka's
@@ -58,8 +40,8 @@ export function onlyAction(
   for (const name of required[action]) {
     if (!options.has(name)) throw usageError(`Missing required argument "[${name}]"`)
   }
-  const allowed = [...always, ...required[action], ...permitted[action], action]
-  const odd = options.given.find((name) => !allowed.includes(name))
+  const unused = declarations.filter((option) => !isUsedBy(option, action))
+  const odd = options.given.find((name) => unused.some((option) => option.name === name))
   if (odd !== undefined) {
     throw usageError(`Option "[${odd}]" can't be used with action "[${action}]"`)
   }

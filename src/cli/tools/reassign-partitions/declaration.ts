@@ -5,10 +5,12 @@ export const reassignPartitionsDeclaration = {
   name: 'reassign-partitions',
   kafkaName: 'kafka-reassign-partitions',
   summary: 'This tool helps to move topic partitions between replicas.',
+  actions: ['generate', 'execute', 'verify', 'cancel', 'list'],
   options: [
     {
       name: 'bootstrap-server',
       description: 'Comma-separated broker addresses: host:port, or the path of a Unix socket.',
+      actions: 'all',
       argument: {
         type: 'String',
         name: 'Server(s) to use for bootstrapping',
@@ -19,6 +21,7 @@ export const reassignPartitionsDeclaration = {
     {
       name: 'bootstrap-controller',
       description: 'Comma-separated controller addresses, for --cancel and --list.',
+      actions: ['cancel', 'list'],
       argument: {
         type: 'String',
         name: 'bootstrap controller to connect to',
@@ -43,46 +46,62 @@ export const reassignPartitionsDeclaration = {
       name: 'reassignment-json-file',
       description:
         'JSON file with the plan: {"version": 1, "partitions": [{"topic": "orders", "partition": 0, "replicas": [1, 2]}]}.',
+      actions: ['execute', 'verify', 'cancel'],
       argument: { type: 'String', name: 'manual assignment json file path', completes: 'file' },
     },
     {
       name: 'topics-to-move-json-file',
       description:
         'JSON file with the topics for --generate: {"version": 1, "topics": [{"topic": "orders"}]}.',
+      actions: ['generate'],
       argument: { type: 'String', name: 'topics to reassign json file path', completes: 'file' },
     },
     {
       name: 'broker-list',
       description: 'Comma-separated IDs of the brokers to assign replicas to.',
+      actions: ['generate'],
       argument: { type: 'String', name: 'brokerlist', isList: true },
     },
-    { name: 'disable-rack-aware', description: 'Ignore racks when assigning replicas.' },
+    {
+      name: 'disable-rack-aware',
+      description: 'Ignore racks when assigning replicas.',
+      actions: ['generate'],
+    },
     {
       name: 'throttle',
       description: 'Throttle for moves between brokers, in bytes per second.',
+      actions: ['execute'],
       argument: { type: 'Long', name: 'throttle' },
       default: '-1',
     },
     {
       name: 'replica-alter-log-dirs-throttle',
       description: 'Throttle for moves between log directories, in bytes per second.',
+      actions: ['execute'],
       argument: { type: 'Long', name: 'replicaAlterLogDirsThrottle' },
       default: '-1',
     },
     {
       name: 'timeout',
       description: 'How long to wait for moves between log directories to start, in milliseconds.',
+      actions: ['execute', 'cancel'],
       argument: { type: 'Long', name: 'timeout' },
       default: '10000',
     },
     {
       name: 'additional',
       description: 'Execute the plan even if other reassignments are in progress.',
+      actions: ['execute'],
     },
-    { name: 'preserve-throttles', description: 'Keep the throttles in place.' },
+    {
+      name: 'preserve-throttles',
+      description: 'Keep the throttles in place.',
+      actions: ['verify', 'cancel'],
+    },
     {
       name: 'disallow-replication-factor-change',
       description: 'Reject a plan that changes a partition’s replication factor.',
+      actions: ['execute'],
     },
     ...usualOptions,
   ],

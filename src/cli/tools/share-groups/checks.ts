@@ -2,9 +2,9 @@ import { usageError } from '../../../compat/tool-error.ts'
 import { ensureDescribable, ensureOneScenario, requireMode } from '../../groups/checks.ts'
 import { refuseTogether, requireOptions } from '../../options/checks.ts'
 import type { Options } from '../../options/options.ts'
-import type { ShareGroupsOption } from './declaration.ts'
+import { type ShareGroupsOption, shareGroupsDeclaration } from './declaration.ts'
 
-const actions = ['list', 'describe', 'delete', 'reset-offsets', 'delete-offsets'] as const
+const { actions } = shareGroupsDeclaration
 export type Action = (typeof actions)[number]
 
 /** Usage errors name these as Kafka 4.3 does. */

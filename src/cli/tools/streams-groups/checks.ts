@@ -7,9 +7,9 @@ import {
 } from '../../groups/checks.ts'
 import { refuseTogether, requireOptions } from '../../options/checks.ts'
 import type { Options } from '../../options/options.ts'
-import type { StreamsGroupsOption } from './declaration.ts'
+import { type StreamsGroupsOption, streamsGroupsDeclaration } from './declaration.ts'
 
-const actions = ['list', 'describe', 'delete', 'reset-offsets', 'delete-offsets'] as const
+const { actions } = streamsGroupsDeclaration
 export type Action = (typeof actions)[number]
 
 /** Checks the command line in the order of Kafka's tool. */

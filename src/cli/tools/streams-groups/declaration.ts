@@ -11,6 +11,7 @@ export const streamsGroupsDeclaration = {
   name: 'streams-groups',
   kafkaName: 'kafka-streams-groups',
   summary: 'This tool helps to list, or describe streams groups.',
+  actions: ['list', 'describe', 'delete', 'reset-offsets', 'delete-offsets'],
   options: [
     ...bootstrapOption('server to connect to'),
     ...commandConfigOption('command config property file'),
@@ -29,31 +30,43 @@ export const streamsGroupsDeclaration = {
     {
       name: 'group',
       description: 'Streams group, which is the application.id. Repeatable.',
+      actions: ['describe', 'delete', 'delete-offsets', 'reset-offsets'],
       argument: { type: 'String', name: 'streams group', completes: 'group' },
     },
-    { name: 'all-groups', description: 'Apply to all streams groups.' },
+    {
+      name: 'all-groups',
+      description: 'Apply to all streams groups.',
+      actions: ['describe', 'delete', 'reset-offsets'],
+    },
     {
       name: 'input-topic',
       description: 'Input topic, optionally with partitions, such as orders:0,2. Repeatable.',
+      actions: ['reset-offsets', 'delete-offsets'],
+      overriddenBy: ['all-input-topics', 'from-file'],
       argument: { type: 'String', name: 'topic', completes: 'topic' },
     },
     {
       name: 'all-input-topics',
       description: 'Apply to all input partitions in which the group has committed offsets.',
+      actions: ['reset-offsets', 'delete-offsets'],
     },
     {
       name: 'delete-all-internal-topics',
       description:
         'With --delete or --reset-offsets --execute, also delete the repartition and changelog topics. Otherwise the application keeps its state and counts the same input twice.',
+      actions: ['delete', 'reset-offsets'],
     },
     {
       name: 'delete-internal-topic',
       description: 'With --reset-offsets --execute, also delete this internal topic. Repeatable.',
+      actions: ['reset-offsets'],
+      overriddenBy: ['delete-all-internal-topics'],
       argument: { type: 'String', completes: 'topic' },
     },
     {
       name: 'topology',
       description: 'Show the processor topology, if the broker has a plugin that stores it.',
+      actions: ['describe'],
       availableIf: ['describe'],
     },
     ...asInShareGroups('offsets', 'members', 'state', 'verbose', 'timeout', 'dry-run', 'execute'),

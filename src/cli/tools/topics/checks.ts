@@ -1,6 +1,4 @@
-import { ToolError, usageError } from '../../../compat/tool-error.ts'
-import { formatCommand } from '../../../inspect/connect-options.ts'
-import { readTargetOptions } from '../../connect/target.ts'
+import { usageError } from '../../../compat/tool-error.ts'
 import { refuseMisplaced, refuseTogether, requireOptions } from '../../options/checks.ts'
 import type { Options } from '../../options/options.ts'
 import type { Machine } from '../../run/machine.ts'
@@ -8,8 +6,8 @@ import { applies } from '../../run/terminal-rules.ts'
 import type { TopicsOption } from './declaration.ts'
 import { topicsDeclaration } from './declaration.ts'
 
-export type Action = 'create' | 'list' | 'describe' | 'alter' | 'delete'
-const actions = ['create', 'list', 'describe', 'alter', 'delete'] as const
+const { actions } = topicsDeclaration
+export type Action = (typeof actions)[number]
 
 export function onlyAction(options: Options<TopicsOption>): Action {
   const given = actions.filter((action) => options.has(action))
@@ -31,12 +29,11 @@ export function validateOptions(
   }
   if (action !== 'list' && action !== 'describe') requireOptions(options, 'topic')
   if (action === 'alter') {
-    if (options.has('config')) {
-      throw rejectConfigChange(options)
-    }
-    if (options.has('replication-factor') && applies('alterReplicas', machine)) {
+    const hasConfigs = altersConfigs(options, machine)
+    if (options.has('config') && !hasConfigs) throw usageError(configChangeRefusal)
+    if (options.has('replication-factor') && applies('alterMore', machine)) {
       refuseTogether(options, 'replica-assignment', ['replication-factor'])
-    } else {
+    } else if (!hasConfigs || options.has('replica-assignment')) {
       requireOptions(options, 'partitions')
       refuseTogether(options, 'replication-factor', ['alter'])
     }
@@ -47,23 +44,12 @@ export function validateOptions(
   refuseMisplaced(options, topicsDeclaration.options, action)
 }
 
-function rejectConfigChange(options: Options<TopicsOption>): ToolError {
-  const stderr =
-    'Option combination "[[bootstrap-server], [config]]" can\'t be used with option "[alter]" ' +
-    '(To alter topic configurations, the kafka-configs tool can be used.)\n'
-  // kafka-configs needs brackets around a value that contains commas.
-  const configs = options.all('config').map((pair) => pair.replace(/=(.*,.*)/, '=[$1]'))
-  const change = [
-    '--alter',
-    '--topic',
-    options.all('topic')[0] ?? '',
-    '--add-config',
-    configs.join(','),
-  ]
-  return new ToolError("this command can't change the configs of an existing topic", {
-    output: { stderr },
-    withHelp: true,
-    hint: ({ of }) =>
-      `Run: ${formatCommand(['configs', ...change], readTargetOptions(options), of)}`,
-  })
-}
+const configChangeRefusal =
+  'Option combination "[[bootstrap-server], [config]]" can\'t be used with option "[alter]" ' +
+  '(To alter topic configurations, the kafka-configs tool can be used.)'
+
+/** Whether `--alter` changes configs, which Kafka's tool leaves to `kafka-configs`. */
+export const altersConfigs = (options: Options<TopicsOption>, machine: Machine): boolean =>
+  options.has('alter') &&
+  (options.has('config') || options.has('delete-config')) &&
+  applies('alterMore', machine)

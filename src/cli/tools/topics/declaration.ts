@@ -2,7 +2,7 @@ import {
   bootstrapOption,
   commandConfigOption,
   helpAndVersion,
-  outputOption,
+  outputOptionFor,
   ownOptions,
 } from '../../options/common.ts'
 import type { OptionName, ToolDeclaration } from '../../options/declare.ts'
@@ -12,6 +12,7 @@ export const topicsDeclaration = {
   kafkaName: 'kafka-topics',
   summary: 'Create, delete, describe, or change a topic.',
   helpSummary: 'This tool helps to create, delete, describe, or change a topic.',
+  actions: ['create', 'list', 'describe', 'alter', 'delete'],
   options: [
     ...bootstrapOption('server to connect to'),
     ...commandConfigOption('command config property file'),
@@ -24,24 +25,29 @@ export const topicsDeclaration = {
       name: 'topic',
       description:
         'Topic name. Except with --create, also a regular expression or a comma-separated list. In a terminal, --alter and --delete treat an existing topic’s name literally.',
+      actions: 'all',
       argument: { type: 'String', name: 'topic', completes: 'topic' },
     },
     {
       name: 'topic-id',
       description: 'Describe the topic with this ID.',
+      actions: ['describe'],
       argument: { type: 'String', name: 'topic-id' },
     },
     // Kafka's tool checks the conflicts of these options in this order.
     {
       name: 'config',
-      description: 'Topic config for --create, such as cleanup.policy=compact. Repeatable.',
-      actions: ['create'],
+      description:
+        'Topic config, such as cleanup.policy=compact. Repeatable. With --alter, it only works in a terminal and as "jackdaw topics alter".',
+      actions: ['create', 'alter'],
+      isRefusedElsewhere: true,
       argument: { type: 'String', name: 'name=value' },
     },
     {
       name: 'partitions',
       description: 'Number of partitions. With --alter, the new total.',
       actions: ['create', 'alter'],
+      isRefusedElsewhere: true,
       argument: { type: 'Integer', name: '# of partitions' },
     },
     {
@@ -49,6 +55,7 @@ export const topicsDeclaration = {
       description:
         'Number of replicas per partition. "jackdaw topics alter" moves replicas to reach it.',
       actions: ['create', 'alter'],
+      isRefusedElsewhere: true,
       argument: { type: 'Integer', name: 'replication factor' },
     },
     {
@@ -56,6 +63,7 @@ export const topicsDeclaration = {
       description:
         'Brokers for each partition. For example, 1:2,2:3 creates two partitions with two replicas each.',
       actions: ['create', 'alter'],
+      isRefusedElsewhere: true,
       argument: {
         type: 'String',
         name: 'broker_id_for_part1_replica1 : broker_id_for_part1_replica2 , broker_id_for_part2_replica1 : broker_id_for_part2_replica2 , ...',
@@ -65,66 +73,77 @@ export const topicsDeclaration = {
       name: 'under-replicated-partitions',
       description: 'Describe only partitions that have out-of-sync replicas.',
       actions: ['describe'],
+      isRefusedElsewhere: true,
       conflicts: ['topics-with-overrides'],
     },
     {
       name: 'under-min-isr-partitions',
       description: 'Describe only partitions with fewer in-sync replicas than min.insync.replicas.',
       actions: ['describe'],
+      isRefusedElsewhere: true,
       conflicts: ['topics-with-overrides'],
     },
     {
       name: 'at-min-isr-partitions',
       description: 'Describe only partitions with exactly min.insync.replicas in-sync replicas.',
       actions: ['describe'],
+      isRefusedElsewhere: true,
       conflicts: ['topics-with-overrides'],
     },
     {
       name: 'unavailable-partitions',
       description: 'Describe only partitions without a leader.',
       actions: ['describe'],
+      isRefusedElsewhere: true,
       conflicts: ['topics-with-overrides'],
     },
     {
       name: 'topics-with-overrides',
       description: 'Describe only topics that override a default config.',
       actions: ['describe'],
+      isRefusedElsewhere: true,
     },
     {
       name: 'if-exists',
       description: "With --alter, --delete or --describe, succeed even if the topic doesn't exist.",
       actions: ['describe', 'alter', 'delete'],
+      isRefusedElsewhere: true,
     },
     {
       name: 'if-not-exists',
       description: 'With --create, succeed even if the topic already exists.',
       actions: ['create'],
+      isRefusedElsewhere: true,
     },
     {
       name: 'exclude-internal',
       description: 'Exclude Kafka’s internal topics.',
       actions: ['list', 'describe'],
+      isRefusedElsewhere: true,
     },
     {
       name: 'delete-config',
-      description: 'Ignored since Kafka 4.0. Use the configs tool to remove configs.',
+      description:
+        'Config to reset to its default, with "jackdaw topics alter" or in a terminal. Repeatable. Otherwise it’s ignored, as in Kafka 4.',
+      actions: ['alter'],
+      unsafeWith: ['delete'],
       argument: { type: 'String', name: 'name' },
       deprecated: true,
     },
     {
       name: 'partition-size-limit-per-response',
       description: 'Maximum number of partitions per response.',
+      actions: ['describe'],
       argument: { type: 'Integer', name: 'maximum number of partitions per response' },
       default: '2000',
     },
     ...helpAndVersion,
-    ...outputOption,
+    outputOptionFor('list', 'describe'),
     {
       name: 'yes',
       description:
         'Skip the confirmation when --alter or --delete matches topics by regular expression.',
       actions: ['alter', 'delete'],
-      isIgnoredElsewhere: true,
       ours: true,
     },
     ...ownOptions,

@@ -1,3 +1,5 @@
+import { durationText } from '../../../base/duration.ts'
+import { bytesText } from '../../../base/format.ts'
 import { zeroUuid } from '../../../base/uuid.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import { illegalArgument } from '../../../compat/exceptions.ts'
@@ -11,7 +13,7 @@ import { jsonLine } from '../../output/json.ts'
 import type { Run } from '../../run/admin-tool.ts'
 import type { Machine } from '../../run/machine.ts'
 import type { TopicsOption } from './declaration.ts'
-import type { Figures } from './figures.ts'
+import type { Amounts, Figures } from './figures.ts'
 import { findTopicsOrFail, internalTopics } from './selection.ts'
 import { listTopicNames } from './shared.ts'
 import {
@@ -46,6 +48,10 @@ export async function describe({
   const hasFigures =
     form === 'table' && shows('layout', machine) && showsHeaders(report) && !report.overrides
   const names = shown.map(({ name }) => name)
+  if (form === 'json') {
+    const amounts = await (await import('./figures.ts')).readAmounts(cluster, names)
+    return machine.stdout.write(jsonLine(shown.map((topic) => jsonTopic(topic, amounts))))
+  }
   const figures = hasFigures
     ? await (await import('./figures.ts')).readFigures(cluster, names)
     : null
@@ -84,13 +90,13 @@ async function showTopics(
   { report, form, machine, isNamed, figures }: Showing & { form: Form },
 ): Promise<void> {
   const { stdout } = machine
-  if (form === 'json') stdout.write(jsonLine(topics.map(jsonTopic)))
-  else if (form === 'plain') stdout.write(plainTopics(topics, report))
+  if (form === 'plain') stdout.write(plainTopics(topics, report))
   else stdout.write(await topicsTable(topics, { report, machine, isNamed, figures }))
 }
 
 /** The JSON output that docs/reference/json-output.md documents. */
-function jsonTopic(topic: TopicView) {
+function jsonTopic(topic: TopicView, amounts: Amounts) {
+  const amount = amounts.get(topic.name)
   return {
     topic: topic.name,
     topicId: topic.topicId,
@@ -99,6 +105,10 @@ function jsonTopic(topic: TopicView) {
     configs: Object.fromEntries(
       topic.configs.filter(({ isDefault }) => !isDefault).map(({ name, value }) => [name, value]),
     ),
+    records: amount?.records ?? null,
+    isRecordsUpperBound: amount?.isUpperBound ?? true,
+    sizeBytes: amount?.bytes ?? null,
+    isSizeLowerBound: amount?.isLowerBound ?? true,
     partitions: topic.partitions.map((each) => ({
       partition: each.partition,
       leader: each.leader,
@@ -106,6 +116,8 @@ function jsonTopic(topic: TopicView) {
       isr: each.isr,
       elr: each.elr,
       lastKnownElr: each.lastKnownElr,
+      records: amount?.partitions[each.partition]?.records ?? null,
+      sizeBytes: amount?.partitions[each.partition]?.bytes ?? null,
       ...(each.reassignment === undefined ? {} : { reassignment: each.reassignment }),
     })),
     ...(topic.missing && { missing: [topic.missing] }),
@@ -184,11 +196,25 @@ async function topicsTable(
       const total =
         figures === null
           ? ''
-          : `Records: ${figures.records(name)}  Size of all replicas: ${figures.size(name)}\n`
+          : `Records: ${figures.records(name)}  Size of all replicas: ${figures.size(name)}\n${describeRetention(topic)}\n`
       return `${colour.bold(name)}  ${colour.dim(counts)}\n${colour.dim(settings)}${rows}${total}`
     })
     .join('\n')
   return text + colour.dim(figures?.legend() ?? '')
+}
+
+/** The values in effect, whether the topic, the broker or a default sets them. */
+function describeRetention({ configs }: TopicView): string {
+  const read = (name: string) => configs.find((config) => config.name === name)?.value ?? null
+  const [policy, ms, bytes] = ['cleanup.policy', 'retention.ms', 'retention.bytes'].map(read)
+  if (policy == null || ms == null || bytes == null) return 'Retention: ?  Cleanup policy: ?'
+  const limits = [
+    ...(Number(ms) < 0 ? [] : [durationText(Number(ms))]),
+    ...(Number(bytes) < 0 ? [] : [`${bytesText(Number(bytes))} per partition`]),
+  ]
+  const unlimited = policy.includes('compact') ? 'the latest record of each key' : 'unlimited'
+  const retention = (policy.includes('delete') && limits.join(' or ')) || unlimited
+  return `Retention: ${retention}  Cleanup policy: ${policy || 'none'}`
 }
 
 const isHealthy = ({ leader, isr, replicas, reassignment }: PartitionView): boolean =>

@@ -1,8 +1,10 @@
-/** The records and sizes that `topics list` and `topics describe` show in a terminal. */
+/**
+ * The records and sizes that `topics list` and `topics describe` show in a terminal and as JSON.
+ */
 import { bytesText, exactText } from '../../../base/format.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import { formatCell, getKnown } from '../../../inspect/lag/figure.ts'
-import { measureTopics } from '../../../inspect/watch/measure-topics.ts'
+import { measureTopics, type TopicAmount } from '../../../inspect/watch/measure-topics.ts'
 
 /** The figures are an extra, so they must not delay the answer for long. */
 const timeoutMs = 1000
@@ -21,8 +23,13 @@ const marks = {
   '?': "wasn't answered within a second, or needs a permission",
 }
 
+export type Amounts = ReadonlyMap<string, TopicAmount>
+
+export const readAmounts = (cluster: Cluster, names: readonly string[]): Promise<Amounts> =>
+  measureTopics(cluster, names, timeoutMs)
+
 export async function readFigures(cluster: Cluster, names: readonly string[]): Promise<Figures> {
-  const topics = await measureTopics(cluster, names, timeoutMs)
+  const topics = await readAmounts(cluster, names)
   const shown = new Set<string>()
   const show = (text: string) => {
     for (const mark of Object.keys(marks)) if (text.includes(mark)) shown.add(mark)

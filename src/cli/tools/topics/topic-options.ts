@@ -24,20 +24,23 @@ export type TopicRequest = {
  * Parses the options in the order of Kafka's tool, so that the same error is reported if there are
  * several.
  */
-export function topicRequest(options: Options<TopicsOption>): TopicRequest {
+export const topicRequest = (options: Options<TopicsOption>): TopicRequest => ({
+  ...parseLayout(options),
+  configs: parseTopicConfigs(options.all('config')),
+})
+
+export function parseLayout(options: Options<TopicsOption>): Omit<TopicRequest, 'configs'> {
   const name = options.text('topic') ?? ''
   const partitions = options.integer('partitions')
   const replicationFactor = options.integer('replication-factor')
   const assignmentText = options.text('replica-assignment')
   const assignment = assignmentText ? parseAssignment(assignmentText) : []
-  const configs = parseTopicConfigs(options.all('config'))
   return {
     name,
     partitions,
     replicationFactor,
     // An assignment that consists only of commas counts as none.
     assignment: assignment.length > 0 ? assignment : undefined,
-    configs,
   }
 }
 

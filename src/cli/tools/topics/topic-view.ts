@@ -151,7 +151,8 @@ function joinViews(
   })
 }
 
-const minInSync = 'min.insync.replicas'
+/** For the reports about in-sync replicas, and for the retention at a terminal. */
+const wantedDefaults = ['min.insync.replicas', 'cleanup.policy', 'retention.ms', 'retention.bytes']
 
 async function readConfigs(
   cluster: Cluster,
@@ -161,11 +162,10 @@ async function readConfigs(
   if (names.length === 0) return new Map()
   const resources = names.map((name) => ({ type: 'topic' as const, name }))
   const kinds = new Set<string>()
-  // Defaults would be most of the data for thousands of topics. Only one of them is needed, for the
-  // reports about in-sync replicas.
+  // Defaults would be most of the data for thousands of topics.
   const wants = (name: string, source: string) => {
     kinds.add(name)
-    return source !== 'DEFAULT_CONFIG' || name === minInSync
+    return source !== 'DEFAULT_CONFIG' || wantedDefaults.includes(name)
   }
   const described = await describeConfigs(cluster, resources, { wants })
   // The map is created with room for this many entries.

@@ -1,7 +1,7 @@
 import {
   bootstrapOption,
   commandConfigOption,
-  outputOption,
+  outputOptionFor,
   ownOptions,
   versionOption,
 } from '../../options/common.ts'
@@ -32,7 +32,7 @@ export const transactionsDeclaration = {
     { ...versionOption, short: 'v' },
     ...bootstrapOption('host:port'),
     ...commandConfigOption('FILE'),
-    ...outputOption,
+    outputOptionFor('list', 'describe', 'describe-producers', 'find-hanging'),
     ...ownOptions,
   ],
   commands: [

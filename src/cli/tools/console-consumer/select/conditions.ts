@@ -11,10 +11,11 @@ import {
 } from '../../../../record-json/where.ts'
 import type { Options } from '../../../options/options.ts'
 import { parseBoundary } from '../../../time/moment.ts'
+import type { ConsoleConsumerOption } from '../declaration.ts'
 
 /** The filters of the command line, in the order in which they're tested. */
 export function parseFilters(
-  options: Options,
+  options: Options<ConsoleConsumerOption>,
   { random, ...given }: Omit<Given, 'name'> & { random: () => number },
 ): Filter[] {
   const { now } = given
@@ -44,7 +45,11 @@ function parseOrRefuse(parse: () => Condition): Condition {
   }
 }
 
-function parseTimeFilter(options: Options, option: 'from' | 'to', now: number): Filter[] {
+function parseTimeFilter(
+  options: Options<ConsoleConsumerOption>,
+  option: 'from' | 'to',
+  now: number,
+): Filter[] {
   const time = parseBoundary(options.text(option), option, now)
   if (time === undefined) return []
   const test: Condition =

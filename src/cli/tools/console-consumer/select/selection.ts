@@ -1,9 +1,9 @@
 /** Reads where to start and where to stop from the command line. */
 
 import { refused } from '../../../../compat/tool-error.ts'
-import type { ToolOption } from '../../../option-names.ts'
 import type { Options } from '../../../options/options.ts'
 import { parseBoundary } from '../../../time/moment.ts'
+import type { ConsoleConsumerOption } from '../declaration.ts'
 
 export type Start =
   | { readonly kind: 'beginning' | 'end' | 'group' }
@@ -25,7 +25,9 @@ export type Selection = {
 const rangeOptions = ['from', 'to', 'tail', 'latest-per-key'] as const
 
 /** The option with which the read chooses its own start. Such a read never uses a group. */
-export const findOwnStart = (options: Options): ToolOption | undefined =>
+export const findOwnStart = (
+  options: Options<ConsoleConsumerOption>,
+): ConsoleConsumerOption | undefined =>
   (['tail', 'from', 'offset', 'latest-per-key'] as const).find((name) => options.has(name))
 
 type Given = {
@@ -37,7 +39,7 @@ type Given = {
 
 /** Null if Kafka's tool decides what to read. Scripts need an option of ours to get more. */
 export function parseSelection(
-  options: Options,
+  options: Options<ConsoleConsumerOption>,
   { now, acceptsMoreForms, hasGroup }: Given,
 ): Selection | null {
   if (!hasSelection(options, acceptsMoreForms)) return null
@@ -67,12 +69,15 @@ export function parseSelection(
   }
 }
 
-export const hasSelection = (options: Options, acceptsMoreForms: boolean): boolean =>
+export const hasSelection = (
+  options: Options<ConsoleConsumerOption>,
+  acceptsMoreForms: boolean,
+): boolean =>
   rangeOptions.some((name) => options.has(name)) ||
   (acceptsMoreForms && (options.has('offset') || options.has('partition')))
 
 /** Ignores the option's default. */
-const readGiven = (options: Options, name: ToolOption) =>
+const readGiven = (options: Options<ConsoleConsumerOption>, name: ConsoleConsumerOption) =>
   options.has(name) ? options.text(name) : undefined
 
 function parsePartitions(lists: readonly string[]): number[] | undefined {
@@ -82,7 +87,7 @@ function parsePartitions(lists: readonly string[]): number[] | undefined {
   throw refused(`--partition must be a number or a list such as 0,1, not "${lists.join(',')}"`)
 }
 
-function parseStart(options: Options, now: number): Start | undefined {
+function parseStart(options: Options<ConsoleConsumerOption>, now: number): Start | undefined {
   const starts = new Map<string, Start>()
   const [from, offset, tail] = (['from', 'offset', 'tail'] as const).map((name) =>
     readGiven(options, name),

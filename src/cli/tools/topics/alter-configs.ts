@@ -1,0 +1,22 @@
+import type { Run } from '../../run/admin-tool.ts'
+import { buildChanges, parseChanges } from '../configs/changes.ts'
+import { alterResource } from '../configs/resources.ts'
+import type { TopicsOption } from './declaration.ts'
+
+/** Parses `--config` and `--delete-config`, and returns the function that applies them. */
+export function prepareConfigChange({
+  options,
+  cluster,
+  machine,
+}: Run<TopicsOption>): (topics: readonly string[]) => Promise<void> {
+  // As with --create, a single value may contain commas without the brackets that `configs` needs.
+  const bracket = (text: string) => text.replace(/^([^=]+)=([^=[\]]*)$/, '$1=[$2]')
+  const pairs = options.all('config').flatMap((text) => parseChanges(bracket(text)))
+  const changes = buildChanges(pairs, options.all('delete-config'))
+  return async (topics) => {
+    for (const name of topics) {
+      await alterResource(cluster, { type: 'topics', name, changes })
+      machine.stdout.write(`Completed updating config for topic ${name}.\n`)
+    }
+  }
+}
