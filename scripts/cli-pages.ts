@@ -92,7 +92,7 @@ function formatIndex(tools: readonly ToolDeclaration[]): string {
   return joinBlocks([
     '# CLI reference',
     generated,
-    'Run any of these as `jackdaw <command>`. `jackdaw help <command>` prints the same information in your terminal. If you type a command or flag of kcat, rpk, kafkactl, kaf, kcl or the Confluent CLI, the error shows the equivalent. See also the [common options](#common-options) and [exit codes](#exit-codes).',
+    'Run any of these as `jackdaw <command>`. `jackdaw help <command>` prints the same information in your terminal. If you type a command or flag of kcat, rpk, kafkactl, kaf, kcl or the Confluent CLI, the error shows the equivalent, or how Jackdaw differs. An option that has no effect on the action causes a warning, except in a script for Kafka’s tool. See also the [common options](#common-options) and [exit codes](#exit-codes).',
     "## Jackdaw's commands",
     ...own,
     '## Kafka tools',

@@ -9,6 +9,7 @@ import {
   listPlaceholders,
 } from '../../src/cli/program/guesses/placeholders.ts'
 import { findSyntax } from '../../src/cli/program/guesses/syntax.ts'
+import { scriptedMachine } from '../cli/machine.ts'
 
 export const samples = {
   N: '1',
@@ -23,16 +24,23 @@ export const samples = {
   FILE: 'order.proto',
   PATH: 'lines.txt',
   CONFIG: 'retention.ms=86400000',
-  PAIR: 'a=b',
+  TOPIC_CONFIG: 'retention.ms=86400000',
+  WORDS: '60000',
+  HEADER: 'other',
+  VALUE: '60000',
+  HEADERS: 'a=b,c:d',
+  TOPICS: 'orders,typed',
   SCHEMA: 'order.proto',
   DURATION: '2d',
   TIME: '1700000000000',
-  UNTIL: '2099-01-01',
+  START: '1700000000000',
+  END: '2099-01-01T00:00:00Z',
   HOST: '127.0.0.1',
   ADDRESS: '127.0.0.1:9092',
   URL: 'http://registry',
   KIND: 'hex',
   SEPARATOR: ':',
+  SIGN: ':',
 } satisfies Bindings
 
 /** What a user types before an option of each command. */
@@ -42,13 +50,14 @@ const starts: Record<string, string> = {
   produce: 'produce inbox',
   find: 'find orders',
   lag: 'lag billing',
-  'groups reset': 'groups seek billing',
+  'groups reset': 'groups rewind billing',
   'groups delete': 'groups delete billing',
   'consumer-groups --delete-offsets': 'group offset-delete billing -t orders',
   'topics alter TOPIC --partitions TOTAL': 'topics add-partitions orders',
   'topics describe': 'topics describe orders',
   topics: 'topics create fresh',
-  'configs --alter': 'topics alter-config orders',
+  'topics alter': 'topics alter-config orders',
+  'configs --alter': 'alter broker 1',
   'configs --describe': 'topics config orders',
   'delete-records --offset-json-file /dev/stdin': 'topics trim orders -o 1 -p 0',
   'delete-records': 'purge orders --yes',
@@ -63,7 +72,6 @@ const starts: Record<string, string> = {
 const lines: Record<string, string> = {
   'consume -b LONE_TOPIC': 'consume -b orders',
   'consume -f LONE_TOPIC': 'consume -f orders',
-  'consume -r TEXT': 'consume -r ord.*',
   'consume -C': 'consume orders -u',
   'consume --proto-file FILE': 'consume typed --proto-file order.proto',
   'consume --proto-type NAME': 'consume typed --proto-file order.proto --proto-type Order',
@@ -75,13 +83,13 @@ const lines: Record<string, string> = {
   'produce --null-value': 'produce inbox -k a --null-value',
   'produce --compression TEXT': 'produce inbox --compression gzip',
   'produce --config CONFIG': 'produce inbox --config linger.ms=1',
-  'produce --proto-file FILE': 'produce typed {} --proto-file order.proto',
+  'produce --value-schema FILE': 'produce typed {} --value-schema order.proto',
+  'produce --value-format avro': 'produce typed {} --value-format avro',
   'produce --schema-id topic': 'produce typed {} --schema-id topic',
   'produce --proto-type NAME': 'produce typed {} --schema order.proto --proto-type Order',
   'produce --key-proto-type NAME':
     'produce keyed {} -k {} --schema order.proto --key-schema order.proto --key-proto-type Order',
-  'groups reset --topics TOPIC,NAME': 'groups seek billing --topics orders,typed',
-  'groups reset -p PARTITION': 'groups seek billing -t orders -p 0',
+  'groups reset -p PARTITION': 'groups rewind billing -t orders -p 0',
   'topics -p N': 'topics --create --topic fresh -p 2',
   'topics -r N': 'topics --create --topic fresh -r 1',
   'topics -c CONFIG': 'topics create fresh -k segment.ms=60000',
@@ -89,14 +97,10 @@ const lines: Record<string, string> = {
   'topics -r': 'topics delete -r fresh.* --if-exists',
   'topics --partition-assignments TEXT': 'topics create fresh --partition-assignments 1',
   'topics --cleanup-policy TEXT': 'topics create fresh --cleanup-policy compact',
-  'configs --alter --cleanup-policy TEXT': 'topics alter-config typed --cleanup-policy delete',
-  'configs --alter --compact': 'topics alter-config keyed --compact',
-  'configs --alter --retention TEXT': 'topics alter-config orders --retention 7d',
-  'configs --alter --retention-bytes N': 'topics alter-config orders --retention-bytes 1000000',
-  'configs --alter --max-message-bytes N': 'topics alter-config orders --max-message-bytes 1000000',
   'produce --max-message-bytes N': 'produce inbox --max-message-bytes 1000000',
-  'configs --alter --delete NAME': 'topics alter-config orders --delete retention.ms',
-  'configs --alter --no-confirm': 'topics alter-config orders -s retention.ms=7d --no-confirm',
+  'configs --alter --set CONFIG': 'alter broker 1 --set log.retention.ms=7d',
+  'topics alter --delete NAME': 'topics alter-config orders --delete retention.ms',
+  'topics alter --no-confirm': 'topics alter-config orders -s retention.ms=7d --no-confirm',
   'get-offsets -t TOPIC:PARTITION:TEXT': '-Q -t orders:0:-1',
   'start --data-dir TEXT': 'start --data-dir home',
   'start -p N': 'start -p 2',
@@ -118,13 +122,13 @@ const phraseLines: Record<string, string> = {
   'topics alter TOPIC --partitions TOTAL': 'topics add-partitions orders --num 1',
   'topics delete .*': 'delete all topics --yes',
   'delete-records --topic TOPIC': 'purge orders --yes',
-  'configs --alter --topic TOPIC --delete-config NAME': 'topic rm-config orders retention.ms',
-  'configs --alter --broker N=1 --add-config CONFIG': 'alter broker 1 -c log.retention.ms=7d',
-  'configs --alter --broker-defaults --add-config CONFIG': 'cluster config set log.retention.ms=7d',
-  'consumer-groups --delete --group GROUP...': 'groups delete billing audit',
-  'produce TOPIC [--file FILE]': '-P -t inbox lines.txt',
-  'consume TOPIC --to end | produce NAME': 'clone topic orders inbox',
-  'configs --alter --topic TOPIC --add-config retention.ms=DURATION': 'set retention orders 2d',
+  'topics alter TOPIC --delete-config NAME': 'topic rm-config orders retention.ms',
+  'groups delete GROUP...': 'groups rm billing audit',
+  'produce TOPIC --file FILE': '-P -t inbox lines.txt',
+  'topics alter TOPIC --config retention.ms=DURATION': 'set retention orders 2d',
+  'consume TOPIC --from-beginning --output plain': '-C -t orders',
+  'consume TOPIC --tail N=10 --follow': 'tail orders 1 -f',
+  'produce TOPIC --input plain': '-P -t inbox',
   'redrive TOPIC': 'dlq unused',
   'apply FILE': 'import topics.yaml',
   'schemas show NAME': 'schema get typed-value',
@@ -141,11 +145,11 @@ export interface Sample {
 }
 
 async function sample(typed: readonly string[]): Promise<Sample> {
-  return { typed, command: (await correct(typed))?.command ?? null }
+  return { typed, command: (await correct(typed, scriptedMachine()))?.command ?? null }
 }
 
 async function samplePhrase(phrase: Phrase): Promise<Sample> {
-  const [, template] = phrase
+  const template = phrase[1]!
   if (template in phraseLines) return sample(phraseLines[template]!.split(' '))
   if (template.includes('<<')) return sample(starts[template.split(' <<')[0]!]!.split(' '))
   const operands = template
@@ -165,9 +169,11 @@ async function samplePhrase(phrase: Phrase): Promise<Sample> {
   return { typed: [template], command: null }
 }
 
+const hasCommand = ([, ours]: Phrase) => ours !== null
+
 export function listSamples(): Promise<Sample[]> {
   const ofFlags = Object.entries(flags).flatMap(([command, rows]) =>
-    rows.map(([typed]) => {
+    rows.filter(hasCommand).map(([typed]) => {
       const [flag = '', form] = typed
         .replace('!', '')
         .split(' ')
@@ -178,13 +184,13 @@ export function listSamples(): Promise<Sample[]> {
       return sample(words)
     }),
   )
-  return Promise.all([...phrases.map(samplePhrase), ...ofFlags])
+  return Promise.all([...phrases.filter(hasCommand).map(samplePhrase), ...ofFlags])
 }
 
 /** Every spelling of the rows that apply to an option which the command has. */
 export async function listRejectedValues(): Promise<string[][]> {
   const all = Object.entries(flags).flatMap(([command, rows]) =>
-    rows.flatMap(([typed]) => {
+    rows.filter(hasCommand).flatMap(([typed]) => {
       if (!typed.startsWith('!')) return []
       const [names = [], forms = []] = typed
         .slice(1)

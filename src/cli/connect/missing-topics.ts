@@ -6,7 +6,7 @@ import { findNearMiss } from '../../base/near-miss.ts'
 import { listTopics, noSuchTopic } from '../../client/admin/topics.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { ToolError } from '../../compat/tool-error.ts'
-import { pause } from '../../host/clock.ts'
+import { type Cancel, pause } from '../../host/clock.ts'
 import { errorName, KafkaError } from '../../protocol/errors.ts'
 import { type Call, suggest } from '../run/invocation.ts'
 import { commandName, isForPerson, type Machine } from '../run/machine.ts'
@@ -17,8 +17,8 @@ const created = 'did not exist and was created'
 const awaited = "doesn't exist yet, so this waits for it"
 const notCreated = "doesn't exist, and the cluster hasn't created it, so this waits for it"
 
-/** A cluster that creates topics automatically usually has a new one long before this. */
-const creationMsMax = 3000
+/** A cluster that creates topics automatically usually has a new one by then. */
+const creationMs = 1500
 
 export interface TopicUser {
   /** The name of the tool. */
@@ -36,9 +36,7 @@ export async function openTopic<T>(
 ): Promise<T> {
   const missing = await findMissingTopic(topic, user)
   if (missing !== null && !isConfirmed) await confirmNewNames('topic', [topic], user)
-  const cancelNotice = user.machine.clock.schedule(creationMsMax, () => {
-    if (missing !== null) reportMissingTopic(topic, user, { ...missing, became: notCreated })
-  })
+  const cancelNotice = missing === null ? () => {} : announceWait(topic, user, missing)
   try {
     const opened = await open()
     if (missing !== null) reportMissingTopic(topic, user, { ...missing, became: created })
@@ -49,6 +47,28 @@ export async function openTopic<T>(
   } finally {
     cancelNotice()
   }
+}
+
+/** Says that a producer is waiting for a topic, unless the brokers are only slow to create it. */
+function announceWait(topic: string, user: TopicUser, missing: { meant: string | null }): Cancel {
+  let isWaiting = true
+  const cancel = user.machine.clock.schedule(creationMs, async () => {
+    if ((await isKnownToCreateTopics(user.cluster)) || !isWaiting) return
+    reportMissingTopic(topic, user, { ...missing, became: notCreated })
+  })
+  return () => {
+    isWaiting = false
+    cancel()
+  }
+}
+
+async function isKnownToCreateTopics(cluster: Cluster): Promise<boolean> {
+  const { describeConfigs } = await import('../../client/admin/configs.ts')
+  const [id] = cluster.cache.brokers.keys()
+  const broker = { type: 'broker', name: String(id) } as const
+  const wanted = { names: ['auto.create.topics.enable'], timeoutMs: creationMs }
+  const result = (await describeConfigs(cluster, [broker], wanted).catch(() => null))?.get(broker)
+  return result?.ok === true && result.value[0]?.value === 'true'
 }
 
 /**

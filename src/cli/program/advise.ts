@@ -1,13 +1,21 @@
 import { KafkaError } from '../../protocol/errors.ts'
+import type { Machine } from '../run/machine.ts'
 
 /**
  * The text that replaces an error's message, if the command line was a guess that the table knows.
  * `typed` has the words after `jackdaw`.
  */
-export async function advise(typed: readonly string[], error: unknown): Promise<string | null> {
+export async function advise(
+  typed: readonly string[],
+  error: unknown,
+  machine: Machine,
+): Promise<string | null> {
   if (isFromCluster(error)) return null
   const { correct, formatCorrection } = await import('./guesses/correct.ts')
-  const correction = await correct(typed.filter((word) => word !== '--debug'))
+  const correction = await correct(
+    typed.filter((word) => word !== '--debug'),
+    machine,
+  )
   return correction && formatCorrection(correction)
 }
 

@@ -114,6 +114,9 @@ export function findToolCommands(tool: string): Command | undefined {
   return { name: tool, summary: '', examples: [], shared: connectOptions, subcommands }
 }
 
+export const findOwnCommand = (name = ''): Command | Shorthand | undefined =>
+  commands.find((command) => command.name === name) ?? findToolCommands(name)
+
 function listNested(parent: string): Command[] {
   return declared.flatMap((command) =>
     !isShorthand(command) && command.nestedAs?.[0] === parent

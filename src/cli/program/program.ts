@@ -8,25 +8,22 @@ import type { Machine } from '../run/machine.ts'
 import { runToEnd } from '../run/run-tool.ts'
 import { applies } from '../run/terminal-rules.ts'
 import { findTool } from '../tools.ts'
-import { commands, findToolCommands } from './commands.ts'
+import { findOwnCommand, findToolCommands } from './commands.ts'
 import { parseCommand, selectSubcommand } from './parse-command.ts'
 import { reportError } from './report-error.ts'
 import { resolveToolAlias } from './short-forms.ts'
 
-const findCommand = (name = '') =>
-  commands.find((command) => command.name === name) ?? findToolCommands(name)
-
 /** Returns the exit code. */
 export async function runProgram(machine: Machine): Promise<number> {
   const [name, ...words] = machine.argv.filter((word) => word !== '--debug')
-  const command = findCommand(name)
+  const command = findOwnCommand(name)
   const errorCode = (command && !isShorthand(command) && command.errorExitCode) || (() => 1)
   const report = (error: unknown, given: Machine) =>
     reportError(error, given, command?.name) && errorCode(error)
   const run = (given: Machine) =>
     dispatch(given).catch(async (error) => {
       const typed = name === 'help' ? [...words, '--help'] : machine.argv
-      const advice = await (await import('./advise.ts')).advise(typed, error)
+      const advice = await (await import('./advise.ts')).advise(typed, error, machine)
       if (advice === null) return report(error, given)
       given.stderr.write(advice)
       return errorCode(error)
@@ -40,7 +37,7 @@ export async function runProgram(machine: Machine): Promise<number> {
 async function dispatch(machine: Machine): Promise<number> {
   const { argv, stdout, stderr } = machine
   const [name, ...words] = argv[0] === '--debug' ? argv.slice(1) : argv
-  const command = findCommand(name)
+  const command = findOwnCommand(name)
   if (command !== undefined) return runCommand(command, words, machine)
   if (name === 'complete') {
     const { complete } = await import('./complete.ts')

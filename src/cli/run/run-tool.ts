@@ -20,7 +20,7 @@ import type { Tool } from './tool.ts'
 
 export interface Preparation {
   /** Rewrites the command line first. Its errors are reported like the tool's own. */
-  readonly translate?: () => Partial<Machine>
+  readonly translate?: (() => Partial<Machine>) | undefined
   /** Returns a text that replaces what an error prints to stderr, or null. */
   readonly advise?: (error: unknown) => Promise<string | null>
 }
@@ -35,15 +35,7 @@ export async function runTool(
     let translated = given
     try {
       translated = { ...given, ...translate() }
-      refuseAllowWritesValue(translated)
-      await tool.checkWords?.(translated)
-      if (applies('refuseStrays', translated)) refuseStrays(translated, tool.declaration)
-      if (applies('acceptMoreForms', translated)) {
-        translated = {
-          ...translated,
-          argv: expandDurations(translated.argv, tool.declaration.options),
-        }
-      }
+      translated = await prepareWords(tool, translated)
       return await tool.run(translated)
     } catch (error) {
       const advice = (await advise?.(error)) ?? null
@@ -57,6 +49,15 @@ export async function runTool(
   const { code, failure } = await runToEnd(machine, run)
   const isUnreported = code === 0 && failure !== null
   process.exit(isUnreported ? reportError(failure, { tool, machine }) : code)
+}
+
+/** Refuses the words that the tool's parser would misread, and converts durations. */
+export async function prepareWords(tool: Tool, machine: Machine): Promise<Machine> {
+  refuseAllowWritesValue(machine)
+  await tool.checkWords?.(machine)
+  if (applies('refuseStrays', machine)) refuseStrays(machine, tool.declaration)
+  if (!applies('acceptMoreForms', machine)) return machine
+  return { ...machine, argv: expandDurations(machine.argv, tool.declaration.options) }
 }
 
 /**

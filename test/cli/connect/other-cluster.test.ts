@@ -66,8 +66,10 @@ test.each(clientFiles)(
   },
 )
 
+// `doctor` checks the cluster that the file names.
 const connecting = commands.flatMap((command) =>
   !isShorthand(command) &&
+  command.name !== 'doctor' &&
   listOptions(command).some((option) => optionName(option) === '--bootstrap-server')
     ? [command]
     : [],

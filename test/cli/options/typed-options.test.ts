@@ -38,7 +38,13 @@ test('a command reads only the values that it declares', async () => {
 })
 
 test("a new option of topics gets its conflicts and its short form's help from the declaration", () => {
-  const added = { name: 'rack', description: 'A rack.', actions: ['create'], conflicts: ['config'] }
+  const added = {
+    name: 'rack',
+    description: 'A rack.',
+    actions: ['create'],
+    isRefusedElsewhere: true as const,
+    conflicts: ['config'],
+  }
   const tool = { ...topicsDeclaration, options: [...topicsDeclaration.options, added] }
   const check = (action: 'create' | 'list', ...argv: string[]) =>
     refuseMisplaced(parse([`--${action}`, '--rack', ...argv], tool.options), tool.options, action)

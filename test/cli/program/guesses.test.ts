@@ -6,8 +6,10 @@ import {
 } from '../../../src/cli/program/guesses/correct.ts'
 import { phrases } from '../../../src/cli/program/guesses/phrases.ts'
 import { findSyntax } from '../../../src/cli/program/guesses/syntax.ts'
+import { scriptedMachine } from '../machine.ts'
 
-const suggest = async (line: string) => (await correct(line.split(' ')))?.command ?? null
+const machine = scriptedMachine()
+const suggest = async (line: string) => (await correct(line.split(' '), machine))?.command ?? null
 
 test.each([
   // rpk and kcl
@@ -15,13 +17,14 @@ test.each([
   ['topic add-partitions orders --num 3', 'topics alter orders --partitions TOTAL'],
   [
     'topic alter-config t --set a.ms=1s --set b=c,d',
-    "configs --alter --topic t --add-config 'a.ms=1000,b=[c,d]'",
+    'topics alter t --config a.ms=1s --config b=c,d',
   ],
-  ['topic consume orders -o @-1h -n 5', 'consume orders --from -1h -n 5'],
+  ['topic consume orders -o @-1h -n 5', 'consume orders --from -1h -n 5 --follow'],
+  ['topic consume orders -o @-1h -e', 'consume orders --from -1h -e'],
   ['groups seek billing --to -1h', 'groups reset billing --by-duration 1h'],
   [
-    'group seek billing --to end --topics a,b',
-    'groups reset billing --to-latest --topic a --topic b',
+    'group seek billing --to end --topics a,b,c',
+    'groups reset billing --to-latest --topic a --topic b --topic c',
   ],
   ['cluster info', 'status'],
   // kafkactl
@@ -32,38 +35,39 @@ test.each([
     'reset offset billing -t orders -p 1 --oldest -e',
     'groups reset billing --topic orders:1 --to-earliest --execute',
   ],
-  ['clone topic a b --cluster x', 'consume a --to end --cluster x | jackdaw produce b --cluster x'],
+  ['reset offset g -t t --offset 1700000000', 'groups reset g --topic t --to-offset 1700000000'],
   [
     'consume orders -k -t',
     'consume orders --formatter-property print.key=true --formatter-property print.timestamp=true',
   ],
   // kaf
-  [
-    'topic add-config orders retention.ms 5',
-    'configs --alter --topic orders --add-config retention.ms=5',
-  ],
-  ['-b h:1 topics', 'topics -b h:1'],
+  ['topic add-config orders retention.ms 5', 'topics alter orders --config retention.ms=5'],
+  ['-b h:1 topics', 'topics list -b h:1'],
   // Confluent
   ['kafka consumer group lag list billing', 'lag billing'],
   ['consume -b orders', 'consume orders --from-beginning'],
   ['kafka topic produce t --parse-key --delimiter ,', 'produce t --key-separator ,'],
   // kcat
   ['-b h:1 -L -t orders', 'topics describe orders -b h:1'],
-  ['-P -t users -l -K: users.txt', 'produce users -K: < users.txt'],
-  ['-C -t t -f %k:%s\\n', `consume t -f '%k:%s\\n'`],
+  ['-P -t users -l -K: users.txt', 'produce users -K: --input plain < users.txt'],
+  ['-C -t t -f %k:%s\\n', `consume t --from-beginning -f '%k:%s\\n'`],
+  ['-C -t t -o end', 'consume t --output plain -o end'],
   ['tail -f orders', 'consume orders --tail 10 --follow'],
   ['consume orders -f', 'consume orders --follow'],
   ['-G billing orders', 'consume orders --group billing'],
   // English
   ['topics purge orders', 'delete-records --topic orders'],
   ['purge orders --cluster staging', 'delete-records --topic orders --cluster staging'],
-  ['count orders', 'topics describe orders'],
-  ['consume orders --count', 'topics describe orders'],
+  ['count orders', 'consume orders --to end --output jsonl | wc -l'],
+  ['consume orders -e --count', 'consume orders --output jsonl -e | wc -l'],
+  ['size orders', 'topics describe orders'],
+  ['groups rm a b', 'groups delete a b'],
+  ['config set orders retention.ms=1d', 'topics alter orders --config retention.ms=1d'],
   ['consume orders --count 5', 'consume orders --max-messages 5'],
   ['lag billing --wait', 'lag billing --until-lag 0'],
   ['topics create orders 3', 'topics create orders --partitions 3'],
   ['tail -n 5 orders', 'consume orders --tail 5'],
-  ['produce t --file a.txt --lines', 'produce t < a.txt'],
+  ['produce t --file a.txt --lines', 'produce t --input plain < a.txt'],
   ['stop broker 2', 'stop 2'],
   ['topics show orders', 'topics describe orders'],
   ['start --docker', 'start --help'],
@@ -71,12 +75,12 @@ test.each([
   // Names that are also words of the table
   ['create topic users', 'topics create users'],
   ['delete topic messages', 'topics delete messages'],
-  ['topics count messages', 'topics describe messages'],
+  ['topics size messages', 'topics describe messages'],
   ['create topic new-topic', 'topics create new-topic'],
   // Typos
   ['stauts --jsno', 'status --json'],
   ['topics lsit', 'topics list'],
-  ['client-confg', 'user config'],
+  ['client-confg ann', 'user config ann'],
 ])('jackdaw %s leads to jackdaw %s', async (typed, meant) => {
   expect(await suggest(typed)).toBe(`jackdaw ${meant}`)
 })
@@ -97,18 +101,44 @@ test.each([
   expect(await suggest(typed)).toBeNull()
 })
 
+test.each([
+  ['groups rm billing --dry-run', /would report: delete doesn't support --dry-run/],
+  ['tail orders -g billing', /would report: --tail can't be used with -g/],
+  ['consume t --contains a -K: -D,', /would report: Found multiple arguments/],
+  ['redrve', /"jackdaw redrive", but it would report: missing argument/],
+  ['topics rename users people', /can't rename.*partitions and configs/],
+  ['clone topic a b', /a pipe only copies records/],
+  ['config set auto.create.topics.enable=false', /broker-1.properties.*start --override/],
+  ['topic consume t -o @2026-11-25', /in your time zone/],
+  ['topic consume t -o @1h', /as that long ago/],
+  ['consume t --limit-messages 5', /not each partition/],
+  ['consume t --filter-key user-*', /None takes a glob/],
+  ['produce t v --headers a,b', /Repeat --header/],
+  ['produce t --proto-file a.proto', /adds Confluent's prefix/],
+  ['topics describe orders --all', /includes the defaults/],
+])('jackdaw %s leads to no command, and says why', async (typed, note) => {
+  const correction = (await correct(typed.split(' '), machine))!
+  expect(correction.command).toBeNull()
+  expect(correction.notes.join('\n')).toMatch(note)
+})
+
+test('checking a suggestion prints nothing', async () => {
+  expect(await suggest('group seek billing --to end')).not.toBeNull()
+  expect(machine.out() + machine.err()).toBe('')
+})
+
 test('an unknown action lists the short forms', async () => {
-  expect(formatCorrection((await correct(['groups', 'frob', 'a', 'b']))!)).toMatch(
+  expect(formatCorrection((await correct(['groups', 'frob', 'a', 'b'], machine))!)).toMatch(
     /^jackdaw groups: unknown command "frob"\n\n {2}jackdaw groups list[\s\S]*groups reset billing/,
   )
 })
 
 test("the user's words can't control the terminal", async () => {
-  expect(formatCorrection((await correct(['purge', 'a\x1b[2J']))!)).not.toContain('\x1b')
+  expect(formatCorrection((await correct(['purge', 'a\x1b[2J'], machine))!)).not.toContain('\x1b')
 })
 
 test('no phrase confirms a change', () => {
-  expect(phrases.filter(([, ours]) => /--(yes|execute|force)/.test(ours))).toEqual([])
+  expect(phrases.filter(([, ours]) => /--(yes|execute|force)/.test(ours ?? ''))).toEqual([])
 })
 
 test('no typo leads to a destructive command', async () => {

@@ -20,6 +20,9 @@ test.each([
   ['topics', true, 'topics --list'],
   ['topics --cluster staging', true, 'topics --list --cluster staging'],
   ['groups delete g', false, 'consumer-groups --delete --group g'],
+  ['groups delete a,b 7 c', false, 'consumer-groups --delete --group a,b --group 7 --group c'],
+  ['groups delete g dry-run', false, 'consumer-groups --delete --group g dry-run'],
+  ['topics alter a --delete-config x', false, 'topics --alter --topic a --delete-config x'],
   ['groups describe g', false, 'lag g'],
   [
     'groups reset g --to-earliest',

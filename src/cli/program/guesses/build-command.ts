@@ -3,18 +3,22 @@ import { expandConfigDuration } from '../../../base/duration.ts'
 import { plainWord } from '../../../base/shell-word.ts'
 import { topicConfigs } from '../../../protocol/configs/topic.ts'
 import { fill, listPlaceholders, matchForm } from './placeholders.ts'
-import type { GivenOption, Respelled } from './respell-flags.ts'
+import { type GivenOption, isReplaced, type Respelled } from './respell-flags.ts'
 
-export interface Built {
+export interface Line {
+  /** As a shell takes it. */
   readonly command: string
+  /** The words after `jackdaw`, without a redirection or a pipe. */
+  readonly argv: readonly string[]
+}
+
+export interface Built extends Line {
   /** How many placeholders the user still has to fill in. */
   readonly blanks: number
 }
 
 /** An option with its value, an argument or a plain word. */
 const part = /(\[)?(?:(--[\w-]+) (?!--))?([^\s\]]+)\]?/g
-
-const clusterOptions = ['--cluster', '--bootstrap-server', '--command-config', '--home']
 
 /** Null if the template has no room for one of the arguments. */
 export function buildCommand(template: string, given: Respelled): Built | null {
@@ -38,15 +42,15 @@ export function buildCommand(template: string, given: Respelled): Built | null {
   const [line = '', operator, piped = ''] = template.split(/ (<<|<|\|) /)
   for (const [, isOptional, flag, token = ''] of line.matchAll(part)) {
     const [, form = '', dots, preset] = /^(.+?)(,?\.\.\.)?(?:=(\d+))?$/.exec(token)!
-    if (options.some(({ name }) => name === (flag ?? token) || replaces(name, flag ?? token)))
-      continue
+    if (isReplaced(flag ?? token, options)) continue
     const [name] = listPlaceholders(form)
-    const found = name && bind(name, dots !== undefined || name === 'CONFIG', flag === undefined)
+    const found =
+      name && bind(name, dots !== undefined || name.endsWith('CONFIG'), flag === undefined)
     if (found?.length === 0 && isOptional) continue
     if (found?.length === 0 && preset === undefined) blanks++
     const values = found?.length
       ? found.map((value) => fill(form, { [name!]: value }))
-      : [preset ?? form]
+      : [preset ?? (name?.endsWith('CONFIG') ? 'CONFIG' : name === 'WORDS' ? 'TEXT' : form)]
     if (flag === undefined) words.push(...(dots === ',...' ? [values.join(',')] : values))
     else words.push(...values.flatMap((value) => [flag, value]))
   }
@@ -56,20 +60,12 @@ export function buildCommand(template: string, given: Respelled): Built | null {
     else bindings[name] = value
   }
   if (operands.length > 0) return null
-  const command = formatLine(words, { options, tail: given.tail })
+  const { command, argv } = formatLine(words, { options, tail: given.tail })
   const other = fill(piped, bindings)
-  if (operator === '<<') return { command: `echo ${plainWord(other)} | ${command}`, blanks }
-  if (operator === '<') return { command: `${command} < ${plainWord(other)}`, blanks }
-  if (operator === undefined) return { command, blanks }
-  const sameCluster = options.filter(({ name }) => clusterOptions.includes(name))
-  const next = formatLine(other.split(' '), { options: sameCluster, tail: [] })
-  return { command: `${command} | ${next}`, blanks }
+  if (operator === '<<') return { command: `echo ${plainWord(other)} | ${command}`, argv, blanks }
+  if (operator === '<') return { command: `${command} < ${plainWord(other)}`, argv, blanks }
+  return { command: operator === undefined ? command : `${command} | ${other}`, argv, blanks }
 }
-
-/** Whether the user's option makes one of the template's unnecessary. */
-const replaces = (given: string, flag: string): boolean =>
-  (given === '--delete-config' && flag === '--add-config') ||
-  (/^--(to-|by-|shift-|from-file)/.test(given) && /^--to-/.test(flag))
 
 /** kaf takes a config as two arguments, as in `retention.ms 1000`. */
 function joinConfigs(operands: readonly string[]): string[] {
@@ -82,7 +78,7 @@ function joinConfigs(operands: readonly string[]): string[] {
 export function formatLine(
   words: readonly string[],
   { options, tail }: { options: readonly GivenOption[]; tail: readonly string[] },
-): string {
+): Line {
   const distinct = new Map(options.map((option) => [option.words.join('\0'), option.words]))
   const end = words.includes('--') ? words.indexOf('--') : words.length
   const all = mergeRepeats(
@@ -90,7 +86,7 @@ export function formatLine(
   )
   const [operator, ...others] = tail
   const redirect = operator === undefined ? [] : [operator, ...others.map(plainWord)]
-  return ['jackdaw', ...all.map(plainWord), ...redirect].join(' ')
+  return { command: ['jackdaw', ...all.map(plainWord), ...redirect].join(' '), argv: all }
 }
 
 /** `configs` takes one list instead of a repeated option, and `produce` takes one separator. */

@@ -4,12 +4,15 @@
  */
 import { nearest } from '../../../base/nearest.ts'
 import { terminalText } from '../../../base/terminal-text.ts'
+import type { Machine } from '../../run/machine.ts'
 import { toolNames } from '../../tools.ts'
 import { commands, findNestedName } from '../commands.ts'
 import { formatShortForms, listActions } from '../short-forms.ts'
 import { buildCommand, formatLine } from './build-command.ts'
 import { isInTable, type Match, matchPhrases } from './match-phrase.ts'
-import { fill } from './placeholders.ts'
+import { verbs } from './phrases.ts'
+import { fill, fillBlank } from './placeholders.ts'
+import { findRefusal } from './refusal.ts'
 import { type Respelled, respellFlags } from './respell-flags.ts'
 import { findSyntax, type Syntax } from './syntax.ts'
 
@@ -22,7 +25,12 @@ export interface Correction {
   readonly notes: readonly string[]
 }
 
-type Suggestion = Pick<Correction, 'command' | 'notes'>
+interface Suggestion extends Pick<Correction, 'command' | 'notes'> {
+  /** The words of the command. Absent if it only prints help. */
+  readonly argv?: readonly string[]
+  /** Whether the notes say why there is no command, which the line's own error wouldn't. */
+  readonly isExplained?: true
+}
 
 /** These can delete data or break a running cluster, so a typo never leads to one. */
 export const destructiveCommands = [
@@ -31,7 +39,21 @@ export const destructiveCommands = [
 ]
 
 /** `typed` follows `jackdaw`. Null if the line is valid, or if its own error says more. */
-export async function correct(typed: readonly string[]): Promise<Correction | null> {
+export async function correct(
+  typed: readonly string[],
+  machine: Machine,
+): Promise<Correction | null> {
+  const found = await findCorrection(typed)
+  if (found === null) return null
+  const { title, problem, command, notes, argv } = found
+  const refusal = argv === undefined ? null : await findRefusal(argv.map(fillBlank), machine)
+  if (refusal === null) return { title, problem, command, notes }
+  const { path } = (await findSyntax(argv!))!
+  const note = `The command for that is "jackdaw ${path.join(' ')}", but it would report: ${refusal}`
+  return { title, problem, command: null, notes: [note] }
+}
+
+async function findCorrection(typed: readonly string[]): Promise<(Correction & Suggestion) | null> {
   const words = moveLeadingOptions(typed)
   const syntax = await findSyntax(words)
   if (syntax === null) return correctCommand(words, typed[0] ?? '')
@@ -49,35 +71,37 @@ export async function correct(typed: readonly string[]): Promise<Correction | nu
       listActions(path[0]!).map(({ name }) => name),
     )
     const notes = [...(found?.notes ?? []), '', ...formatShortForms(path[0]!)]
-    return {
-      title,
-      problem: `unknown command "${stray}"`,
-
-      command: found?.command ?? null,
-      notes,
-    }
+    return { title, problem: `unknown command "${stray}"`, command: null, ...found, notes }
   }
   const moved = words === typed ? null : `${typed[0]} goes after the command`
   const problem = own.problem ?? moved ?? (stray && `unexpected argument "${stray}"`)
   if (!problem) return null
   // Without a stray word, the arguments are names even if the table knows them.
-  const matches = matchPhrases(words).filter(({ hasFlag }) => hasFlag || stray !== undefined)
+  const isPhrase =
+    stray !== undefined || (hasActions && moved !== null && own.operands.length === 0)
+  const matches = matchPhrases(words).filter(({ hasFlag }) => hasFlag || isPhrase)
   const isRespelled = own.isComplete && stray === undefined
   const found =
     (await suggestFromTable(matches)) ??
     (isRespelled
-      ? { command: formatLine([...path, ...own.operands], own), notes: own.notes }
-      : null)
-  if (found?.command == null) return null
+      ? { ...formatLine([...path, ...own.operands], own), notes: own.notes }
+      : explain(own.differences))
+  if (found === null || (found.command === null && !found.isExplained)) return null
   return { title, problem, ...found }
 }
+
+const explain = (notes: readonly string[]): Suggestion | null =>
+  notes.length === 0 ? null : { command: null, notes, isExplained: true }
 
 export const formatCorrection = ({ title, problem, command, notes }: Correction): string =>
   [`${title}: ${problem}`, ...(command === null ? [] : [`Try: ${command}`]), ...notes]
     .map((line) => `${terminalText(line)}\n`)
     .join('')
 
-async function correctCommand(words: readonly string[], first: string): Promise<Correction | null> {
+async function correctCommand(
+  words: readonly string[],
+  first: string,
+): Promise<(Correction & Suggestion) | null> {
   const names = commands.flatMap(({ name, group }) => (group === undefined ? [] : [name]))
   const found = await suggestForWord(words, 0, [...names, ...toolNames, 'help'])
   const problem = first.startsWith('-') ? `unknown option ${first}` : `unknown command "${first}"`
@@ -102,8 +126,8 @@ async function suggestForWord(
     1,
     ...((command && findNestedName(command)) ?? meant).split(' '),
   )
-  const further = meant === 'help' ? null : await correct(fixed)
-  return further ?? { command: formatLine(fixed, { options: [], tail: [] }), notes: [] }
+  const further = meant === 'help' ? null : await findCorrection(fixed)
+  return further ?? { ...formatLine(fixed, { options: [], tail: [] }), notes: [] }
 }
 
 /** Among the most specific rows that have room for the arguments, takes the most complete one. */
@@ -114,8 +138,11 @@ async function suggestFromTable(matches: readonly Match[]): Promise<Suggestion |
     if (best?.blanks === 0) break
     // A shorter pattern takes a word of the longer one for a name, as in `topic delete messages`.
     const lacksName = /\b(TOPIC|GROUP)\b/.test(best?.command ?? '')
-    const mayShorten = lacksName && (match.size > 1 || match.phrase === best?.match.phrase)
+    const takesVerb = match.rest.some((word) => verbs.has(word) && !matches[0]!.rest.includes(word))
+    const mayShorten =
+      lacksName && !takesVerb && (match.size > 1 || match.phrase === best?.match.phrase)
     if (match.size < matches[0]!.size && !mayShorten) continue
+    if (template === null) return best ?? explain([note!])
     const syntax = await findSyntax(template.split(' '))
     if (syntax === null || template.endsWith(' --help'))
       return best ?? { command: `jackdaw ${template}`, notes: note === undefined ? [] : [note] }
@@ -123,7 +150,7 @@ async function suggestFromTable(matches: readonly Match[]): Promise<Suggestion |
     if (!given.isComplete) {
       const help = `For the options of that task, run "jackdaw ${syntax.path.join(' ')} --help".`
       if (matches[index + 1]?.size === match.size) continue
-      return best ?? { command: null, notes: [help] }
+      return best ?? explain(given.differences) ?? { command: null, notes: [help] }
     }
     const built = buildCommand(template, given)
     if (built === null || (best !== null && built.blanks >= best.blanks)) continue
@@ -134,7 +161,7 @@ async function suggestFromTable(matches: readonly Match[]): Promise<Suggestion |
     ]
     best = { ...built, notes: [...new Set(notes)], match }
   }
-  return best && { command: best.command, notes: best.notes }
+  return best
 }
 
 /** The rows of `flags.ts` go by one name for each command. */

@@ -3,15 +3,21 @@ import { configFlags } from './phrases.ts'
 
 /**
  * `typed` is an option's names and, if it has a value, the forms of that value. Words in capitals
- * carry the user's text over to `ours`, which is empty if the option isn't needed. The first row
- * that matches counts.
+ * carry the user's text over to `ours`, which is empty if the option isn't needed. An option in
+ * brackets is left out if the user has one that replaces it. The first row that matches counts.
+ *
+ * `ours` must mean the same for every value of the form. If no option does, it's null, and the note
+ * says how Jackdaw differs.
  *
  * A row that begins with `!` also applies to an option that the command has, so it must only match
  * values that the command rejects. Any other row does so only if that option lacks its value.
  */
-export type Flag = readonly [typed: string, ours: string, note?: string]
+export type Flag = readonly [typed: string, ours: string | null, note?: string]
 
 const print = (property: string) => `--formatter-property print.${property}=true`
+
+const decoding = 'Records with a schema are decoded in a terminal. In a pipe, pass --registry URL.'
+const regex = 'takes a regular expression that must match the whole name.'
 
 const consume: readonly Flag[] = [
   ['!-b LONE_TOPIC', 'LONE_TOPIC --from-beginning'],
@@ -21,39 +27,49 @@ const consume: readonly Flag[] = [
   ],
   ['--latest|--newest|--from-end|--from-latest', '--offset latest'],
   ['--exit|--exit-on-eof|--eof|--no-follow|--no-wait|--until-end|--to-end|--once', '--to end'],
-  ['!-o|--offset json|yaml', '--json'],
+  ['!-o|--offset json', '--json'],
   ['!-o|--offset|--output|-f|--format raw|text|value', '--output plain'],
-  ['!-o|--offset stored', '', 'With --group, that starts at the committed offsets.'],
-  ['!-o|--offset @TIME:end', '--from TIME --to end'],
-  ['!-o|--offset s@TIME|@TIME', '--from TIME'],
-  ['!-o|--offset e@TIME|@:TIME', '--to TIME'],
-  ['!-o|--offset @TIME:UNTIL', '--from TIME --to UNTIL'],
+  ['!-o|--offset stored', null, 'To start at committed offsets, pass --group instead.'],
+  ['!-o|--offset @START:end', '--from START --to end'],
+  ['!-o|--offset s@START|@START', '--from START [--follow]'],
+  ['!-o|--offset e@START|@:START', '--to START'],
+  ['!-o|--offset @START:END', '--from START --to END'],
+  [
+    '!-o|--offset @TEXT',
+    null,
+    'Use --from and --to, which read a date in your time zone, and a duration as that long ago.',
+  ],
   ['!-o|--offset N:M', '--offset N --to end --where offset<M'],
-  ['--to-offset|--end-offset|--until-offset N', '--to end --where offset<=N'],
+  [
+    '--to-offset|--end-offset|--until-offset N',
+    null,
+    'Pass --to end with a condition, such as --where "offset<100".',
+  ],
   ['--no-commit', '--command-property enable.auto.commit=false'],
   ['!-o|--offset PARTITION=N', '--partition PARTITION --offset N'],
   ['--start|--from-offset earliest|beginning|oldest', '--from-beginning'],
   ['--from-offset|--start-offset N', '--offset N'],
+  ['--timestamp|--from-timestamp START', '--from START [--follow]'],
   [
     '--timestamp|--from-timestamp|--from-time|--from-datetime|--start|--start-time|--after TIME',
     '--from TIME',
+    'That stops at the current end, and reads a time without a zone as local time.',
   ],
   ['--to-timestamp|--to-time|--to-datetime|--end|--end-time|--before TIME', '--to TIME'],
   ['!--last|--tail DURATION', '--from DURATION'],
-  [
-    '--num|--count|--limit-messages|-l|--max|--messages|--max-records|--max-count N',
-    '--max-messages N',
-  ],
+  ['--num|--count|--max|--messages|--max-records|--max-count N', '--max-messages N'],
+  ['--limit-messages|-l N', null, '--max-messages limits the total, not each partition.'],
   ['--head|--first N', '--to end --max-messages N'],
   ['--commit', '', 'With --group, offsets are committed.'],
   ['!-f|--format json|jsonl', '--json'],
   ['!-f LONE_TOPIC', 'LONE_TOPIC --follow'],
   ['-f|--watch|-w', '--follow'],
-  ['-J|--print-all', '--json'],
+  ['-J', '--json', 'Its fields are named value and timestamp, where kcat has payload and ts.'],
+  ['--print-all', '--json'],
   ['--raw|--value-only|--values-only|--plain', '--output plain'],
   ['--pretty', '--output pretty'],
-  ['--key-only|--keys-only', '--json | jq -r .key'],
-  ['--jq TEXT', '--output objects | jq TEXT'],
+  ['--key-only|--keys-only', '--format %k\\n'],
+  ['--jq TEXT', null, 'Pipe --output objects into jq. Each record has its value in .value.'],
   ['!--value-format|--decode json', '--output objects'],
   ['--meta-only', '--json | jq -c del(.value)'],
   ['-k|--print-key|--print-keys|--keys|--show-key|--show-keys|--with-key', print('key')],
@@ -63,14 +79,20 @@ const consume: readonly Flag[] = [
   ['--print-partition|--print-partitions', print('partition')],
   ['-s key=KIND', '--key-format KIND'],
   ['-s value=KIND|KIND', '--value-format KIND'],
-  ['-s avro|value=avro|key=avro', '', 'Records with a schema are decoded with the registry.'],
-  ['!--value-format avro|protobuf|jsonschema', '', 'In a pipe, add --registry URL to decode them.'],
-  ['--use-schema-registry|--avro', '', 'In a pipe, add --registry URL to decode them.'],
+  ['-s avro|value=avro|key=avro', '[--output objects]', decoding],
+  ['!--value-format avro|protobuf|jsonschema', null, decoding],
+  ['--use-schema-registry|--avro', null, decoding],
+  ['-K SEPARATOR', '--format %kSEPARATOR%s\\n'],
+  ['-D SEPARATOR', '--format %sSEPARATOR'],
   [
-    '-K|--delimiter|--separator|--key-separator|-s TEXT',
+    '-K|-D TEXT',
+    null,
+    'Put the separator into a format string for --format, where % is written as %%.',
+  ],
+  [
+    '--delimiter|--separator|--key-separator TEXT',
     `${print('key')} --formatter-property key.separator=TEXT`,
   ],
-  ['-D TEXT', '--formatter-property line.separator=TEXT'],
   ['--key-encoding hex', '--key-format hex'],
   ['--value-encoding hex', '--value-format hex'],
   ['--hex', '--value-format hex'],
@@ -78,52 +100,79 @@ const consume: readonly Flag[] = [
   ['--proto-type|--value-proto-type|--proto-message NAME', '--message NAME'],
   ['--key-proto-type NAME', '--key-message NAME'],
   ['-r URL', '--registry URL'],
-  ['-r|--regex TEXT', '--include TEXT'],
-  ['--filter-key TEXT', '--key TEXT'],
-  ['--filter-value|--filter|--search|--match|--contains TEXT', '--grep TEXT'],
-  ['--filter-header|--header|-H NAME=TEXT|NAME:TEXT', '--where header.NAME=TEXT'],
+  ['-r|--regex', null, `--include ${regex}`],
+  ['--filter-key WORDS', '--key WORDS'],
+  ['--search|--contains TEXT', '--grep ESCAPED'],
+  ['--filter|--match WORDS', '--grep WORDS'],
+  ['--header|-H HEADER=TEXT|HEADER:TEXT', '--where header.HEADER=QUOTED'],
+  [
+    '--filter-key|--filter-value|--filter-header|--filter|--match TEXT',
+    null,
+    '--key takes an exact key, --grep a regular expression, and --where a condition. None takes a glob.',
+  ],
+  ['--silent', '--quiet'],
   ['--read-committed', '--isolation-level read_committed'],
   ['--read-uncommitted', '--isolation-level read_uncommitted'],
   ['!-i|--isolation-level ReadCommitted', '--isolation-level read_committed'],
   ['!-i|--isolation-level ReadUncommitted', '--isolation-level read_uncommitted'],
   ['--idle-timeout TEXT', '--timeout-ms TEXT'],
   ['--config CONFIG', '--command-property CONFIG'],
-  ['-C|-u|-Z|--print-value|--print-values|--pretty-print', ''],
+  ['-C|-u|--print-value|--print-values|--pretty-print', ''],
 ]
 
 const produce: readonly Flag[] = [
-  ['-l|--lines|--from-file|--input-file|-f PATH', '< PATH'],
-  ['-l|--lines', '< PATH'],
-  ['--stdin|--allow-auto-topic-creation', ''],
-  ['-f|--format %kSEPARATOR%v\\n|%kSEPARATOR%v', '--key-separator SEPARATOR'],
+  ['-l|--lines PATH', '< PATH [--input plain]'],
+  ['-l|--lines', '< PATH [--input plain]'],
+  [
+    '--from-file|--input-file|-f PATH',
+    null,
+    'Redirect the file for a record per line, or pass --file for one record.',
+  ],
+  ['-q|--stdin|--allow-auto-topic-creation', ''],
+  ['-f|--format %kSIGN%v\\n', '--key-separator SIGN'],
   ['-f|--format %v\\n', '--input plain'],
-  ['-v|-m|--msg|--data|--body|--payload TEXT', '--value TEXT'],
+  ['-v|--msg|--data|--body|--payload TEXT', '--value TEXT'],
   ['-S|--separator|--delimiter|--key-delimiter TEXT', '--key-separator TEXT'],
-  ['--partition-key TEXT', '--key TEXT'],
   ['--parse-key', '--key-separator :'],
   ['--null-value|--null|--tombstone', '--no-value'],
-  ['!-H|--header|--headers NAME:TEXT', '--header NAME=TEXT'],
-  ['--headers PAIR', '--header PAIR'],
+  ['!-H|--header HEADER:VALUE', '--header HEADER=VALUE'],
+  ['--headers HEADERS', '--header HEADERS'],
+  ['--headers TEXT', null, 'Repeat --header NAME=VALUE for each header.'],
   ['--compression|--codec TEXT', '--compression-codec TEXT'],
   ['--acks|--required-acks N', '--request-required-acks N'],
   ['--acks|--required-acks all|WaitForAll', '--request-required-acks all'],
   ['--retries N', '--message-send-max-retries N'],
   ['--max-message-bytes N', '--command-property max.request.size=N'],
-  ['--input-format|--format json|jsonl', '--input jsonl'],
-  ['--input-format|--format csv', '--input csv'],
+  ['--input-format json', '--input jsonl'],
+  [
+    '--format json|jsonl',
+    null,
+    '--input values reads each object as a value, and --input jsonl as a record with a key and a value.',
+  ],
+  [
+    '--input-format csv',
+    null,
+    '--key-separator splits each line into a key and a value, and --input csv turns rows into JSON.',
+  ],
+  ['--format csv', '--input csv'],
   ['--csv', '--input csv'],
   ['--key-column|--key-from|--key-path NAME', '--key-field NAME'],
   ['--key-encoding hex', '--key-format hex'],
   ['--value-encoding hex', '--value-format hex'],
   [
     '!--value-format avro|protobuf|jsonschema',
-    '',
-    'The schema decides the format: pass it with --schema.',
+    '[--schema latest]',
+    'The schema decides the format.',
   ],
   ['--json|--jsonl|-J', '', 'JSON input is detected.'],
   ['--input-mode full', '--input file'],
   ['--input-mode line', '--input plain'],
-  ['--proto-file|--value-schema|--avro-schema|--schema-file FILE', '--schema FILE'],
+  [
+    '--proto-file FILE',
+    null,
+    "--schema takes a .proto file, but also registers it and adds Confluent's prefix to each value.",
+  ],
+  ['--value-schema|--avro-schema|--schema-file FILE', '--schema FILE'],
   ['--schema-id topic', '--schema latest'],
   ['--proto-type|--value-proto-type|--schema-type NAME', '--message NAME'],
   ['--key-proto-type NAME', '--key-message NAME'],
@@ -139,16 +188,17 @@ const reset: readonly Flag[] = [
   ],
   ['--newest|--latest|--to-end|--to-newest', '--to-latest'],
   ['--to|--since|--by|--to-duration -DURATION|@-DURATION|DURATION', '--by-duration DURATION'],
+  ['--offset|-o N', '--to-offset N'],
   [
     '--to|--offset|-o|--to-timestamp|--timestamp|--to-time|--since TIME|@TIME',
     '--to-datetime TIME',
   ],
   ['--to SHIFT', '--shift-by SHIFT'],
-  ['--to|--offset|-o N', '--to-offset N'],
+  ['--to N', '--to-offset N'],
   ['--shift|--by TEXT', '--shift-by TEXT'],
-  ['--topics TOPIC,NAME', '--topic TOPIC --topic NAME'],
+  ['--topics TOPICS', '--topic TOPICS'],
   ['-p|--partition|--partitions PARTITION', '--topic :PARTITION'],
-  ['-e|--noconfirm|--no-confirm|--force', '--execute'],
+  ['-e|--noconfirm|--no-confirm', '--execute'],
   ['--all-partitions|--allow-new-topics', ''],
 ]
 
@@ -168,14 +218,12 @@ const describeTopics: readonly Flag[] = [
   ['--under-min-isr', '--under-min-isr-partitions'],
   ['--at-min-isr', '--at-min-isr-partitions'],
   ['--with-overrides', '--topics-with-overrides'],
+  ['-p|--print-partitions|--partitions|-s|--print-summary', ''],
+  ['--offsets', null, '"jackdaw get-offsets" prints the offsets of a topic.'],
   [
-    '-a|--all|--print-all|-p|--print-partitions|--partitions|-s|--print-summary|-d|--detailed|--offsets',
-    '',
-  ],
-  [
-    '-c|--print-configs|--configs|--config',
-    '',
-    'For defaults too, use "jackdaw configs --describe --all".',
+    '-a|--all|--print-all|-c|--print-configs|--configs|--config',
+    null,
+    'This only shows the configs that are set. "jackdaw configs --describe --all --topic NAME" includes the defaults.',
   ],
 ]
 
@@ -185,10 +233,7 @@ const lag: readonly Flag[] = [
   ['-m|--print-members', '--members'],
   ['-s|--print-summary|--summary', '--state'],
   ['--max|--threshold N', '--max-lag N'],
-  [
-    '--all|-a|--lag|-l|--only-with-lag|-c|--print-commits|--print-topics|--no-members|--committed',
-    '',
-  ],
+  ['--all|-a|--lag|-c|--print-commits|--print-topics|--no-members|--committed', ''],
 ]
 
 /** By how the command begins. The rows of `*` apply to every command that lacks the option. */
@@ -197,8 +242,14 @@ export const flags: { readonly [command: string]: readonly Flag[] } = {
   consume,
   produce,
   find: [
-    ['--grep|--value|--text|--contains TEXT', 'TEXT'],
-    ['--header|-H NAME=TEXT|NAME:TEXT', '--where header.NAME=TEXT'],
+    ['--grep|--text|--contains WORDS', 'WORDS'],
+    [
+      '--grep|--text|--contains TEXT',
+      null,
+      'The argument after the topic is a literal text or a condition. For a regular expression, pass --where "value~PATTERN".',
+    ],
+    ['--value TEXT', '--where value=QUOTED'],
+    ['--header|-H HEADER=TEXT|HEADER:TEXT', '--where header.HEADER=QUOTED'],
   ],
   lag,
   'groups reset': reset,
@@ -210,16 +261,16 @@ export const flags: { readonly [command: string]: readonly Flag[] } = {
   'topics list': [
     ['-i|--internal|-a|--all|-d|--detailed|-l|--long|--size', ''],
     ['--no-internal|--hide-internal', '--exclude-internal'],
-    ['--regex|--filter|--grep TEXT', '--topic TEXT'],
+    ['--regex|--filter|--grep TEXT', null, `--topic ${regex}`],
+  ],
+  'topics alter': [
+    ['-s|--add-config CONFIG', '--config CONFIG'],
+    ['!--delete|-d|--unset NAME', '--delete-config NAME'],
+    ['--no-confirm', ''],
   ],
   'topics describe': describeTopics,
   topics,
-  'configs --alter': [
-    ['--set|-s|--config|-c|--kv|--topic-config CONFIG', '--add-config CONFIG'],
-    ...configFlags.map(([typed, config]): Flag => [typed, `--add-config ${config}`]),
-    ['--delete|-d|--unset NAME', '--delete-config NAME'],
-    ['--no-confirm', ''],
-  ],
+  'configs --alter': [['--set|-s|--config|-c|--kv CONFIG', '--add-config CONFIG']],
   'configs --describe': [['--all-configs|-a', '--all']],
   'delete-records --offset-json-file /dev/stdin': [
     ['--offset|-o|--before|--before-offset PARTITION=N|N', ''],
@@ -236,7 +287,7 @@ export const flags: { readonly [command: string]: readonly Flag[] } = {
   'clusters add': [['-b|--brokers|--broker|--bootstrap-server|--bootstrap ADDRESS', 'ADDRESS']],
   'schemas register': [['--schema SCHEMA', 'SCHEMA']],
   start: [
-    ['-n|--nodes|--replicas|--size N', '--brokers N'],
+    ['-n|--nodes|--size N', '--brokers N'],
     ['-p|--kafka-port|--plaintext-ports N', '--port N'],
     ['--set|--config|-c CONFIG', '--override CONFIG'],
     ['--partitions N', '--override num.partitions=N'],
@@ -270,7 +321,6 @@ export const flags: { readonly [command: string]: readonly Flag[] } = {
     ['-o|--format|--output json', '--json'],
     ['-o|--format wide|table|text|human', ''],
     ['-J', '--json'],
-    ['-y|-f|--force|--no-confirm|--noconfirm|--confirm', '--yes'],
-    ['-q|--quiet|--silent|-v|--verbose', ''],
+    ['-y|--force|--no-confirm|--noconfirm|--confirm', '--yes'],
   ],
 }

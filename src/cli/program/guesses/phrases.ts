@@ -4,7 +4,7 @@
  */
 
 /** Words that mean the same. A pattern refers to them by the first one. */
-const synonymLists = [
+const nouns = [
   'topic topics',
   'group groups cg consumers consumergroup consumergroups',
   'record records message messages msgs',
@@ -18,22 +18,27 @@ const synonymLists = [
   'acl acls',
   'user users',
   'profile profiles context contexts ctx',
+]
+const verbLists = [
   'list ls get show',
   'describe show get info inspect view details status desc stats',
   'create new add make mk',
   'delete remove rm del drop destroy',
   'alter update edit modify change set configure',
   'grow add increase resize scale expand alter update set',
-  'purge truncate empty clear wipe trim flush clean',
-  'count size sizes du usage length',
+  'purge truncate empty clear wipe trim',
+  'count length',
+  'size sizes du usage',
   'consume read cat sub subscribe listen dump print receive fetch consumer',
   'produce send write publish pub put push post emit producer',
   'seek reset commit move set',
 ]
 
 export const synonyms: ReadonlyMap<string, readonly string[]> = new Map(
-  synonymLists.map((list) => [list.split(' ')[0]!, list.split(' ')]),
+  [...nouns, ...verbLists].map((list) => [list.split(' ')[0]!, list.split(' ')]),
 )
+
+export const verbs: ReadonlySet<string> = new Set(verbLists.flatMap((list) => list.split(' ')))
 
 /** Words that add nothing to a phrase, unless its pattern has them. */
 export const fillers: readonly string[] =
@@ -45,15 +50,17 @@ export const fillers: readonly string[] =
  *
  * In `ours`, words in capitals take the user's arguments, and parts in brackets are optional. What
  * follows `<<` is piped into the command, and `<` and `|` are the shell's.
- * No row adds `--yes` or `--execute`.
+ * No row adds `--yes` or `--execute`. If no command means the same, `ours` is null, and the note
+ * says how Jackdaw differs.
  */
-export type Phrase = readonly [typed: string, ours: string, note?: string]
+export type Phrase = readonly [typed: string, ours: string | null, note?: string]
 
 /** Options that stand for a topic config, and that config. */
 export const configFlags: readonly (readonly [flags: string, config: string])[] = [
   ['--compact|--compacted', 'cleanup.policy=compact'],
   ['--cleanup-policy|--cleanup.policy TEXT', 'cleanup.policy=TEXT'],
-  ['--retention|--retention-ms|--retention.ms|--ttl TEXT', 'retention.ms=TEXT'],
+  ['--retention|--retention-ms|--retention.ms|--ttl DURATION', 'retention.ms=DURATION'],
+  ['--retention-ms|--retention.ms N', 'retention.ms=N'],
   ['--retention-bytes|--retention.bytes N', 'retention.bytes=N'],
   ['--min-isr|--min-insync-replicas N', 'min.insync.replicas=N'],
   ['--max-message-bytes N', 'max.message.bytes=N'],
@@ -66,7 +73,10 @@ const setsConfig = [
 const removesConfig = '+--delete|-d|--delete-config|--unset'
 const preview = 'That previews the reset. Add --execute to apply it.'
 const figures = 'In a terminal, that shows the records and the size.'
-const copyRecords = 'consume TOPIC --to end | produce NAME'
+const copying =
+  'Create the new topic with the partitions and configs that "jackdaw topics describe" shows, because a pipe ' +
+  'only copies records. Then pipe "jackdaw consume OLD --to end" into "jackdaw produce NEW".'
+const perPartition = 'That prints the last records of each partition.'
 const remote = '+--cluster|-b|--bootstrap-server|--brokers'
 const before = '+--offset|-o|--before|--before-offset'
 
@@ -79,10 +89,13 @@ const topics: readonly Phrase[] = [
   ],
   ['topic describe', 'topics describe TOPIC,...'],
   ['topic list', 'topics list TOPIC'],
-  ['count, topic count, count record', 'topics list', figures],
+  ['count, size, topic count, topic size, count record', 'topics list', figures],
   [
-    'count, topic count, count record, topic count record, record count, topic describe storage, ' +
-      'consume --count, topic --count|--size, topic describe --count|--size',
+    'count, topic count, count record, topic count record, consume --count, topic --count, topic describe --count',
+    'consume TOPIC --to end --output jsonl | wc -l',
+  ],
+  [
+    'size, topic size, topic describe storage, topic --size, topic describe --size',
     'topics describe TOPIC',
     figures,
   ],
@@ -112,7 +125,7 @@ const topics: readonly Phrase[] = [
   ],
   [
     'purge, topic purge, purge record, topic purge record, delete record, topic delete record, ' +
-      'topic --purge|--truncate|--empty|--clear, topic reset, reset topic',
+      'topic --purge|--truncate|--empty|--clear',
     'delete-records --topic TOPIC',
   ],
   [
@@ -128,35 +141,51 @@ const topics: readonly Phrase[] = [
   [
     `config alter, topic config alter, config create, topic config create, topic config, config, topic alter, alter, ` +
       `topic alter ${setsConfig}, alter ${setsConfig}, topic --alter ${setsConfig}, topic config ${setsConfig}`,
-    'configs --alter --topic TOPIC --add-config CONFIG',
+    'topics alter TOPIC --config TOPIC_CONFIG',
+  ],
+  [
+    'config alter, config create',
+    null,
+    'Set a broker config in broker-1.properties in the cluster directory, or with "jackdaw start --override". For a topic, use "jackdaw topics alter --config".',
   ],
   [
     'alter retention, topic alter retention, topic retention, retention',
-    'configs --alter --topic TOPIC --add-config retention.ms=DURATION',
+    'topics alter TOPIC --config retention.ms=DURATION',
   ],
   [
     'config delete, topic config delete, config unset, topic config unset, ' +
       `topic config alter ${removesConfig}, topic alter ${removesConfig}`,
-    'configs --alter --topic TOPIC --delete-config NAME',
+    'topics alter TOPIC --delete-config NAME',
   ],
   ['offset, offset list, topic offset, topic offset list, -Q', 'get-offsets --topic TOPIC'],
   [
-    'cp|clone|mirror|migrate|sync|duplicate, topic copy|cp|clone|mirror|duplicate, copy',
-    copyRecords,
+    'cp|clone|duplicate, topic copy|cp|clone|duplicate, copy',
+    null,
+    `"jackdaw copy" copies between clusters. Within one cluster, do it in two steps. ${copying}`,
   ],
-  ['topic rename|mv, rename|mv', copyRecords, "Kafka can't rename a topic, so copy it."],
+  ['mirror|migrate|sync, topic mirror', 'copy --help'],
+  ['topic rename|mv, rename|mv', null, `Kafka can't rename a topic. ${copying}`],
   ['import, topic import|apply', 'apply FILE'],
   ['topic export', 'export'],
 ]
 
 const records: readonly Phrase[] = [
-  ['topic consume, -C, +-G, +-t, consume', 'consume TOPIC...'],
+  ['-C, -C +-t', 'consume TOPIC --from-beginning --output plain'],
+  [
+    'topic consume, +-G, +-t, consume',
+    'consume TOPIC...',
+    'Unless you name a start, such as --from-beginning, that only prints new records.',
+  ],
   [
     'record, record list, consume record, topic record, topic record list, get',
     'consume TOPIC --to end',
   ],
-  ['tail|last|latest, topic tail, tail|last record', 'consume TOPIC --tail N=10'],
-  ['tail +-f|--follow, topic tail +-f|--follow', 'consume TOPIC --tail N=10 --follow'],
+  ['tail|last|latest, topic tail, tail|last record', 'consume TOPIC --tail N=10', perPartition],
+  [
+    'tail +-f|--follow, topic tail +-f|--follow',
+    'consume TOPIC --tail N=10 --follow',
+    perPartition,
+  ],
   ['head|peek|first, topic head|peek', 'consume TOPIC --to end --max-messages N=10'],
   ['follow|watch, topic follow|watch', 'consume TOPIC'],
   [
@@ -165,17 +194,28 @@ const records: readonly Phrase[] = [
     'Redirect that to a file.',
   ],
   ['produce, topic produce, produce record', 'produce TOPIC [TEXT]'],
-  ['-P', 'produce TOPIC [--file FILE]'],
+  ['-P', 'produce TOPIC --input plain'],
+  ['-P', 'produce TOPIC --file FILE'],
   ['console consume', 'console-consumer --topic TOPIC'],
   ['console produce', 'console-producer --topic TOPIC'],
   ['restore|import|load, topic restore|import|load', 'produce TOPIC < FILE'],
   ['tombstone', 'produce TOPIC --key TEXT --no-value'],
   [
-    'search|grep|query|filter, topic search|grep|query|find, search|find record',
+    'search, topic search|find, search|find record',
     'find TOPIC [TEXT]',
     'The topic comes first, then the text.',
   ],
-  ['dlq|replay|reprocess', 'redrive TOPIC'],
+  [
+    'grep, topic grep',
+    'consume TOPIC --to end --grep WORDS',
+    'The topic comes first, then the text.',
+  ],
+  [
+    'grep, topic grep',
+    null,
+    'Pass a regular expression in JavaScript’s syntax to "jackdaw consume --grep".',
+  ],
+  ['dlq', 'redrive TOPIC'],
 ]
 
 const groups: readonly Phrase[] = [
@@ -192,14 +232,12 @@ const groups: readonly Phrase[] = [
   ['wait, group wait', 'lag GROUP --until-lag 0'],
   [
     'group seek, seek offset, group seek offset, seek, group --reset-offsets|--reset, ' +
-      'lag --reset-offsets|--reset, group create',
-    'groups reset GROUP [--topic TOPIC] --to-earliest',
+      'lag --reset-offsets|--reset',
+    'groups reset GROUP [--topic TOPIC] --to-offset N',
     preview,
   ],
   ['rewind, group rewind|replay', 'groups reset GROUP --to-earliest', preview],
-  ['skip, group skip', 'groups reset GROUP --to-latest', preview],
-  ['group delete, group --delete, lag --delete', 'groups delete GROUP'],
-  ['group delete', 'consumer-groups --delete --group GROUP...'],
+  ['group delete, group --delete, lag --delete', 'groups delete GROUP...'],
   [
     'offset delete, group offset delete, group --delete-offsets',
     'consumer-groups --delete-offsets --group GROUP --topic TOPIC',
@@ -213,11 +251,15 @@ const cluster: readonly Phrase[] = [
   ['broker stop', 'stop [N]'],
   ['broker kill', 'kill N'],
   ['broker restart, cluster restart', 'restart'],
-  ['broker restart, restart', 'stop N', 'Then run "jackdaw start".'],
+  [
+    'broker restart, restart',
+    null,
+    'To restart one broker, run "jackdaw stop" with its ID, and then "jackdaw start".',
+  ],
   ['broker pause', 'pause N'],
   ['broker resume', 'resume N'],
   [
-    'cluster purge|delete|reset, nuke|wipe|clean|destroy, reset all',
+    'cluster purge|delete|reset, nuke|wipe|destroy, reset all',
     'reset',
     'That deletes the local cluster and its data.',
   ],
@@ -235,7 +277,7 @@ const cluster: readonly Phrase[] = [
     'broker config, broker config describe, broker describe',
     'configs --describe --broker N=1 --all',
   ],
-  ['broker config alter, broker alter', 'configs --alter --broker N=1 --add-config CONFIG'],
+  ['broker config alter, broker alter', 'configs --alter --broker N --add-config CONFIG'],
   ['cluster config, cluster config describe', 'configs --describe --broker N=1 --all'],
   ['cluster config alter', 'configs --alter --broker-defaults --add-config CONFIG'],
   ['log, broker|cluster logs|log, list logs', 'logs [N]'],
@@ -250,14 +292,14 @@ const cluster: readonly Phrase[] = [
   ['profile delete', 'clusters remove NAME'],
   [
     'profile use, config use profile',
-    'topics list --cluster NAME',
-    'Each command names its profile.',
+    null,
+    'There is no current profile. Pass --cluster and its name to each command.',
   ],
   ['schema, schema list, registry schema list', 'schemas'],
   ['schema describe, registry schema describe', 'schemas show NAME'],
   ['schema create|register, registry schema create', 'schemas register SCHEMA --subject NAME'],
   ['acl, acl list', 'acls --list'],
-  ['acl create', 'acls --add --allow-principal User:NAME --operation All --topic TOPIC'],
+  ['acl create', 'acls --help'],
   ['user, user list, acl|security user list', 'user list'],
   ['user create, acl|security user create', 'user add NAME'],
   ['test|exec', 'run --help'],
@@ -267,7 +309,7 @@ const cluster: readonly Phrase[] = [
   ['check|ping', 'doctor [ADDRESS]'],
   ['snapshot|save', 'checkpoint'],
   [
-    'perf|bench|benchmark|generate|gen|datagen, produce +-n|--count|--repeat|--num-records',
+    'perf|bench|benchmark',
     'producer-perf-test --topic TOPIC --num-records N=100000 --record-size 100 --throughput -1',
   ],
   ['version, -V', '--version'],

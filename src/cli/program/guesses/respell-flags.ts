@@ -2,7 +2,7 @@
 import { nearest } from '../../../base/nearest.ts'
 import { splitAlias } from '../../options/words.ts'
 import { type Flag, flags } from './flags.ts'
-import { type Bindings, fill, matchForm } from './placeholders.ts'
+import { type Bindings, fill, fillValues, matchForm } from './placeholders.ts'
 import type { Syntax } from './syntax.ts'
 
 export interface GivenOption {
@@ -18,6 +18,8 @@ export interface Respelled {
   /** A redirection or a pipe, beginning with its operator. */
   readonly tail: string[]
   readonly notes: string[]
+  /** How Jackdaw differs, for each option that has no exact equivalent. */
+  readonly differences: string[]
   readonly bindings: Bindings
   /** What was wrong with the first option that the command doesn't accept as it was typed. */
   problem: string | null
@@ -37,6 +39,7 @@ export function respellFlags(
     operands: [],
     tail: [],
     notes: [],
+    differences: [],
     bindings: {},
     problem: null,
     isComplete: true,
@@ -46,17 +49,38 @@ export function respellFlags(
     .flatMap((start) => flags[start]!)
   const rows = [...scoped, ...flags['*']!]
   const rest = [...words]
+  const defaults: string[][] = []
   while (rest.length > 0) {
     if (!isFlag(rest[0]!)) {
       result.operands.push(...(rest[0] === '--' ? rest.splice(0) : rest.splice(0, 1)))
       continue
     }
-    if (!applyRow(rows, rest, syntax, result) && !takeOption(rest, syntax, result))
+    if (!applyRow(rows, rest, syntax, { result, defaults }) && !takeOption(rest, syntax, result))
       respellTypo(rest, syntax, result)
   }
   if (result.tail.at(-1) === 'PATH') redirectFile(result)
+  for (const option of defaults) {
+    if (!isReplaced(option[0]!, result.options)) takeOption(option, syntax, result)
+  }
   return result
 }
+
+const newOffsets = /^--(to-|by-|shift-|from-file)/
+
+/** The options that make another one unnecessary, besides that option itself. */
+const replacements: { readonly [flag: string]: RegExp } = {
+  '--config': /^--delete-config$/,
+  '--to-earliest': newOffsets,
+  '--to-offset': newOffsets,
+  '--follow': /^--to$/,
+  '--from-beginning': /^--(offset|from|tail|to)$/,
+  '--output': /^--(format|formatter-property)$/,
+  '--input': /^--(file|value|no-value|schema)$/,
+}
+
+/** Whether one of the user's options replaces this one, which a row would add. */
+export const isReplaced = (flag: string, options: readonly GivenOption[]): boolean =>
+  options.some(({ name }) => name === flag || replacements[flag]?.test(name))
 
 /** kcat's `-l` may stand apart from its file, which is then the last argument. */
 function redirectFile({ options, operands, tail }: Respelled): void {
@@ -83,7 +107,7 @@ function applyRow(
   rows: readonly Flag[],
   rest: string[],
   syntax: Syntax,
-  result: Respelled,
+  { result, defaults }: { result: Respelled; defaults: string[][] },
 ): boolean {
   const [flag = '', joined] = splitAlias(rest[0]!)
   const own = syntax.options.get(flag)
@@ -95,7 +119,8 @@ function applyRow(
     if (own !== undefined && !lacksValue && !typed.startsWith('!')) continue
     const bindings = forms === undefined ? {} : matchValue(forms, value)
     if (bindings === null || (bindings.LONE_TOPIC && namesTopic(rest, result))) continue
-    const tokens = ours.split(' ').filter((token) => token !== '')
+    const [, fixed = '', optional] = /^(.*?)(?:\[(--.*)\])?$/.exec(ours ?? '')!
+    const tokens = fixed.split(' ').filter((token) => token !== '')
     const end = tokens.findIndex((token) => token === '|' || token === '<')
     const head = end < 0 ? tokens : tokens.slice(0, end)
     if (head.some((token) => isFlag(token) && !syntax.options.has(token))) continue
@@ -103,7 +128,20 @@ function applyRow(
     const taken = rest.splice(0, forms !== undefined && joined === undefined ? 2 : 1)
     result.problem ??=
       own === undefined ? `unknown option ${flag}` : `"${taken.join(' ')}" isn't valid here`
-    const filled = head.map((token) => (isFlag(token) ? token : fill(token, bindings)))
+    if (ours === null) {
+      result.isComplete = false
+      result.differences.push(note!)
+      return true
+    }
+    if (optional !== undefined) defaults.push(optional.split(' '))
+    // An option is repeated for each item of a list.
+    const filled = head.flatMap((token, index) =>
+      isFlag(token)
+        ? token
+        : fillValues(token, bindings).flatMap((item, at) =>
+            at === 0 ? item : [head[index - 1]!, item],
+          ),
+    )
     while (filled.length > 0)
       if (!takeOption(filled, syntax, result)) result.operands.push(filled.shift()!)
     if (end >= 0) result.tail.push(...tokens.slice(end).map((token) => fill(token, bindings)))

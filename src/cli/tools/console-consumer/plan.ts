@@ -63,7 +63,7 @@ export function planConsume(
   const { isOwnCommand } = behaviour
   const acceptsMoreForms = applies('acceptMoreForms', machine)
   requireExactlyOne(options, ['topic', 'include'])
-  if (applies('refuseEarly', machine)) refuseIllegalNames(options, isOwnCommand)
+  if (isOwnCommand) refuseIllegalNames(listTopicNames(options, true))
   const isSelected = hasSelection(options, acceptsMoreForms)
   if (!isSelected) checkPartitionOptions(options)
   if (target.server.kind === 'none') requireOptions(options, 'bootstrap-server')
@@ -159,8 +159,7 @@ function listTopicNames(options: Options<ConsoleConsumerOption>, acceptsLists: b
   return names.length > 0 || !options.has('topic') ? names : [options.text('topic')!]
 }
 
-function refuseIllegalNames(options: Options<ConsoleConsumerOption>, acceptsLists: boolean): void {
-  const names = options.all('topic').flatMap((text) => (acceptsLists ? text.split(',') : text))
+function refuseIllegalNames(names: readonly string[]): void {
   const illegal = names.find((name) => /[^\w.-]/.test(name.trim()))
   if (illegal === undefined) return
   const characters = [...new Set(illegal.trim().match(/[^\w.-]/gu))].map((sign) => `"${sign}"`)
