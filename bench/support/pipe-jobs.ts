@@ -101,6 +101,7 @@ export const sweptJobs: readonly Job[] = [
   ['produce --input values', 'records'],
   ['produce --input kcat', 'kcat -J'],
   ['produce --input csv --key-field id', 'CSV'],
+  ['produce --input csv --delimiter , --skip-lines 1 --columns id,status,text', 'CSV'],
   ['produce --key-field id', 'JSON Lines'],
   ['produce --key-separator : --key-format long --value-format long', 'numbers'],
   ['produce --input-encoding latin1', 'Latin-1'],
@@ -133,6 +134,8 @@ export const sweptJobs: readonly Job[] = [
   consume('--grep jackdaw'),
   consume('--where $.status>=500', 'JSON Lines'),
   consume('--sample 0.5'),
+  consume('--format %k:%s\\n --quiet', 'keyed lines'),
+  consume('--latest-per-key', 'keyed lines'),
   ['consume --tail COUNT'],
 
   ['find nothing'],

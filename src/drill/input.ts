@@ -7,8 +7,9 @@ import { readBinaryFile } from '../host/files.ts'
 import { createCutter } from '../record-input/cutters.ts'
 import { invalidJson } from '../record-input/detect.ts'
 import { AdvisedInputError, rejectRecord } from '../record-input/input-error.ts'
+import type { InputOptions } from '../record-input/options.ts'
 import { listPieces } from '../record-input/pieces.ts'
-import { chooseReading, type Request } from '../record-input/reading.ts'
+import { chooseReading, type Reading } from '../record-input/reading.ts'
 import { AdvisedError } from '../record-json/advised-error.ts'
 import { isJson, membersOf } from '../record-json/json-text.ts'
 import { readKcatJson } from '../record-json/kcat-json.ts'
@@ -92,30 +93,28 @@ interface Piece {
   readonly line: number
 }
 
-const request: Request = {
+const options: InputOptions = {
   origin: 'stream',
   format: 'auto',
-  isStated: false,
   key: { kind: 'none' },
-  valueOption: undefined,
-  hasSchema: false,
   encoding: 'utf-8',
 }
 
 /** Splits the text into JSON records as `jackdaw produce` does, but skips blank lines. */
 function splitRecords(text: string): Piece[] {
   const bytes = Buffer.from(text)
-  const reading = hasArrayPerLine(text)
-    ? ({ format: 'json lines', key: request.key, reason: 'content' } as const)
-    : chooseReading(request, { bytes, isComplete: true, isFile: true })!
-  const { format } = reading
-  if (format === 'text') refuseBrokenJson(text)
-  return [...listPieces(bytes, createCutter(reading, { isText: true }))]
-    .filter((piece) => format === 'json' || piece.bytes.toString().trim() !== '')
+  const ignore = () => {}
+  const reading: Reading = hasArrayPerLine(text)
+    ? { framing: 'json', lineArrays: 'none', meaning: 'value', key: options.key, reason: 'content' }
+    : chooseReading(options, { bytes, isComplete: true, isFile: true }, ignore)!
+  const { framing, meaning } = reading
+  if (framing === 'lines') refuseBrokenJson(text)
+  return [...listPieces(bytes, createCutter(reading, options, ignore))]
+    .filter((piece) => framing === 'json' || piece.bytes.toString().trim() !== '')
     .map(({ bytes: piece, line }) => {
-      if (format === 'kcat') return { text: convertKcat(piece, line), line }
+      if (meaning === 'kcat') return { text: convertKcat(piece, line), line }
       const value = piece.toString()
-      return { text: format === 'records' ? value : JSON.stringify({ value }), line }
+      return { text: meaning === 'record' ? value : JSON.stringify({ value }), line }
     })
 }
 

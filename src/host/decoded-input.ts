@@ -24,6 +24,13 @@ export async function loadInputDecoder(encoding: string | undefined): Promise<De
   return create && ((input) => wrapInput(input, 0, (take) => decoded(take, create(), encoding)))
 }
 
+/** An input whose chunks are what `convert` leaves of them. */
+export const mapChunks = (input: Input, convert: (bytes: Uint8Array) => Uint8Array): Input =>
+  wrapInput(input, 0, ({ chunk, end }) => ({
+    chunk: (bytes) => giveAny(chunk, convert(bytes)),
+    end,
+  }))
+
 function wrapInput(input: Input, sizeBytes: number, convert: (take: Take) => Take): Input {
   return {
     isTerminal: input.isTerminal,

@@ -1,12 +1,12 @@
 /** Holds back the beginning of the input, so that it can be checked before anything is sent. */
+import { Slabs } from '../base/slabs.ts'
 import type { Cancel, Clock } from './clock.ts'
 import type { Input } from './stdio.ts'
 
-const heldBytesMax = 64 * 1024 * 1024
+export const heldBytesMax = 64 * 1024 * 1024
 /** A stream such as `tail -f` never ends, so it's held only until it pauses, and not for long. */
 const quietMs = 500
 const holdMsMax = 3000
-const slabBytesMax = 32 * 1024 * 1024
 
 export type Head = {
   readonly chunks: readonly Uint8Array[]
@@ -20,51 +20,110 @@ export type Head = {
 export class LookAhead implements Input {
   readonly isTerminal: boolean
   readonly sizeBytes: number
+  /** A file is read without a time limit. */
+  readonly isFile: boolean
   readonly #input: Input
   readonly #clock: Clock
-  readonly #chunks: Uint8Array[] = []
-  #heldBytes = 0
+  readonly #slabs = new Slabs()
+  #chunks: Uint8Array[] = []
+  #readBytes = 0
+  /** How much longer a stream may be held. Only the waits for it count, and not our own work. */
+  #leftMs = holdMsMax
   #ending: { cause: Error | undefined } | null = null
   #isStarted = false
   #isPaused = false
   #isRepeating = false
   /** Set once the held chunks have been delivered. */
   #isLive = false
-  /** The unused memory for chunks. */
-  #free = Buffer.alloc(0)
   #take: Parameters<Input['start']>[0] | null = null
-  #onChange = () => {}
+  /** Set while `#wait` runs. It gets no bytes at the end of the input. */
+  #onChange: ((bytes?: Uint8Array) => void) | null = null
 
-  constructor(input: Input, clock: Clock) {
+  constructor(input: Input, clock: Clock, isFile = false) {
     this.#input = input
     this.#clock = clock
+    this.isFile = isFile
     this.isTerminal = input.isTerminal
     this.sizeBytes = input.sizeBytes ?? 0
   }
 
-  /** Reads at least one more chunk, or to the end. `isHasty` doesn't wait for any more. */
-  async hold({ isHasty = false } = {}): Promise<Head> {
-    const timers: { quiet?: Cancel; total?: Cancel } = {}
-    // The caller examines all that is held after each call, so each one holds twice as much.
-    const bytesMax = Math.max(heldBytesMax, 2 * this.#heldBytes)
-    if (this.#ending === null) {
-      await new Promise<void>((resolve) => {
-        this.#onChange = () => {
-          if (this.#ending !== null || isHasty || this.#heldBytes >= bytesMax) return resolve()
-          if (this.sizeBytes > 0) return
-          timers.quiet?.()
-          timers.quiet = this.#clock.schedule(quietMs, resolve)
-          timers.total ??= this.#clock.schedule(holdMsMax, resolve)
-        }
-        this.#read()
-      })
-    }
-    this.#onChange = () => {}
-    timers.quiet?.()
-    timers.total?.()
-    if (this.#ending === null) this.#input.pause()
+  /** Reads at least one more chunk, and then up to this total, unless the input pauses or ends. */
+  async hold(bytesMax: number): Promise<Head> {
+    if (this.#leftMs <= 0) this.#leftMs = holdMsMax
+    await this.#wait(bytesMax, (bytes) => this.#keep(bytes), { needsChunk: true })
+    return { ...this.#state, chunks: [...this.#chunks] }
+  }
+
+  get hasBytes(): boolean {
+    return this.#readBytes > 0
+  }
+
+  /**
+   * Hands over what is held, and what follows it up to this total, unless the input pauses or ends.
+   * `take` may overwrite the chunks and throw. They aren't repeated unless they are put back.
+   */
+  async handOver(
+    bytesMax: number,
+    take: (bytes: Uint8Array) => void,
+  ): Promise<Omit<Head, 'chunks'>> {
+    for (const bytes of this.#chunks.splice(0)) take(bytes)
+    if (this.#leftMs > 0 && this.#readBytes < bytesMax)
+      await this.#wait(bytesMax, take, { needsChunk: false })
+    // A chunk whose read had begun may have arrived after the pause.
+    for (const bytes of this.#chunks.splice(0)) take(bytes)
+    return this.#state
+  }
+
+  putBack(chunks: readonly Uint8Array[]): void {
+    this.#chunks = [...chunks, ...this.#chunks]
+  }
+
+  get #state(): Omit<Head, 'chunks'> {
     const cause = this.#ending?.cause
-    return { chunks: [...this.#chunks], isComplete: this.#ending !== null && !cause, cause }
+    return { isComplete: this.#ending !== null && !cause, cause }
+  }
+
+  #wait(
+    bytesMax: number,
+    take: (bytes: Uint8Array) => void,
+    { needsChunk }: { needsChunk: boolean },
+  ): Promise<void> {
+    if (this.#ending !== null) return Promise.resolve()
+    return new Promise((resolve, reject) => {
+      let cancel: Cancel | undefined
+      let sinceMs: number | undefined
+      const stop = (settle: () => void) => {
+        cancel?.()
+        this.#onChange = null
+        if (this.#ending === null) this.#input.pause()
+        settle()
+      }
+      const startTimer = () => {
+        if (this.isFile) return
+        cancel?.()
+        sinceMs = this.#clock.monotonic()
+        cancel = this.#clock.schedule(Math.min(quietMs, this.#leftMs), () => {
+          this.#leftMs = 0
+          stop(resolve)
+        })
+      }
+      this.#onChange = (bytes) => {
+        if (sinceMs !== undefined) this.#leftMs -= this.#clock.monotonic() - sinceMs
+        try {
+          if (bytes !== undefined) take(bytes)
+        } catch (error) {
+          return stop(() => reject(error))
+        }
+        if (bytes === undefined || this.#readBytes >= bytesMax || this.#leftMs <= 0) stop(resolve)
+        else startTimer()
+      }
+      if (!needsChunk) startTimer()
+      this.#read()
+    })
+  }
+
+  #keep(bytes: Uint8Array): void {
+    this.#chunks.push(this.#slabs.copy(bytes))
   }
 
   #read(): void {
@@ -73,28 +132,16 @@ export class LookAhead implements Input {
     this.#input.start({
       chunk: (bytes) => {
         if (this.#isLive) return this.#take!.chunk(bytes)
-        this.#chunks.push(this.#copy(bytes))
-        this.#heldBytes += bytes.length
-        this.#onChange()
+        this.#readBytes += bytes.length
+        if (this.#onChange === null) this.#keep(bytes)
+        else this.#onChange(bytes)
       },
       end: (cause) => {
         this.#ending = { cause }
         if (this.#isLive) this.#take!.end(cause)
-        this.#onChange()
+        this.#onChange?.()
       },
     })
-  }
-
-  /** An allocation for each chunk would set off the garbage collector again and again. */
-  #copy(bytes: Uint8Array): Uint8Array {
-    if (bytes.length > this.#free.length)
-      this.#free = Buffer.allocUnsafeSlow(
-        Math.max(bytes.length, Math.min(4 * this.#heldBytes, slabBytesMax)),
-      )
-    const copy = this.#free.subarray(0, bytes.length)
-    this.#free = this.#free.subarray(bytes.length)
-    copy.set(bytes)
-    return copy
   }
 
   start(take: Parameters<Input['start']>[0]): void {

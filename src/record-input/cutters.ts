@@ -1,79 +1,46 @@
-/** The cutter for each `Reading`. */
-import { readKcatJson } from '../record-json/kcat-json.ts'
-import { convertParts } from './converted-parts.ts'
-import { QuotedBreakWatch } from './csv/quoted-breaks.ts'
+/** The cutter for each framing, with the checks that its reading needs. */
+import { doubtQuotedField, QuotedBreakWatch } from './csv/quoted-breaks.ts'
 import type { OnDoubt } from './doubt.ts'
-import { ElementCutter } from './element-cutter.ts'
-import { rejectRecord } from './input-error.ts'
+import { adviseEncoding } from './encodings.ts'
+import { rejectWithAdvice } from './input-error.ts'
 import { JsonCutter } from './json-cutter.ts'
-import { JsonLineCutter } from './json-line-cutter.ts'
-import type { KeySeparator } from './key-separator.ts'
-import { limitLineBytes } from './limits.ts'
-import { LineCutter, type LineCutterOptions } from './line-cutter.ts'
+import { KeySeparator } from './key-separator.ts'
+import { LineCutter } from './line-cutter.ts'
+import type { InputOptions } from './options.ts'
 import { packedCutter } from './packed-records.ts'
-import type { Cutter, Parts } from './parts.ts'
-import { adviseCsv, type Reading } from './reading.ts'
-import { ValueCutter } from './value-cutter.ts'
+import type { Cutter } from './parts.ts'
+import type { Reading } from './reading.ts'
 import { ValuesOnly } from './values-only.ts'
 
-export interface CutOptions {
-  /** The cutter throws once an unfinished record is certain to exceed this size. */
-  readonly limit?: number | undefined
-  /** False with `--input-encoding bytes`. */
-  readonly isText: boolean
-  readonly onReplaced?: LineCutterOptions['onReplaced']
-  readonly separator?: KeySeparator | null
-  readonly onDoubt?: OnDoubt
-}
-
 /** CSV has `RowCutter`, which is loaded on demand. */
-export function createCutter(reading: Reading, options: CutOptions): Cutter {
-  const { limit, isText, onReplaced, separator, onDoubt } = options
-  const lineBytesMax = limitLineBytes(limit ?? Number.POSITIVE_INFINITY)
-  const check = (cutter: Cutter) =>
-    new ValuesOnly(cutter, { requiresUtf8: isText, rejectsRecords: reading.reason === 'content' })
-  switch (reading.format) {
-    case 'lines':
-      return new LineCutter({ replaces: isText, onReplaced, lineBytesMax })
-    case 'text':
-      return check(watchQuotes(new LineCutter({ replaces: false, lineBytesMax }), reading, onDoubt))
-    case 'keyed lines': {
-      const cutter = new LineCutter({ replaces: isText, onReplaced, lineBytesMax })
-      const lines = watchQuotes(cutter, reading, onDoubt)
-      return new JsonLineCutter({ limit, text: 'exact', separator: separator!, lines, onDoubt })
-    }
-    case 'json lines':
-      return check(new JsonLineCutter({ limit, text: 'indented', onDoubt }))
-    case 'json':
-      return new ElementCutter(check(new ValueCutter(limit, { takesAnyElement: true })), reading)
-    case 'records':
-    case 'kcat':
-      return new JsonCutter(limit)
-    default:
-      return packedCutter
+export function createCutter(reading: Reading, options: InputOptions, onDoubt: OnDoubt): Cutter {
+  if (reading.framing === 'whole' || reading.framing === 'csv') return packedCutter
+  const { meaning, key, reason, table = null } = reading
+  const isText = options.encoding !== 'bytes'
+  const onReplaced = (line: number, bytes: Uint8Array) => {
+    if (options.encoding !== undefined)
+      throw rejectWithAdvice(`Line ${line} is not valid UTF-8; check --input-encoding`)
+    const problem = `line ${line} is not UTF-8, so invalid bytes become U+FFFD`
+    const advice = `${adviseEncoding(bytes)} --input-encoding bytes keeps the bytes as they are.`
+    onDoubt({ kind: 'replaced bytes', problem, advice })
   }
-}
+  const watchQuotes = (cutter: Cutter) =>
+    new QuotedBreakWatch(cutter, (line) => {
+      const problem = `line ${line} ends inside a quoted CSV field, so its row becomes several records`
+      onDoubt(doubtQuotedField(problem, key, table))
+    })
+  const check = (cutter: Cutter) =>
+    new ValuesOnly(cutter, { requiresUtf8: isText, rejectsRecords: reason === 'content', onDoubt })
 
-function watchQuotes(
-  cutter: Cutter,
-  { key, table }: Extract<Reading, { table: unknown }>,
-  onDoubt: OnDoubt | undefined,
-): Cutter {
-  if (onDoubt === undefined) return cutter
-  return new QuotedBreakWatch(cutter, (line) =>
-    onDoubt({
-      kind: 'quoted field',
-      problem: `line ${line} ends inside a quoted CSV field, so its row becomes several records`,
-      advice: adviseCsv(key, table),
-    }),
-  )
+  if (reading.framing === 'lines') {
+    return reason === 'option'
+      ? new LineCutter({ replaces: isText, onReplaced })
+      : check(watchQuotes(new LineCutter({ replaces: false })))
+  }
+  const { lineArrays } = reading
+  if (meaning !== 'value') return new JsonCutter({ lineArrays, isRecords: true })
+  const isStrict = reason === 'content' && lineArrays === 'all'
+  if (key.kind !== 'separator') return check(new JsonCutter({ lineArrays, isStrict, onDoubt }))
+  const lines = watchQuotes(new LineCutter({ replaces: isText, onReplaced }))
+  return new JsonCutter({ lineArrays, separator: new KeySeparator(key.text), onDoubt }, lines)
 }
-
-export const createKcatParts = (): Parts =>
-  convertParts((json, line) => {
-    try {
-      return readKcatJson(json)
-    } catch (error) {
-      throw rejectRecord(line, error as Error)
-    }
-  })

@@ -1,9 +1,11 @@
 /** Recognizes the format of the input by its first item. */
 import { isJson } from '../record-json/json-text.ts'
 import { classifyObject, listMemberNames } from '../record-json/object-kind.ts'
+import { DocumentCutter } from './document-cutter.ts'
+import type { Doubt } from './doubt.ts'
+import type { KeySource } from './options.ts'
 import { refuseJsonAfterText } from './preamble.ts'
 import { kafkaException } from './reader.ts'
-import { ValueCutter } from './value-cutter.ts'
 
 export type Detected = {
   /** `text` lines and `value` objects are bare values. `list` is an array of other things. */
@@ -65,10 +67,8 @@ function classify(names: readonly string[]): Detected['items'] {
 }
 
 function detectObjects(head: Buffer, isComplete: boolean): Detected | null {
-  const cutter = new ValueCutter()
-  const first: { source: Uint8Array; bounds: Int32Array } | undefined = cutter
-    .push(head)
-    .next().value
+  const cutter = new DocumentCutter({ isRecords: true })
+  const [first] = cutter.push(head)
   if (first === undefined) {
     if (!isComplete) return null
     cutter.finish()
@@ -83,3 +83,18 @@ function detectObjects(head: Buffer, isComplete: boolean): Detected | null {
 }
 
 export const invalidJson = () => kafkaException('The input starts like JSON, but is not valid JSON')
+
+/** How to write the input anyway, if it turns out not to have the format that it starts with. */
+export function adviseFallback(head: Buffer, key: KeySource): Doubt {
+  const doubt = { kind: 'format', level: 'hint', problem: 'the format is a guess' } as const
+  if (key.kind === 'field')
+    return { ...doubt, advice: 'Correct the JSON. --key-field needs a JSON object in each record.' }
+  // `--input plain` would cut JSON that spans lines into pieces.
+  const start = head.toString('latin1', 0, 4096)
+  const isRow = /^\s*\{.*\},[ \t]*[\r\n]+\{/.test(start)
+  const advice =
+    !isRow && /^\s*([[{].*[[{,]|[[{])[ \t]*[\r\n]/.test(start)
+      ? 'Correct the JSON, or use --input file to write the input as one record.'
+      : 'To write the input as it is, use --input plain (a record per line) or --input file (one record).'
+  return { ...doubt, advice }
+}

@@ -1,20 +1,19 @@
 /** Evidence that the input is being read in another way than its author meant. */
 export interface Doubt {
   /** A run reports each kind once. */
-  readonly kind:
-    | 'whole file'
-    | 'quoted field'
-    | 'separator'
-    | 'broken JSON'
-    | 'header'
-    | 'repeated header'
-    | 'total'
+  readonly kind: string
   /** What happens to the input, as a clause. */
   readonly problem: string
   /** A sentence that names the option for each reading. */
-  readonly advice: string
-  /** Set if no option confirms the reading, so that refusing the input would leave no way on. */
-  readonly isOnlyWarning?: true
+  readonly advice?: string | undefined
+  /**
+   * The default is a warning, in scripts too.
+   *
+   * - `refusal`: a terminal refuses the input instead, so an option has to confirm the reading.
+   * - `remark`: only a terminal shows it, after the summary.
+   * - `hint`: it's only shown to explain a later error, or the absence of records.
+   */
+  readonly level?: 'refusal' | 'remark' | 'hint'
 }
 
 export type OnDoubt = (doubt: Doubt) => void

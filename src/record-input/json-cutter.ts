@@ -1,61 +1,324 @@
-import { isBlank, openBrace, openBracket } from '../record-json/json-syntax.ts'
-import { JsonLineCutter } from './json-line-cutter.ts'
-import type { CutLines, Cutter } from './parts.ts'
-import { ValueCutter } from './value-cutter.ts'
-
-const newline = 0x0a
-
-const cutRecordLines = (limit?: number): Cutter => new JsonLineCutter({ limit, text: 'trim' })
-
-/** How many blanks may precede the first record. */
-const beginningMax = 64 * 1024
-
 /**
- * Splits JSON input into records: one on each line, an array, or objects over several lines, as
- * `jq` prints them. The beginning of the input decides which.
+ * The one framer of JSON, for values and records alike. An item is a JSON object, an element of an
+ * array, or any other line, wherever it stands. Lines that turn out not to be JSON stay as they
+ * are, so a log may have any brackets.
+ *
+ * That takes holding the lines of JSON until it ends. The documents that open the input are passed
+ * on as they arrive instead, so they may have any size, and a fault in them is an error.
  */
-export class JsonCutter implements Cutter {
-  readonly #recordBytesMax: number | undefined
-  #cutter: Cutter | null = null
-  /** The input that was read before the format was clear. */
-  #beginning: Uint8Array = new Uint8Array(0)
+import { findUnbalancedLine, linesMax, windowSize } from '../protocol/batch/engine/engine.ts'
+import {
+  findJsonEnd,
+  invalid,
+  isBlank,
+  JsonSyntax,
+  openBrace,
+  openBracket,
+  quote,
+  skipBlanks,
+  unfinished,
+} from '../record-json/json-syntax.ts'
+import { DocumentCutter } from './document-cutter.ts'
+import type { OnDoubt } from './doubt.ts'
+import type { KeySeparator } from './key-separator.ts'
+import { limitJsonBytes, rejectLongInput } from './limits.ts'
+import { LineCutter } from './line-cutter.ts'
+import type { CutLines, Cutter } from './parts.ts'
+import { joinPieces, listPieces, type Piece, readPiece } from './pieces.ts'
+import type { LineArrays } from './reading.ts'
 
-  constructor(recordBytesMax?: number) {
-    this.#recordBytesMax = recordBytesMax
+export interface JsonOptions {
+  readonly lineArrays: LineArrays
+  /** Whether the items are whole records, which their parser checks. */
+  readonly isRecords?: boolean
+  /** Whether every line among the opening documents that starts with a bracket is one of them. */
+  readonly isStrict?: boolean
+  /** Set if the JSON may follow a key. Blank lines are then kept, and so is indentation. */
+  readonly separator?: KeySeparator
+  readonly onDoubt?: OnDoubt
+}
+
+/** How much of a line shows whether it opens a document. */
+const openingBytesMax = 256
+const opensAnywhere = /^[ \t]*([\n\r]|\{[ \t]*[\n\r]\s*"|\[[ \t]*[\n\r]\s*["\d[\]{-])/
+const opensArray = {
+  'of objects': /^[ \t]*\[\s*\{\s*["}]/,
+  all: /^[ \t]*\[\s*(["\d[\]-]|\{\s*["}])/,
+}
+const mayOpen = /^[ \t]*(\[\s*)?(\{\s*)?$/
+const carriageReturn = 13
+const closeBracket = 0x5d
+
+/** The lines of JSON that hasn't ended yet. */
+interface Held {
+  readonly lines: Piece[]
+  readonly hasKey: boolean
+  readonly lineEnd: Buffer
+  size: number
+}
+
+export class JsonCutter implements Cutter {
+  readonly #options: JsonOptions
+  /** Cuts the documents at the start, and then the lines. */
+  #cutter: DocumentCutter | Cutter
+  /** The start of a line that may or may not open another document. */
+  #undecided: Uint8Array = new Uint8Array(0)
+  #syntax = new JsonSyntax()
+  #held: Held | null = null
+  /** The values that have ended since the JSON began. */
+  #valueCount = 0
+
+  /** With `lines`, the input is taken as lines from its start. */
+  constructor(options: JsonOptions, lines?: Cutter) {
+    this.#options = options
+    this.#cutter = lines ?? new DocumentCutter({ isRecords: options.isRecords })
   }
 
-  finish(): CutLines | null {
-    if (this.#cutter !== null) return this.#cutter.finish()
-    const last = cutRecordLines()
-    return last.push(this.#beginning).next().value ?? last.finish()
+  clone(): JsonCutter {
+    const copy = new JsonCutter(this.#options)
+    copy.#cutter = this.#cutter.clone()
+    copy.#undecided = this.#undecided
+    copy.#syntax = this.#syntax.clone()
+    copy.#held = this.#held && { ...this.#held, lines: [...this.#held.lines] }
+    copy.#valueCount = this.#valueCount
+    return copy
+  }
+
+  ensureFits(recordBytesMax: number): void {
+    const bytesMax = limitJsonBytes(recordBytesMax)
+    const isExact = this.#options.separator !== undefined || this.#cutter instanceof DocumentCutter
+    this.#cutter.ensureFits(isExact ? recordBytesMax : bytesMax)
+    if (this.#held !== null && this.#held.size > bytesMax)
+      throw rejectLongInput(`The JSON that starts on line ${this.#held.lines[0]!.line}`)
   }
 
   *push(chunk: Uint8Array): Generator<CutLines> {
-    if (this.#cutter !== null) return yield* this.#cutter.push(chunk)
-    const bytes = this.#beginning.length === 0 ? chunk : Buffer.concat([this.#beginning, chunk])
-    const isLines = beginsWithLine(bytes) ?? (bytes.length > beginningMax || null)
-    if (isLines === null) {
-      this.#beginning = new Uint8Array(bytes)
-      return
+    const cutter = this.#cutter
+    const rest = cutter instanceof DocumentCutter ? yield* this.#cutDocuments(cutter, chunk) : chunk
+    if (rest.length === 0) return
+    for (const lines of this.#cutter.push(rest)) {
+      if (this.#held !== null || !this.#areWhole(lines)) yield* this.#regroup(lines)
+      else {
+        const kept = this.#keepLines(lines)
+        if (kept.count > 0) yield kept
+      }
     }
-    const limit = this.#recordBytesMax
-    this.#cutter = isLines ? cutRecordLines(limit) : new ValueCutter(limit)
-    yield* this.#cutter.push(bytes)
+  }
+
+  finish(): CutLines | null {
+    const pieces: Piece[] = []
+    if (this.#undecided.length > 0) {
+      const firstLine = (this.#cutter as DocumentCutter).line
+      const lines = listPieces(this.#undecided, new LineCutter({ replaces: false, firstLine }))
+      for (const line of lines) this.#takeLine(line, false, pieces)
+    }
+    const last = this.#cutter.finish()
+    if (last !== null) this.#takeLine(readPiece(last, 0), false, pieces)
+    this.#release(pieces)
+    return pieces.length === 0 ? null : joinPieces(pieces)
+  }
+
+  /** Returns what follows the documents, if they end in this chunk. */
+  *#cutDocuments(cutter: DocumentCutter, chunk: Uint8Array): Generator<CutLines, Uint8Array> {
+    const bytes = this.#undecided.length === 0 ? chunk : Buffer.concat([this.#undecided, chunk])
+    const at = yield* cutter.push(bytes, (_, at) => this.#opensDocument(bytes, at) === true)
+    const rest = bytes.subarray(at)
+    const hasEnded = rest.length > 0 && this.#opensDocument(bytes, at) === false
+    this.#undecided = new Uint8Array(hasEnded ? [] : rest)
+    if (!hasEnded) return rest.subarray(0, 0)
+    this.#cutter = new LineCutter({ replaces: false, firstLine: cutter.line })
+    return rest
+  }
+
+  /** Whether the line is blank, or opens indented JSON or an array to split. Null if unknown. */
+  #opensDocument({ buffer, byteOffset, length }: Uint8Array, at: number): boolean | null {
+    const size = Math.min(length - at, openingBytesMax)
+    const text = Buffer.from(buffer, byteOffset + at, size).toString('latin1')
+    const { lineArrays, isStrict } = this.#options
+    if (opensAnywhere.test(text) || (isStrict && /^[ \t]*[[{]/.test(text))) return true
+    if (lineArrays !== 'none' && opensArray[lineArrays].test(text)) return true
+    return size < openingBytesMax && mayOpen.test(text) ? null : false
+  }
+
+  /** Whether each line is a piece. */
+  #areWhole(lines: CutLines): boolean {
+    const { source, bounds, count } = lines
+    const isKeyed = this.#options.separator !== undefined
+    for (let i = 0; i < count; i++) {
+      if (!isKeyed) i = findUnbalancedLine(lines, i)
+      if (i === count) break
+      const end = bounds[i * 2 + 1]!
+      const start = this.#findJson(source, bounds[i * 2]!, end)
+      if (start >= 0 && this.#needsRegrouping(source, start, end)) return false
+    }
+    return true
+  }
+
+  /** Where the JSON of a line would start, or −1. */
+  #findJson(source: Uint8Array, lineStart: number, end: number): number {
+    const { separator } = this.#options
+    let start = lineStart
+    if (separator !== undefined) {
+      // Among keyed lines, only indented JSON is joined. Its first line ends with a bracket.
+      let last = end - 1
+      while (last > start && isBlank(source[last])) last--
+      if (last < start || !isOpening(source[last])) return -1
+      const isKeyless = isOpening(source[start]) && findJsonEnd(source, start, end) === unfinished
+      const keyEnd = isKeyless ? -1 : separator.find(source, start, end)
+      if (keyEnd >= 0) start = keyEnd + separator.bytes.length
+    }
+    start = skipBlanks(source, start, end)
+    return start < end && isOpening(source[start]) ? start : -1
+  }
+
+  #needsRegrouping(source: Uint8Array, start: number, end: number): boolean {
+    this.#syntax.reset()
+    this.#valueCount = 0
+    const isSplit = this.#splitsArray(source, start, end)
+    const result = this.#read(source, start, end, isSplit || source[start] === openBrace)
+    return result === unfinished || (result !== invalid && (isSplit || this.#valueCount > 1))
+  }
+
+  #splitsArray(source: Uint8Array, start: number, end: number): boolean {
+    const { lineArrays } = this.#options
+    if (source[start] !== openBracket || lineArrays === 'none') return false
+    const first = source[skipBlanks(source, start + 1, end)]
+    return lineArrays === 'all' || first === openBrace || first === closeBracket
+  }
+
+  /** Reads JSON up to the end of a line. `mayRepeat`: another value may follow the first. */
+  #read(source: Uint8Array, start: number, end: number, mayRepeat: boolean): number {
+    for (let at = start; ; ) {
+      at = this.#syntax.read(source, at, end)
+      if (at < 0) return at
+      this.#valueCount++
+      at = skipBlanks(source, at, end)
+      if (at === end) return end
+      const isIndentedArray = source[at] === openBracket && skipBlanks(source, at + 1, end) === end
+      const isNext =
+        source[at] === openBrace || isIndentedArray || this.#splitsArray(source, at, end)
+      if (!mayRepeat || !isNext) return invalid
+    }
+  }
+
+  #keepLines({ source, bounds, count, numbers }: CutLines): CutLines {
+    let kept = 0
+    for (let i = 0; i < count; i++) {
+      const end = bounds[i * 2 + 1]!
+      const start = this.#findStart(source, bounds[i * 2]!, end)
+      if (start < 0) continue
+      bounds[kept * 2] = start
+      bounds[kept * 2 + 1] = end
+      numbers[kept++] = numbers[i]!
+    }
+    return { source, bounds, count: kept, numbers }
+  }
+
+  /** Where the piece of a whole line starts. −1 if it has none. */
+  #findStart(source: Uint8Array, start: number, end: number): number {
+    const { separator, isRecords } = this.#options
+    if (separator !== undefined) return start
+    const first = skipBlanks(source, start, end)
+    if (first === end) return -1
+    if (first === start || isRecords) return first
+    const jsonEnd = isOpening(source[first]) ? findJsonEnd(source, first, end) : -1
+    return jsonEnd >= 0 && skipBlanks(source, jsonEnd, end) === end ? first : start
+  }
+
+  *#regroup(lines: CutLines): Generator<CutLines> {
+    const pieces: Piece[] = []
+    try {
+      for (let i = 0; i < lines.count; i++) {
+        const endsWithReturn = lines.source[lines.bounds[i * 2 + 1]!] === carriageReturn
+        this.#takeLine(readPiece(lines, i), endsWithReturn, pieces)
+      }
+    } finally {
+      // The items before a fault are valid.
+      yield* groupPieces(pieces)
+    }
+  }
+
+  #takeLine(piece: Piece, endsWithReturn: boolean, pieces: Piece[]): void {
+    if (this.#held !== null && this.#continue(this.#held, piece, pieces)) return
+    this.#release(pieces)
+    const { bytes } = piece
+    const start = this.#findJson(bytes, 0, bytes.length)
+    if (start < 0 || !this.#needsRegrouping(bytes, start, bytes.length))
+      return this.#addLine(piece, pieces)
+    const hasKey = start > skipBlanks(bytes, 0, bytes.length)
+    const lineEnd = Buffer.from(endsWithReturn ? '\r\n' : '\n')
+    this.#held = { lines: [piece], hasKey, lineEnd, size: bytes.length }
+    if (!this.#syntax.isOpen) this.#split(this.#held, pieces)
+  }
+
+  /** Returns false if the line can't be a part of the JSON. */
+  #continue(held: Held, piece: Piece, pieces: Piece[]): boolean {
+    const result = this.#read(piece.bytes, 0, piece.bytes.length, !held.hasKey)
+    if (result === invalid) {
+      this.#doubt([...held.lines.slice(0, 2), piece])
+      return false
+    }
+    held.lines.push(piece)
+    held.size += piece.bytes.length + 1
+    if (result !== unfinished) this.#split(held, pieces)
+    return true
+  }
+
+  #split({ lines, hasKey, lineEnd }: Held, pieces: Piece[]): void {
+    this.#held = null
+    const { line } = lines[0]!
+    const bytes = Buffer.concat(lines.flatMap((piece) => [lineEnd, piece.bytes]).slice(1))
+    if (hasKey) return void pieces.push({ bytes, line })
+    const cutter = new DocumentCutter({ firstLine: line, isRecords: this.#options.isRecords })
+    const { length } = pieces
+    for (const piece of listPieces(bytes, cutter)) pieces.push(piece)
+    if (pieces.length > length || this.#options.lineArrays !== 'of objects') return
+    const problem = `line ${line} is an empty array, which gives no record`
+    const advice = 'To write each line as it is, use --input plain.'
+    this.#options.onDoubt?.({ kind: 'empty array', problem, advice })
+  }
+
+  /** Passes on the lines of JSON that never ended. */
+  #release(pieces: Piece[]): void {
+    const lines = this.#held?.lines ?? []
+    this.#held = null
+    this.#doubt(lines)
+    for (const piece of lines) this.#addLine(piece, pieces)
+  }
+
+  #addLine({ bytes, line }: Piece, pieces: Piece[]): void {
+    const start = this.#findStart(bytes, 0, bytes.length)
+    if (start >= 0) pieces.push({ bytes: bytes.subarray(start), line })
+  }
+
+  /** A stray bracket is text, but one before a member or an object was meant as JSON. */
+  #doubt([first, second]: readonly Piece[]): void {
+    if (first === undefined || second === undefined) return
+    const opening = first.bytes.findLast((byte) => !isBlank(byte))
+    const next = second.bytes.toString('latin1', 0, 1024)
+    const isMeant =
+      opening === openBracket
+        ? /^\s+\{/.test(next)
+        : second.bytes[skipBlanks(second.bytes, 0, next.length)] === quote && /"\s*:/.test(next)
+    if (!isMeant) return
+    this.#options.onDoubt?.({
+      kind: 'broken JSON',
+      level: 'refusal',
+      problem: `the JSON that starts on line ${first.line} is not valid, so each of its lines becomes a record`,
+      advice: 'Correct the JSON, or use --input plain to write each line as it is.',
+    })
   }
 }
 
-/**
- * Whether each record is on its own line. Null if more input is needed. An array, or a line with
- * only a brace, continues on the next line.
- */
-function beginsWithLine(bytes: Uint8Array): boolean | null {
-  const start = bytes.findIndex((byte) => !isBlank(byte))
-  if (start < 0) return null
-  if (bytes[start] === openBracket) return false
-  if (bytes[start] !== openBrace) return true
-  for (let at = start + 1; at < bytes.length; at++) {
-    if (bytes[at] === newline) return false
-    if (!isBlank(bytes[at]!)) return true
+const isOpening = (byte: number | undefined): boolean => byte === openBrace || byte === openBracket
+
+function* groupPieces(pieces: readonly Piece[]): Generator<CutLines> {
+  for (let from = 0, to = 0; from < pieces.length; from = to) {
+    let size = pieces[to++]!.bytes.length
+    for (; to < pieces.length && to - from < linesMax; to++) {
+      size += pieces[to]!.bytes.length
+      if (size > windowSize) break
+    }
+    yield joinPieces(pieces.slice(from, to))
   }
-  return null
 }

@@ -49,7 +49,7 @@ export function takeKeyField(field: string): Stage {
   )
   const packer = new RecordPacker()
   const found = { start: 0, end: 0 }
-  return (taken, findLine) => {
+  return (taken, lines) => {
     const { source, spans } = taken.slices
     let { count } = taken.slices
     let { fault } = taken
@@ -59,8 +59,8 @@ export function takeKeyField(field: string): Stage {
       const [start, end] = [spans[at + 2]!, spans[at + 3]!]
       try {
         if (!paths.some((steps) => findField(source, start, end, steps, found)))
-          throw rejectMissing(field, findLine(i), readPart(taken.slices, i, 'value'))
-        const key = convertKey(source, found, findLine(i))
+          throw rejectMissing(field, lines[i]!, readPart(taken.slices, i, 'value'))
+        const key = convertKey(source, found, lines[i]!)
         if (key !== undefined) rewritten.set(i, key)
       } catch (error) {
         ;[count, fault] = [i, error]
@@ -70,7 +70,7 @@ export function takeKeyField(field: string): Stage {
     }
     if (rewritten.size === 0) return { ...taken, slices: { ...taken.slices, count }, fault }
     return packEach(packer, { count, fault }, (i) =>
-      packer.addFrom(taken, i, findLine(i), rewritten.get(i)),
+      packer.addFrom(taken, i, lines[i]!, rewritten.get(i)),
     )
   }
 }

@@ -1,5 +1,4 @@
 /** Splits values at `--key-separator`, and notices if that doesn't fit the input. */
-import { refused } from '../compat/tool-error.ts'
 import { spanWidth } from '../protocol/batch/spans.ts'
 import {
   JsonSyntax,
@@ -9,6 +8,7 @@ import {
   skipBlanks,
 } from '../record-json/json-syntax.ts'
 import type { Doubt, OnDoubt } from './doubt.ts'
+import { expandEscapes } from './options.ts'
 import type { Stage } from './stages.ts'
 
 const usualSeparators = { '\t': "'\\t'", ';': "';'", ',': ',', '|': "'|'", ':': ':' }
@@ -22,45 +22,47 @@ export class KeySeparator {
   readonly #syntax = new JsonSyntax()
   /** Which bytes may start the separator or a JSON value. */
   readonly #isNotable = new Uint8Array(256)
-  #isFound = false
-  #firstUnsplit: string | null = null
-  #hasBlankLine = false
-  #isWarned = false
 
-  /** Takes `\t` and `\xNN`, as kcat does. */
   constructor(text: string) {
-    if (text === '') throw refused("--key-separator can't be empty")
     this.text = text
-    this.bytes = Buffer.from(
-      text.replace(/\\t|\\x([0-7][\da-fA-F])/g, (_, hex) =>
-        String.fromCharCode(Number.parseInt(hex ?? '9', 16)),
-      ),
-    )
+    this.bytes = Buffer.from(expandEscapes(text))
     for (const byte of [this.bytes[0]!, openBrace, openBracket, quote]) this.#isNotable[byte] = 1
   }
 
   /**
    * A value without the separator stays whole, as in kcat. `confirmation` is the option that
-   * accepts JSON without a key.
+   * accepts JSON without a key, or null if it's set. `review` doubts the lines so far.
    */
-  createStage(onDoubt: OnDoubt, confirmation: string): Stage {
+  split(onDoubt: OnDoubt, confirmation: string | null): { stage: Stage; review(): void } {
     const size = this.bytes.length
-    return (taken, findLine) => {
+    let [isFound, hasBlankLine, isDoubted] = [false, false, false]
+    let firstUnsplit: string | null = null
+    const stage: Stage = (taken, lines) => {
       const { source, spans, count } = taken.slices
       for (let i = 0, at = 0; i < count; i++, at += spanWidth) {
         const start = spans[at + 2]!
+        const end = spans[at + 3]!
         if (start < 0) continue
-        const found = this.find(source, start, spans[at + 3]!)
+        const found = this.find(source, start, end)
         if (found >= 0) {
-          this.#isFound = true
+          isFound = true
           spans[at] = start
           spans[at + 1] = found
           spans[at + 2] = found + size
-        } else if (found === absent) this.#noteUnsplit(source, start, spans[at + 3]!)
-        else if (!this.#isWarned) onDoubt(this.#doubt(findLine(i), confirmation))
+        } else if (found === onlyInJson) {
+          if (!isDoubted && confirmation) onDoubt(this.#doubtJson(lines[i]!, confirmation))
+          isDoubted = true
+        } else if (start === end) hasBlankLine = true
+        else firstUnsplit ??= `${Buffer.from(source.subarray(start, Math.min(end, start + 1024)))}`
       }
       return taken
     }
+    const review = () => {
+      if (isDoubted) return
+      if (firstUnsplit !== null && !isFound) onDoubt(this.#doubtAbsence(firstUnsplit))
+      else if (hasBlankLine) onDoubt(blankLines)
+    }
+    return { stage, review }
   }
 
   /**
@@ -92,14 +94,6 @@ export class KeySeparator {
     return result
   }
 
-  /** Warns about the lines so far, at most once. */
-  review(warn: (message: string) => void): void {
-    const problem = this.#isWarned ? null : this.#findProblem()
-    if (problem === null) return
-    this.#isWarned = true
-    warn(problem)
-  }
-
   #isAt(source: Uint8Array, at: number, end: number): boolean {
     const { bytes } = this
     if (at + bytes.length > end) return false
@@ -107,30 +101,24 @@ export class KeySeparator {
     return true
   }
 
-  #noteUnsplit(source: Uint8Array, start: number, end: number): void {
-    if (start === end) this.#hasBlankLine = true
-    else if (this.#firstUnsplit === null) {
-      const shown = source.subarray(start, Math.min(end, start + 1024))
-      this.#firstUnsplit = Buffer.from(shown).toString()
-    }
-  }
-
-  #doubt(line: number, confirmation: string): Doubt {
-    this.#isWarned = true
+  #doubtJson(line: number, confirmation: string): Doubt {
     return {
-      kind: 'separator',
+      kind: 'separator in JSON',
+      level: 'refusal',
       problem: `line ${line} has the key separator "${this.text}" only inside JSON, so it has no key`,
       advice: `Use --key-field FIELD instead of the separator to take keys from the JSON, or add ${confirmation} to write it without a key.`,
     }
   }
 
-  #findProblem(): string | null {
-    const line = this.#firstUnsplit
-    if (line !== null && !this.#isFound) {
-      const meant = Object.entries(usualSeparators).find(([separator]) => line.includes(separator))
-      const question = meant === undefined ? '' : `; did you mean -K${meant[1]}?`
-      return `no line contains the key separator "${this.text}", so each line is all value${question}`
-    }
-    return this.#hasBlankLine ? 'the input has blank lines, which become empty records' : null
+  #doubtAbsence(line: string): Doubt {
+    const meant = Object.entries(usualSeparators).find(([separator]) => line.includes(separator))
+    const question = meant === undefined ? '' : `; did you mean -K${meant[1]}?`
+    const problem = `no line contains the key separator "${this.text}", so each line is all value`
+    return { kind: 'separator', problem: problem + question }
   }
+}
+
+const blankLines: Doubt = {
+  kind: 'separator',
+  problem: 'the input has blank lines, which become empty records',
 }

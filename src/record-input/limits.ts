@@ -7,7 +7,10 @@ export const limitLineBytes = (recordBytesMax: number): number => recordBytesMax
 
 /** JSON is longer than its record: an escape has six bytes, and there may be indentation. */
 export const limitJsonBytes = (recordBytesMax: number): number =>
-  16 * Math.max(recordBytesMax, 1024 * 1024)
+  Math.min(16 * Math.max(recordBytesMax, 1024 * 1024), jsonBytesMax)
+
+/** More than any broker accepts. */
+const jsonBytesMax = 1024 * 1024 * 1024
 
 /** `what` is such as `Line 3`. */
 export const rejectLongInput = (what: string, hint?: string): ToolError =>

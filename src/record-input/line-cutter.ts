@@ -1,6 +1,7 @@
 import { isUtf8 } from 'node:buffer'
-import { beginningMax, cutLines } from '../protocol/batch/engine/engine.ts'
-import { rejectLongInput } from './limits.ts'
+import { beginningMax, cutLines, linesMax } from '../protocol/batch/engine/engine.ts'
+import { findInvalidLine } from './encodings.ts'
+import { limitLineBytes, rejectLongInput } from './limits.ts'
 import type { CutLines, Cutter } from './parts.ts'
 
 const newline = 10
@@ -10,10 +11,9 @@ const nothing = new Uint8Array(0)
 export type LineCutterOptions = {
   /** Whether to replace invalid UTF-8, as Kafka's tool does. */
   replaces?: boolean
-  /** Called with the number of the first line that had invalid UTF-8. */
-  onReplaced?: ((line: number) => void) | undefined
-  /** An unfinished line that grows beyond this is an error. */
-  lineBytesMax?: number
+  /** Called with the first line that had invalid UTF-8, and the bytes from its start. */
+  onReplaced?: (line: number, bytes: Uint8Array) => void
+  firstLine?: number
 }
 
 /**
@@ -21,10 +21,10 @@ export type LineCutterOptions = {
  * unchanged.
  */
 export class LineCutter implements Cutter {
-  readonly #replaces: boolean
-  readonly #lineBytesMax: number
-  #onReplaced: ((line: number) => void) | null
-  #lineCount = 0
+  readonly #options: LineCutterOptions
+  readonly #numbers = new Int32Array(linesMax)
+  #hasReplaced = false
+  #lineCount: number
   /** The parts of an unfinished line from earlier chunks. */
   #rest: Uint8Array[] = []
   #restBytes = 0
@@ -34,14 +34,22 @@ export class LineCutter implements Cutter {
    */
   #skipsNewline = false
 
-  constructor({
-    replaces = true,
-    onReplaced,
-    lineBytesMax = Number.POSITIVE_INFINITY,
-  }: LineCutterOptions = {}) {
-    this.#lineBytesMax = lineBytesMax
-    this.#replaces = replaces
-    this.#onReplaced = onReplaced ?? null
+  constructor(options: LineCutterOptions = {}) {
+    this.#options = options
+    this.#lineCount = (options.firstLine ?? 1) - 1
+  }
+
+  clone(): LineCutter {
+    const copy = new LineCutter({ ...this.#options, firstLine: this.#lineCount + 1 })
+    copy.#rest = [...this.#rest]
+    copy.#restBytes = this.#restBytes
+    copy.#skipsNewline = this.#skipsNewline
+    return copy
+  }
+
+  ensureFits(recordBytesMax: number): void {
+    if (this.#restBytes > limitLineBytes(recordBytesMax))
+      throw rejectLongInput(`Line ${this.#lineCount + 1}`)
   }
 
   finish(): CutLines | null {
@@ -73,8 +81,8 @@ export class LineCutter implements Cutter {
         from = behind(bytes, lines.next - 1)
         const text = lines.source.subarray(lines.bounds[0], lines.bounds[lines.count * 2 - 1])
         if (this.#isValid(text)) {
-          this.#lineCount += lines.count
-          yield lines
+          const { source, bounds, count } = lines
+          yield { source, bounds, count, numbers: this.#number(count) }
         } else {
           // The last line needs an end, and a newline could belong to a carriage return before it.
           const repaired = [this.#repair(text), Uint8Array.of(carriageReturn)]
@@ -97,7 +105,6 @@ export class LineCutter implements Cutter {
     if (part.length === 0) return
     this.#rest.push(new Uint8Array(part))
     this.#restBytes += part.length
-    if (this.#restBytes > this.#lineBytesMax) throw rejectLongInput(`Line ${this.#lineCount + 1}`)
   }
 
   /** The unfinished line with its end. */
@@ -112,32 +119,28 @@ export class LineCutter implements Cutter {
   /** One line without its line end. */
   #single(bytes: Uint8Array): CutLines {
     const source = this.#isValid(bytes) ? bytes : this.#repair(bytes)
-    this.#lineCount++
-    return { source, bounds: Int32Array.of(0, source.length), count: 1 }
+    return { source, bounds: Int32Array.of(0, source.length), count: 1, numbers: this.#number(1) }
+  }
+
+  #number(count: number): Int32Array {
+    const [numbers, first] = [this.#numbers, this.#lineCount + 1]
+    for (let i = 0; i < count; i++) numbers[i] = first + i
+    this.#lineCount += count
+    return numbers
   }
 
   #isValid(bytes: Uint8Array): boolean {
-    return !this.#replaces || isUtf8(bytes)
+    return this.#options.replaces === false || isUtf8(bytes)
   }
 
   #repair(bytes: Uint8Array): Uint8Array {
-    this.#onReplaced?.(this.#lineCount + linesInUtf8(bytes) + 1)
-    this.#onReplaced = null
+    if (!this.#hasReplaced) {
+      const { index, start } = findInvalidLine(bytes)
+      this.#options.onReplaced?.(this.#lineCount + index + 1, bytes.subarray(start))
+    }
+    this.#hasReplaced = true
     return Buffer.from(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString())
   }
-}
-
-/** The number of lines before the first invalid UTF-8. */
-function linesInUtf8(bytes: Uint8Array): number {
-  let count = 0
-  for (let start = 0, at = 0; at < bytes.length; at++) {
-    if (bytes[at] !== newline && bytes[at] !== carriageReturn) continue
-    if (!isUtf8(bytes.subarray(start, at))) return count
-    start = behind(bytes, at)
-    at = start - 1
-    count++
-  }
-  return count
 }
 
 /** The position after a line end. A newline after a carriage return belongs to it. */

@@ -19,6 +19,7 @@ export class LineParts implements Parts {
   readonly #pairSeparator: Uint8Array
   /** Null if headers need a regular expression. */
   readonly #headerSeparators: HeaderSeparators | null
+  /** The line that is being parsed. */
   #lineNumber = 0
 
   constructor(settings: ReaderSettings) {
@@ -51,16 +52,15 @@ export class LineParts implements Parts {
     if (split === null) return null
     const { source, bounds, count } = lines
     const { spans, count: done } = split
-    this.#lineNumber += done
     const slices = { source, spans, count: done, ...(headers && { headers }) }
     const taken = { slices, partitions: null }
     if (done === count) return taken
-    this.#lineNumber++
+    this.#lineNumber = lines.numbers[done]!
     const [start, end] = [bounds[done * 2]!, bounds[done * 2 + 1]!]
     return { ...taken, fault: this.#missing('key separator', source, start, end) }
   }
 
-  #takeEach({ source, bounds, count }: CutLines): Taken {
+  #takeEach({ source, bounds, count, numbers }: CutLines): Taken {
     this.#reserve(count)
     this.#headers.clear()
     const { parseHeaders, parseKey } = this.#settings
@@ -68,7 +68,7 @@ export class LineParts implements Parts {
       const start = bounds[i * 2]!
       const end = bounds[i * 2 + 1]!
       const at = i * spanWidth
-      this.#lineNumber++
+      this.#lineNumber = numbers[i]!
       if (parseKey || parseHeaders) {
         try {
           const from = parseHeaders ? this.#headersOf(source, start, end, at) : start

@@ -2,12 +2,11 @@
  * Records that aren't slices of the input, such as CSV rows or encoded values. They're packed one
  * after another, so that they take the same path as lines:
  *
- * | size | line | keySize | valueSize | headerCount | partition | time | key | value | headers |
+ * | size | line | keySize | valueSize | headerCount | partition | time | value | key | headers |
  *
  * The time is a float64, and the other numbers are int32. A size of −1 is null.
  */
 import { copyInto } from '../base/bytes.ts'
-import { linesMax, windowSize } from '../protocol/batch/engine/engine.ts'
 import { encodeHeaders, type Header } from '../protocol/batch/headers.ts'
 import { spanWidth } from '../protocol/batch/spans.ts'
 import type { CutLines, Cutter, Parts, Taken } from './parts.ts'
@@ -41,15 +40,10 @@ export class RecordPacker {
     return this.#count
   }
 
-  /** Whether the records fill a group of the usual size. */
-  get isFull(): boolean {
-    return this.#count === linesMax || this.#length >= windowSize
-  }
-
   add({ key, value, headers = [], timestamp, partition }: NewRecord, line: number): void {
     const start = this.#open(line, timestamp ?? -1, partition ?? -1)
-    this.#addPart(key, start + keySizeAt)
     this.#addPart(value, start + valueSizeAt)
+    this.#addPart(key, start + keySizeAt)
     if (headers.length > 0) this.#addBytes(encodeHeaders(headers))
     this.#close(start, headers.length)
   }
@@ -59,12 +53,18 @@ export class RecordPacker {
     const { source, spans, headers, timestamps } = taken.slices
     const at = index * spanWidth
     const start = this.#open(line, timestamps?.[index] ?? -1, taken.partitions?.[index] ?? -1)
-    if (key === undefined) this.#addRange(source, spans[at]!, spans[at + 1]!, start + keySizeAt)
-    else this.#addPart(key, start + keySizeAt)
     if (value !== undefined) this.#addPart(value, start + valueSizeAt)
     else this.#addRange(source, spans[at + 2]!, spans[at + 3]!, start + valueSizeAt)
+    if (key === undefined) this.#addRange(source, spans[at]!, spans[at + 1]!, start + keySizeAt)
+    else this.#addPart(key, start + keySizeAt)
     if (spans[at + 4]! > 0) this.#addBytes(headers!, spans[at + 5], spans[at + 6])
     this.#close(start, spans[at + 4]!)
+  }
+
+  /** Adds records that the engine has packed. */
+  addPacked(bytes: Uint8Array, count: number): void {
+    this.#addBytes(bytes)
+    this.#count += count
   }
 
   /** Removes the records. The result is valid until the next one is added. */
@@ -141,6 +141,8 @@ export const packedCutter: Cutter = {
     if (count > 0) yield listRecords(chunk, count)
   },
   finish: () => null,
+  ensureFits() {},
+  clone: () => packedCutter,
 }
 
 export const packedParts: Parts = {
@@ -154,12 +156,12 @@ export const packedParts: Parts = {
       const at = i * spanWidth
       const keySize = view.getInt32(start + keySizeAt, true)
       const valueSize = view.getInt32(start + valueSizeAt, true)
-      const valueStart = start + prefixBytes + Math.max(keySize, 0)
-      const headersStart = valueStart + Math.max(valueSize, 0)
-      spans[at] = keySize < 0 ? -1 : start + prefixBytes
-      spans[at + 1] = keySize < 0 ? -1 : valueStart
-      spans[at + 2] = valueSize < 0 ? -1 : valueStart
-      spans[at + 3] = valueSize < 0 ? -1 : headersStart
+      const keyStart = start + prefixBytes + Math.max(valueSize, 0)
+      const headersStart = keyStart + Math.max(keySize, 0)
+      spans[at] = keySize < 0 ? -1 : keyStart
+      spans[at + 1] = keySize < 0 ? -1 : headersStart
+      spans[at + 2] = valueSize < 0 ? -1 : start + prefixBytes
+      spans[at + 3] = valueSize < 0 ? -1 : keyStart
       spans[at + 4] = view.getInt32(start + headerCountAt, true)
       spans[at + 5] = headersStart
       spans[at + 6] = bounds[i * 2 + 1]!

@@ -1,6 +1,7 @@
 /** `--key-format` and `--value-format`: turns text into the bytes of Kafka's serializers. */
 import type { FormatName } from '../base/format-names.ts'
 import { rejectWithAdvice } from './input-error.ts'
+import type { InputOptions } from './options.ts'
 import { type Part, packEach, RecordPacker } from './packed-records.ts'
 import { readPart, type Side, type Stage } from './stages.ts'
 
@@ -68,11 +69,17 @@ const createEncodings = (): { readonly [name in Exclude<FormatName, 'string'>]: 
 
 const shownMax = 40
 
+export const encodeParts = ({ keyFormat, valueFormat }: InputOptions): Stage[] =>
+  (['key', 'value'] as const).flatMap((side) => {
+    const format = (side === 'key' ? keyFormat : valueFormat) ?? 'string'
+    return format === 'string' ? [] : encodePart(side, format)
+  })
+
 /** Null stays null. */
-export function encodeParts(side: Side, format: Exclude<FormatName, 'string'>): Stage {
+function encodePart(side: Side, format: Exclude<FormatName, 'string'>): Stage {
   const { expected, encode } = createEncodings()[format]
   const packer = new RecordPacker()
-  return (taken, findLine) =>
+  return (taken, lines) =>
     packEach(packer, { count: taken.slices.count, fault: taken.fault }, (i) => {
       const text = readPart(taken.slices, i, side)?.toString().trim()
       const part = text === undefined ? undefined : encode(text)
@@ -81,10 +88,10 @@ export function encodeParts(side: Side, format: Exclude<FormatName, 'string'>): 
           text!.length > shownMax ? `${text!.slice(0, shownMax)}…` : text,
         )
         throw rejectWithAdvice(
-          `Line ${findLine(i)} has the ${side} ${shown}, but --${side}-format ${format} takes ${expected}`,
+          `Line ${lines[i]!} has the ${side} ${shown}, but --${side}-format ${format} takes ${expected}`,
         )
       }
-      if (side === 'key') packer.addFrom(taken, i, findLine(i), part)
-      else packer.addFrom(taken, i, findLine(i), undefined, part)
+      if (side === 'key') packer.addFrom(taken, i, lines[i]!, part)
+      else packer.addFrom(taken, i, lines[i]!, undefined, part)
     })
 }

@@ -10,11 +10,17 @@ export interface Cutter {
   push(chunk: Uint8Array): Generator<CutLines>
   /** Returns the last record if the input ended without a line end. */
   finish(): CutLines | null
+  /** Throws if the unfinished record is certain to exceed this size. It may be endless. */
+  ensureFits(recordBytesMax: number): void
+  /** A cutter that continues from the same place. Call it between two chunks. */
+  clone(): Cutter
 }
 
 export type CutLines = Lines & {
-  /** The line number of each record. Absent if every line is a record. */
-  readonly numbers?: Int32Array
+  /** The line on which each record starts. */
+  readonly numbers: Int32Array
+  /** The indexes of the records that were strings in a JSON array. */
+  readonly strings?: ReadonlySet<number>
 }
 
 /** Parses the lines that a Cutter has found. */

@@ -3,14 +3,19 @@ import type { CutLines, Cutter } from './parts.ts'
 
 export type Piece = { readonly bytes: Buffer; readonly line: number }
 
+/** A copy of one piece. */
+export const readPiece = ({ source, bounds, numbers }: CutLines, index: number): Piece => ({
+  bytes: Buffer.from(source.subarray(bounds[index * 2], bounds[index * 2 + 1])),
+  line: numbers[index]!,
+})
+
 /** Splits a whole input. */
-export function* listPieces(input: Uint8Array, cutter: Cutter): Generator<Piece> {
-  let total = 0
-  const copy = ({ source, bounds, count, numbers }: CutLines): Piece[] =>
-    Array.from({ length: count }, (_, i) => ({
-      bytes: Buffer.from(source.subarray(bounds[i * 2], bounds[i * 2 + 1])),
-      line: numbers?.[i] ?? ++total,
-    }))
+export function* listPieces(
+  input: Uint8Array,
+  cutter: Pick<Cutter, 'push' | 'finish'>,
+): Generator<Piece> {
+  const copy = (lines: CutLines) =>
+    Array.from({ length: lines.count }, (_, i) => readPiece(lines, i))
   for (const lines of cutter.push(input)) yield* copy(lines)
   const last = cutter.finish()
   if (last !== null) yield* copy(last)

@@ -6,24 +6,15 @@ import { type Slices, spanWidth } from '../protocol/batch/spans.ts'
 import { packEach, RecordPacker } from './packed-records.ts'
 import type { Parts, Taken } from './parts.ts'
 
-/** Returns the line of the input on which a record starts. */
-export type FindLine = (index: number) => number
+/**
+ * `lines` has the line on which each record starts. A stage may overwrite the spans that it gets.
+ * The result is valid until the next call.
+ */
+export type Stage = (taken: Taken, lines: Int32Array) => Taken
 
-/** May overwrite the spans that it gets. The result is valid until the next call. */
-export type Stage = (taken: Taken, findLine: FindLine) => Taken
-
-export function withStages(parts: Parts, stages: readonly Stage[]): Parts {
-  let lineCount = 0
-  return {
-    take(lines) {
-      const { numbers } = lines
-      const first = lineCount + 1
-      lineCount += lines.count
-      const findLine: FindLine = (index) => numbers?.[index] ?? first + index
-      return stages.reduce((taken, stage) => stage(taken, findLine), parts.take(lines))
-    },
-  }
-}
+export const withStages = (parts: Parts, stages: readonly Stage[]): Parts => ({
+  take: (lines) => stages.reduce((taken, stage) => stage(taken, lines.numbers), parts.take(lines)),
+})
 
 export type Side = 'key' | 'value'
 
@@ -47,13 +38,13 @@ export const nullEmptyParts: Stage = (taken) => {
 /** `--key`: the key of every record that has none. */
 export function addKey(key: Uint8Array): Stage {
   const packer = new RecordPacker()
-  return (taken, findLine) => {
+  return (taken, lines) => {
     const { slices, fault } = taken
     const { spans, count } = slices
     const source = prependToLines(slices.source, key)
     if (source === null) {
       return packEach(packer, { count, fault }, (i) =>
-        packer.addFrom(taken, i, findLine(i), spans[i * spanWidth]! < 0 ? key : undefined),
+        packer.addFrom(taken, i, lines[i]!, spans[i * spanWidth]! < 0 ? key : undefined),
       )
     }
     const shift = source.length - slices.source.length

@@ -3,13 +3,14 @@ import { isUtf8 } from 'node:buffer'
 import { plural } from '../base/format.ts'
 import { plainWord } from '../base/shell-word.ts'
 import { isJson } from '../record-json/json-text.ts'
-import { findTable, isClearTable } from './csv/table.ts'
+import { findClearTable } from './csv/table.ts'
+import { DocumentCutter } from './document-cutter.ts'
 import type { Doubt } from './doubt.ts'
-import type { KeySeparator } from './key-separator.ts'
+import { KeySeparator } from './key-separator.ts'
+import type { InputOptions } from './options.ts'
 import { listPieces } from './pieces.ts'
-import { ValueCutter } from './value-cutter.ts'
 
-export interface WholeFile {
+interface WholeFile {
   /** Undefined for standard input. */
   readonly path: string | undefined
   /** Whether only `--key` has made the file one record, rather than `--file`. */
@@ -26,11 +27,17 @@ interface Content {
   readonly option: string
 }
 
-export function doubtWholeFile(bytes: Buffer, file: WholeFile): Doubt | null {
+export function doubtWholeFile(
+  bytes: Buffer,
+  path: string | undefined,
+  { origin, key }: InputOptions,
+): Doubt | null {
+  const isImplied = origin === 'stream'
+  const separator = key.kind === 'separator' ? new KeySeparator(key.text) : null
+  const file = { path, isImplied, hasKey: key.kind === 'fixed', separator }
   const content = describeContent(bytes, file)
   if (content === null) return null
   const { items, item, option } = content
-  const { path, isImplied } = file
   const redirect = isImplied
     ? ''
     : `${path === undefined ? '-' : `< ${plainWord(path)}`} instead of --file`
@@ -59,8 +66,7 @@ function describeContent(
     return { items: plural(objectCount, 'JSON object'), item: 'object', option: values }
   const lines = text.split(/\r\n|\r|\n/)
   if (lines.length < 2 || isJson(text)) return null
-  const table = separator === null ? findTable(text) : null
-  if (table !== null && isClearTable(table))
+  if (separator === null && findClearTable({ bytes: Buffer.from(text), isComplete: true }))
     return { items: 'rows of CSV', item: 'row', option: '--input csv' }
   const hasMost = (test: (line: string) => boolean) => lines.filter(test).length > lines.length / 2
   const isKeyed = (line: string) =>
@@ -77,7 +83,7 @@ function describeContent(
 function countObjects(text: string): number {
   if (!/^[[{]/.test(text)) return 0
   try {
-    const items = [...listPieces(Buffer.from(text), new ValueCutter())].map(
+    const items = [...listPieces(Buffer.from(text), new DocumentCutter({ isRecords: true }))].map(
       ({ bytes }) => `${bytes}`,
     )
     return items.every((item) => item.startsWith('{') && isJson(item)) ? items.length : 0

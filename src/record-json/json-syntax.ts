@@ -36,6 +36,13 @@ export class JsonSyntax {
     return this.#closers.length > 0
   }
 
+  clone(): JsonSyntax {
+    const copy = new JsonSyntax()
+    for (const closer of this.#closers) copy.#closers.push(closer)
+    copy.#expected = this.#expected
+    return copy
+  }
+
   reset(): this {
     if (this.#closers.length > 0) this.#closers.length = 0
     this.#expected = 'value'

@@ -20,10 +20,15 @@ export function classifyObject(names: readonly string[]): ObjectKind {
   if (names.every((name) => recordFields.has(name))) return 'record'
   if (isKcatObject(names)) return 'kcat'
   const fields = names.map(findField)
-  const isPlaced = fields.includes('partition') && fields.includes('offset')
-  if ((fields.includes('key') || isPlaced) && fields.includes('value')) return 'doubtful'
+  if ((fields.includes('key') || isPlaced(names)) && fields.includes('value')) return 'doubtful'
   const isMisspelt = fields.every((field) => field !== undefined) && !names.includes('payload')
   return isMisspelt ? 'doubtful' : 'value'
+}
+
+/** Whether the members give a position in a topic, as the dumps of other tools do. */
+export function isPlaced(names: readonly string[]): boolean {
+  const fields = names.map(findField)
+  return fields.includes('partition') && fields.includes('offset')
 }
 
 export const isKcatObject = (names: readonly string[]): boolean =>

@@ -78,7 +78,7 @@ test.each([
 })
 
 test('a long array is returned in pieces that the parser can take', () => {
-  const cutter = new JsonCutter()
+  const cutter = new JsonCutter({ lineArrays: 'all', isRecords: true })
   const repeats = 8000
   const piece = Buffer.from(`${lines.join(',')},`.repeat(repeats))
   expect(piece.length).toBeGreaterThan(2 * windowSize)
@@ -97,7 +97,7 @@ test('a long array is returned in pieces that the parser can take', () => {
  * records were taken.
  */
 function cut(chunks: readonly string[]) {
-  const cutter = new JsonCutter()
+  const cutter = new JsonCutter({ lineArrays: 'all', isRecords: true })
   const all: { text: string; line: number | undefined }[] = []
   const take = ({
     source,

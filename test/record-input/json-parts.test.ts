@@ -141,7 +141,13 @@ function take(lines: readonly string[]) {
     bounds.push(start, end)
     start = end + 1
   }
-  return new JsonParts().take({ source, bounds: Int32Array.from(bounds), count: lines.length })
+  const numbers = Int32Array.from(lines, (_, i) => i + 1)
+  return new JsonParts().take({
+    source,
+    bounds: Int32Array.from(bounds),
+    count: lines.length,
+    numbers,
+  })
 }
 
 function escaped(character: string): string {

@@ -1,7 +1,18 @@
 /** Notices if lines of text are CSV rows that a line break inside a quoted field cuts in two. */
+import { plainWord } from '../../base/shell-word.ts'
 import { findOddQuotes } from '../../protocol/batch/engine/engine.ts'
+import type { Doubt } from '../doubt.ts'
+import type { KeySource } from '../options.ts'
 import type { CutLines, Cutter } from '../parts.ts'
-import { delimiters } from './table.ts'
+import { delimiters, type Table } from './table.ts'
+
+/** Names the options for both readings of lines that may be CSV. */
+export function doubtQuotedField(problem: string, key: KeySource, table: Table | null): Doubt {
+  const column = plainWord(table?.header[0] || 'COLUMN')
+  const keys = key.kind === 'separator' ? ` --key-field ${column} instead of the separator` : ''
+  const advice = `Use --input csv${keys} to write each row as a JSON object, or --input plain to write each line as it is.`
+  return { kind: 'CSV', level: 'refusal', problem, advice }
+}
 
 /** A quote that stays open for more lines is taken for a stray one. */
 const fieldLinesMax = 1000
@@ -27,11 +38,21 @@ export class QuotedBreakWatch implements Cutter {
   #open: OpenRow[] = []
   /** The last lines before the current ones. */
   #context: string[] = []
-  #lineCount = 0
 
-  constructor(cutter: Cutter, onBreak: (line: number) => void) {
+  constructor(cutter: Cutter, onBreak: ((line: number) => void) | null) {
     this.#cutter = cutter
     this.#onBreak = onBreak
+  }
+
+  clone(): Cutter {
+    const copy = new QuotedBreakWatch(this.#cutter.clone(), this.#onBreak)
+    copy.#open = this.#open.map((row) => ({ ...row }))
+    copy.#context = this.#context
+    return copy
+  }
+
+  ensureFits(recordBytesMax: number): void {
+    this.#cutter.ensureFits(recordBytesMax)
   }
 
   *push(chunk: Uint8Array): Generator<CutLines> {
@@ -50,13 +71,12 @@ export class QuotedBreakWatch implements Cutter {
       if (i < count) this.#examine(lines, i)
     }
     this.#context = this.#listContext(lines, count)
-    this.#lineCount += count
     return lines
   }
 
   #examine(lines: CutLines, index: number): void {
     const text = readLine(lines, index)
-    const line = this.#lineCount + index + 1
+    const line = lines.numbers[index]!
     this.#open = this.#open.filter((row) => this.#continue(row, text, line))
     if (this.#open.length > 0) return
     for (const delimiter of delimiters) {

@@ -1,28 +1,34 @@
-/** Parses CSV or TSV, and packs each row as a record whose value is a JSON object. */
+/**
+ * Packs each row of CSV or TSV as a record whose value is a JSON object. The engine takes the
+ * well-formed rows, and stops at any row that needs a decision or a message.
+ */
 import { isUtf8 } from 'node:buffer'
-import Papa from 'papaparse'
 import { plural } from '../../base/format.ts'
+import { loadRows, packRows, type RowLayout } from '../../protocol/batch/engine/engine.ts'
 import type { OnDoubt } from '../doubt.ts'
+import { findInvalidLine, rejectEncoding } from '../encodings.ts'
 import { rejectWithAdvice } from '../input-error.ts'
 import { listFieldPaths, suggestField } from '../key-field.ts'
 import { limitJsonBytes, rejectLongInput } from '../limits.ts'
+import type { InputOptions } from '../options.ts'
 import { RecordPacker } from '../packed-records.ts'
 import type { CutLines, Cutter } from '../parts.ts'
-import { isSpaced, type Table } from './table.ts'
+import { describeColumns, describeDelimiter, findSeparator } from './guesses.ts'
+import { splitLine, splitRow } from './row-splitter.ts'
+import { isExact, isSpaced, measureWidth, type Table } from './table.ts'
 
 /** Given the names of the columns, returns what turns a row into JSON. */
 export type CreateFormatter = (names: readonly string[]) => (cells: readonly string[]) => string
 
 export interface RowOptions {
   readonly table: Table
-  readonly keyField: string | undefined
+  readonly options: InputOptions
+  /** The default makes a string of every cell. */
   readonly createFormatter?: CreateFormatter | undefined
-  /** The size of the largest record. */
-  readonly limit?: number | undefined
   readonly onDoubt: OnDoubt
 }
 
-const formatStrings: CreateFormatter = (names) => {
+export const formatStrings: CreateFormatter = (names) => {
   const prefixes = names.map((name, i) => `${i === 0 ? '{' : ','}${JSON.stringify(name)}:`)
   return (cells) => {
     let json = ''
@@ -31,52 +37,76 @@ const formatStrings: CreateFormatter = (names) => {
   }
 }
 
-/** How much is parsed at once. A stray quote makes the parser search up to the end of it. */
-const pieceBytes = 32 * 1024
+/** How much is parsed at once. Its records then fill about one of the engine's windows. */
+const pieceBytes = 64 * 1024
+/** An open row is parsed again when more arrives, but in total only this many times its size. */
+const reparsesMax = 32
+const quote = 0x22
+const quotingAdvice = 'Enclose the whole field in quotes, and write each quote inside it as "".'
 
 interface Columns {
   readonly names: readonly string[]
   readonly keyColumn: number
   readonly format: (cells: readonly string[]) => string
+  /** Null if the engine can't take any row. */
+  readonly layout: RowLayout | null
 }
 
 export class RowCutter implements Cutter {
-  readonly #options: RowOptions
+  readonly #given: RowOptions
+  readonly #table: Table
+  readonly #isExact: boolean
   readonly #skipsSpaces: boolean
   readonly #packer = new RecordPacker()
-  /** The bytes of a line that hasn't ended. */
-  #rest: Uint8Array[] = []
-  #restBytes = 0
-  /** The lines of a row that ends inside quotes. */
-  #openRow = ''
+  /** The input from the start of the next row. `reparsedBytes` is the work spent on an open row. */
+  #rest = { parts: [] as Uint8Array[], size: 0, isOpen: false, hasQuote: false, reparsedBytes: 0 }
   /** The line on which the next row starts. */
-  #line = 1
+  #line: number
   #columns: Columns | null = null
   #lastRow = { line: 0, firstCell: '' }
 
-  constructor(options: RowOptions) {
-    const { table } = options
-    const hasSpaces = isSpaced(table)
+  constructor(given: RowOptions) {
+    const { table, options } = given
+    const first = options.columns === undefined ? table.header : (table.rows[0] ?? [])
+    const hasSpaces = options.delimiter === undefined && isSpaced(first)
     // The parser only recognizes a quote at the very start of a field.
     const isQuoted =
       hasSpaces && table.rows.some((cells) => cells.some((text) => text.startsWith(' "')))
-    this.#options = isQuoted
-      ? { ...options, table: { ...table, delimiter: `${table.delimiter} ` } }
-      : options
+    this.#given = given
+    this.#table = isQuoted ? { ...table, delimiter: `${table.delimiter} ` } : table
+    this.#isExact = isExact(options)
     this.#skipsSpaces = hasSpaces && !isQuoted
+    this.#line = (options.skipLines ?? 0) + 1
+  }
+
+  clone(): RowCutter {
+    const copy = new RowCutter(this.#given)
+    copy.#rest = { ...this.#rest, parts: [...this.#rest.parts] }
+    copy.#line = this.#line
+    copy.#columns = this.#columns
+    copy.#lastRow = this.#lastRow
+    return copy
+  }
+
+  ensureFits(recordBytesMax: number): void {
+    if (this.#rest.size <= limitJsonBytes(recordBytesMax)) return
+    throw this.#rest.isOpen
+      ? rejectWithAdvice(`Line ${this.#line} opens a quote that is never closed`)
+      : rejectLongInput(`Line ${this.#line}`)
   }
 
   *push(chunk: Uint8Array): Generator<CutLines> {
-    const newline = this.#options.table.newline.charCodeAt(0)
+    const newline = this.#table.newline.charCodeAt(0)
     try {
-      for (let from = 0; from < chunk.length; ) {
-        // An open row is parsed again with each piece, so the pieces grow with it.
-        const piece = chunk.subarray(from, from + Math.max(pieceBytes, this.#openRow.length))
-        from += piece.length
-        const end = piece.lastIndexOf(newline) + 1
-        if (end > 0) this.#parse(this.#takeRest(piece.subarray(0, end)))
+      for (let from = 0; from < chunk.length; from += pieceBytes) {
+        const piece = chunk.subarray(from, from + pieceBytes)
+        const rest = this.#rest
+        rest.hasQuote ||= rest.isOpen && piece.includes(quote)
+        const mayEnd = rest.hasQuote && rest.reparsedBytes <= reparsesMax * rest.size
+        const end = rest.isOpen && !mayEnd ? 0 : piece.lastIndexOf(newline) + 1
+        if (end > 0) this.#parse(Buffer.concat([...rest.parts, piece.subarray(0, end)]), false)
         this.#keep(piece.subarray(end))
-        if (this.#packer.isFull) yield this.#packer.take()
+        if (this.#packer.count > 0) yield this.#packer.take()
       }
     } finally {
       // The rows before a fault are valid.
@@ -85,163 +115,191 @@ export class RowCutter implements Cutter {
   }
 
   finish(): CutLines | null {
-    const { newline } = this.#options.table
-    if (this.#restBytes > 0) this.#parse(this.#takeRest(Buffer.from(newline)))
-    while (this.#openRow !== '') {
-      const text = this.#openRow
-      this.#openRow = ''
-      this.#parseRows(this.#takeUnquoted(text, 'opens a quote that is never closed'))
-    }
+    const { parts, size } = this.#rest
+    if (size > 0) this.#parse(Buffer.concat([...parts, Buffer.from(this.#table.newline)]), true)
     if (/^(grand )?totals?:?$|^sum$/i.test(this.#lastRow.firstCell.trim())) {
-      this.#options.onDoubt({
-        kind: 'total',
-        problem: `line ${this.#lastRow.line} becomes a record, but looks like a row of totals`,
-        advice: 'If it is not data, remove it.',
-        isOnlyWarning: true,
-      })
+      const problem = `line ${this.#lastRow.line} becomes a record, but looks like a row of totals`
+      this.#given.onDoubt({ kind: 'total', problem, advice: 'If it is not data, remove it.' })
     }
     return this.#packer.count > 0 ? this.#packer.take() : null
   }
 
   #keep(part: Uint8Array): void {
-    if (part.length > 0) this.#rest.push(new Uint8Array(part))
-    this.#restBytes += part.length
-    const bytesMax = limitJsonBytes(this.#options.limit ?? 0)
-    if (this.#restBytes > bytesMax) throw rejectLongInput(`Line ${this.#line}`)
-    if (this.#openRow.length > bytesMax)
-      throw rejectWithAdvice(`Line ${this.#line} opens a quote that is never closed`)
+    if (part.length === 0) return
+    this.#rest.parts.push(new Uint8Array(part))
+    this.#rest.size += part.length
+    this.#rest.hasQuote ||= part.includes(quote)
   }
 
-  #takeRest(end: Uint8Array): Buffer {
-    const bytes = Buffer.concat([...this.#rest, end])
-    this.#rest = []
-    this.#restBytes = 0
-    return bytes
-  }
-
-  /** `bytes` are whole lines. */
-  #parse(bytes: Buffer): void {
-    const { newline, headerLine } = this.#options.table
+  /** `bytes` are whole lines. Keeps a last row that ends inside quotes, unless the input ends. */
+  #parse(bytes: Buffer, isLast: boolean): void {
     if (!isUtf8(bytes)) {
-      const lines = bytes.toString('latin1').split(newline)
-      const index = lines.findIndex((line) => !isUtf8(Buffer.from(line, 'latin1')))
-      throw rejectWithAdvice(
-        `Line ${this.#line + countOccurrences(this.#openRow, newline) + index} is not UTF-8`,
-        'Name its encoding. For a file from Excel, that is usually --input-encoding windows-1252.',
-      )
+      const { index, start } = findInvalidLine(bytes)
+      throw rejectEncoding(this.#line + index, bytes.subarray(start))
     }
-    let text = this.#openRow + bytes.toString()
-    this.#openRow = ''
-    for (; this.#line < headerLine && text !== ''; this.#line++)
-      text = text.slice(text.indexOf(newline) + 1)
-    this.#parseRows(text)
-  }
-
-  #parseRows(given: string): void {
-    const { delimiter, newline } = this.#options.table
-    for (let rest = given; rest !== ''; ) {
-      // Without an empty first row, the parser would drop a byte-order mark and shift its cursor.
-      const text = newline + rest
-      let start = 0
-      let error: Papa.ParseError | undefined
-      Papa.parse<string[]>(text, {
-        delimiter,
-        newline,
-        step: ({ data, errors, meta: { cursor } }, parser) => {
-          if (errors.length > 0) {
-            error = errors[0]
-            return parser.abort()
-          }
-          if (start > 0 && cursor > start) this.#takeRow(data, text.slice(start, cursor))
-          start = cursor
-        },
-      })
-      rest = error === undefined ? '' : text.slice(start)
-      if (error?.code === 'MissingQuotes') {
-        this.#openRow = rest
+    const table = this.#table
+    const spentBytes = this.#rest.reparsedBytes
+    this.#rest = { parts: [], size: 0, isOpen: false, hasQuote: false, reparsedBytes: 0 }
+    const findLineEnd = (from: number) => bytes.indexOf(table.newline, from) + 1
+    let at = 0
+    for (; this.#line < table.firstLine && at < bytes.length; this.#line++) at = findLineEnd(at)
+    const { columns } = this.#given.options
+    if (columns !== undefined) this.#columns ??= this.#nameColumns(columns)
+    const isLoaded = this.#given.createFormatter === undefined && loadRows(bytes)
+    // A row that starts before this position and is open at the end of its line never closes.
+    let openUpTo = 0
+    while (at < bytes.length) {
+      if (isLoaded && at >= openUpTo) at = this.#packWellFormed(at, bytes.length)
+      // The last of the lines that end with CR may end with CRLF.
+      if (table.newline === '\r' && bytes[at] === 10) at++
+      if (at === bytes.length) return
+      const lineEnd = findLineEnd(at)
+      const isKnownOpen = lineEnd <= openUpTo
+      const split = splitRow(bytes, at, isKnownOpen ? lineEnd : bytes.length, table)
+      if (split.kind === 'row') {
+        this.#takeRow(split.cells, split.text)
+        at = split.end
+      } else if (split.kind === 'open' && !isLast && !isKnownOpen) {
+        this.#keep(bytes.subarray(at))
+        const reparsedBytes = (at === 0 ? spentBytes : 0) + bytes.length - at
+        this.#rest = { ...this.#rest, isOpen: true, hasQuote: false, reparsedBytes }
         return
+      } else {
+        this.#takeUnquoted(bytes.toString('utf8', at, lineEnd), split.kind)
+        openUpTo = Math.max(openUpTo, split.openUpTo)
+        at = lineEnd
       }
-      if (rest !== '')
-        rest = this.#takeUnquoted(rest, 'has text after the closing quote of a field')
     }
   }
 
-  /**
-   * Takes the first line of the text as a row in which quotes are text, as in TSV that follows
-   * IANA's rules. Returns the other lines.
-   */
-  #takeUnquoted(text: string, problem: string): string {
-    const { delimiter, newline } = this.#options.table
-    const line = text.slice(0, text.indexOf(newline) + 1)
-    const cells = line.slice(0, -1).split(delimiter)
-    if (delimiter !== '\t' || cells.length !== this.#columns?.names.length) {
-      throw rejectWithAdvice(
-        `Line ${this.#line} ${problem}`,
-        'Enclose the whole field in quotes, and write each quote inside it as "".',
-      )
+  /** Returns the position of the first row that the engine has left. */
+  #packWellFormed(from: number, end: number): number {
+    const layout = this.#columns?.layout
+    for (let at = from; ; ) {
+      const rows = layout && packRows(layout, at, end, this.#line)
+      if (!rows) return at
+      this.#packer.addPacked(rows.packed, rows.count)
+      const firstCell = JSON.parse(`"${Buffer.from(rows.lastCell)}"`) as string
+      this.#lastRow = { line: rows.lastLine, firstCell }
+      this.#line = rows.line
+      at = rows.next
     }
-    this.#takeRow(cells, line)
-    return text.slice(line.length)
   }
 
-  /** `raw` is the text of the row, with its line end. */
-  #takeRow(cells: string[], raw: string): void {
-    const { delimiter, newline } = this.#options.table
+  /** Takes a line as a row in which quotes are text, as in TSV that follows IANA's rules. */
+  #takeUnquoted(line: string, fault: 'open' | 'stray quote'): void {
+    const cells = splitLine(line, this.#table)
+    if (this.#table.delimiter === '\t' && cells.length === this.#columns?.names.length)
+      return this.#takeRow(cells, line)
+    const problem =
+      fault === 'open'
+        ? 'opens a quote that is never closed'
+        : 'has text after the closing quote of a field'
+    throw rejectWithAdvice(`Line ${this.#line} ${problem}`, quotingAdvice)
+  }
+
+  /** `text` is the row as it's written, with its line end. */
+  #takeRow(cells: string[], text: string): void {
     const line = this.#line
-    this.#line += countOccurrences(raw, newline)
-    // The parser leaves the first half of a CRLF in a last cell that isn't quoted.
-    const last = cells.at(-1)!
-    if (last.endsWith('\r') && `${delimiter}${raw}`.endsWith(`${delimiter}${last}\n`))
-      cells[cells.length - 1] = last.replace(/\r{1,2}$/, '')
+    const lines = text.split(this.#table.newline).slice(0, -1)
+    this.#line += lines.length
     for (let i = 1; this.#skipsSpaces && i < cells.length; i++) cells[i] = cells[i]!.trimStart()
-    const width = cells.findLastIndex((text) => text.trim() !== '') + 1
-    if (width === 0) return
+    const width = measureWidth(cells)
+    const isFull = cells.length >= (this.#columns?.names.length ?? 0) && /[^\n\r]/.test(text)
+    if (width === 0 && !(this.#isExact && isFull)) return
     if (this.#columns === null) {
-      this.#columns = this.#readHeader(cells.slice(0, width), line)
+      this.#columns = this.#nameColumns(this.#isExact ? cells : cells.slice(0, width))
       return
     }
     const { names, keyColumn, format } = this.#columns
-    if (cells.length < names.length || width > names.length) {
-      const count = Math.min(cells.length, Math.max(width, names.length))
-      throw rejectWithAdvice(
-        `Line ${line} has ${plural(count, 'field')}, but the header on line ${this.#options.table.headerLine} has ${names.length}`,
-        count > names.length ? 'Enclose a field that contains the delimiter in quotes.' : undefined,
-      )
-    }
-    if (this.#repeatsHeader(cells, names, line)) return
+    if (cells.length < names.length || width > names.length)
+      throw this.#rejectRagged(Math.min(cells.length, Math.max(width, names.length)), line, text)
+    if (this.#skipsHeader(cells, names, line)) return
+    if (lines.length > 1 && names.length > 1) this.#doubtSwallowed(lines, line)
     this.#lastRow = { line, firstCell: cells[0]! }
     this.#packer.add({ key: cells[keyColumn] ?? null, value: format(cells) }, line)
   }
 
-  #readHeader(names: readonly string[], line: number): Columns {
-    const { keyField, createFormatter = formatStrings } = this.#options
+  #nameColumns(names: readonly string[]): Columns {
+    const { options, createFormatter = formatStrings } = this.#given
+    const { delimiter, newline, firstLine } = this.#table
     const seen = new Set<string>()
-    for (const name of names) {
-      if (seen.has(name)) {
-        const columns = name === '' ? 'without a name' : `named ${JSON.stringify(name)}`
-        throw rejectWithAdvice(
-          `The header on line ${line} has several columns ${columns}`,
-          'The first row has to give each column a name of its own.',
-        )
-      }
-      seen.add(name)
+    const twice = names.find((name) => seen.size === seen.add(name).size)
+    if (twice !== undefined) {
+      const which = twice === '' ? 'without a name' : `named ${JSON.stringify(twice)}`
+      throw rejectWithAdvice(
+        `The header on line ${firstLine} has several columns ${which}`,
+        `If that line is data, add ${describeColumns(names.length)}. If it is a header, add --skip-lines ${firstLine} as well.`,
+      )
     }
-    const keyColumn = keyField === undefined ? -1 : findColumn(names, keyField)
-    return { names, keyColumn, format: createFormatter(names) }
+    const keyColumn = options.key.kind === 'field' ? findColumn(names, options.key.name) : -1
+    const isUsual = /^[^\n\r"\\\P{ASCII}]$/u.test(delimiter) && newline === '\n'
+    const layout = isUsual && !this.#skipsSpaces ? layOutRows(names, delimiter, keyColumn) : null
+    return { names, keyColumn, format: createFormatter(names), layout }
+  }
+
+  #rejectRagged(count: number, line: number, text: string): Error {
+    const { firstLine, header, rows, delimiter } = this.#table
+    const { columns } = this.#given.options
+    const expected = this.#columns!.names.length
+    const source = columns ? '--columns has' : `the header on line ${firstLine} has`
+    const lines = [text.trimEnd(), ...rows.slice(-2).map((cells) => cells.join(delimiter))]
+    const separator = count === 1 && columns ? findSeparator(lines) : undefined
+    const [last = header] = rows.slice(-1)
+    const advice = [
+      separator !== undefined && `To split it, add ${describeDelimiter(separator)}.`,
+      last.length === count &&
+        count > 1 &&
+        line > firstLine &&
+        line - firstLine <= rows.length &&
+        `If the table starts on this line, add --skip-lines ${line - 1}${columns ? '' : `, and if it has no header, ${describeColumns(count)}`}.`,
+      count > expected && 'Enclose a field that contains the delimiter in quotes.',
+    ]
+    return rejectWithAdvice(
+      `Line ${line} has ${plural(count, 'field')}, but ${source} ${expected}`,
+      advice.filter(Boolean).join(' ') || undefined,
+    )
   }
 
   /** `cat *.csv` repeats the header, with the byte-order mark of each file. */
-  #repeatsHeader(cells: readonly string[], names: readonly string[], line: number): boolean {
+  #skipsHeader(cells: readonly string[], names: readonly string[], line: number): boolean {
     if (names.length < 2 || cells[1] !== names[1]) return false
     const first = cells[0]!.replace(/^\ufeff"(.*)"$|^\ufeff/, '$1')
     if (!names.every((name, i) => name === (i === 0 ? first : cells[i]))) return false
-    this.#options.onDoubt({
+    this.#given.onDoubt({
       kind: 'repeated header',
-      problem: `line ${line} repeats the header`,
-      advice: 'Such lines are skipped.',
-      isOnlyWarning: true,
+      problem: `line ${line} repeats the ${this.#isExact ? 'names of the columns' : 'header'}`,
+      advice: this.#isExact
+        ? 'Such lines become records. --skip-lines leaves out the lines at the top.'
+        : 'Such lines are skipped. With --columns, they become records.',
     })
-    return true
+    return !this.#isExact
+  }
+
+  /** A stray quote that another one happens to close joins lines which are rows by themselves. */
+  #doubtSwallowed(lines: readonly string[], line: number): void {
+    const { length } = this.#columns!.names
+    const isRow = (text: string) => text.split(this.#table.delimiter).length === length
+    if (!lines.every((text) => isRow(text) || text.trim() === '')) return
+    this.#given.onDoubt({
+      kind: 'swallowed rows',
+      problem: `a quoted field joins lines ${line} to ${line + lines.length - 1} into one record, but each of them looks like a whole row`,
+      advice: `If the quotes are text, e${quotingAdvice.slice(1)}`,
+    })
+  }
+}
+
+function layOutRows(names: readonly string[], delimiter: string, keyColumn: number): RowLayout {
+  const prefixes = names.flatMap((name, i) => {
+    const prefix = Buffer.from(`${i === 0 ? '{' : '",'}${JSON.stringify(name)}:"`)
+    return [new Uint8Array(Int32Array.of(prefix.length).buffer), prefix]
+  })
+  const columnCount = names.length
+  return {
+    prefixes: Buffer.concat(prefixes),
+    columnCount,
+    keyColumn,
+    delimiter: delimiter.charCodeAt(0),
   }
 }
 
@@ -252,10 +310,4 @@ function findColumn(names: readonly string[], field: string): number {
     if (column >= 0 && deeper.length === 0) return column
   }
   throw rejectWithAdvice(`The header has no column "${field}"`, suggestField(field, names))
-}
-
-function countOccurrences(text: string, character: string): number {
-  let count = 0
-  for (let at = text.indexOf(character); at >= 0; at = text.indexOf(character, at + 1)) count++
-  return count
 }

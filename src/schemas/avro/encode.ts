@@ -14,7 +14,7 @@ import { findFloatLoss, parseWholeNumber } from '../numbers.ts'
 import { parseScaled, unscaledBytes } from '../unscaled.ts'
 import { javaMapOrder } from './java-map.ts'
 import { describeMisfit } from './misfit.ts'
-import { parseReadable, readableType } from './readable.ts'
+import { describeImplausible, describeReadable, parseReadable, readableType } from './readable.ts'
 import type {
   ArrayType,
   AvroType,
@@ -54,6 +54,28 @@ export function findBranch(type: UnionType, value: JsonValue): number | undefine
   }
 }
 
+/** A number that is valid for a date or a timestamp, but was probably meant in another unit. */
+export interface ImplausibleDate {
+  /** Empty if the number is the whole value. */
+  readonly field: string
+  readonly number: string
+  readonly meaning: string
+  /** How to write such a value without any doubt. */
+  readonly form: string
+}
+
+let onImplausible: ((date: ImplausibleDate) => void) | null = null
+
+/** Reports the implausible dates that are encoded while `work` runs, whatever calls the codec. */
+export function watchDates<T>(work: () => T, report: (date: ImplausibleDate) => void): T {
+  onImplausible = report
+  try {
+    return work()
+  } finally {
+    onImplausible = null
+  }
+}
+
 // Defaults can contain defaults.
 const stepsMax = 10_000_000
 // Without names, a value may have to be tried as each type of each union around it.
@@ -67,6 +89,8 @@ class Encoder {
   readonly #root: JsonValue
   #valueCount: number | undefined
   #widestUnion = 0
+  /** The name of the record field that was entered last. */
+  #field = ''
 
   constructor(form: Form, root: JsonValue) {
     this.#form = form
@@ -137,6 +161,11 @@ class Encoder {
     if (parsed === undefined) {
       // Text such as "12,50" must not be taken for the bytes of a decimal or a UUID.
       if (typeof value === 'string') this.#fail(type, value)
+      if (onImplausible !== null && value instanceof JsonNumber) {
+        const [number, field] = [value.text, this.#field]
+        const meaning = describeImplausible(readable, Number(number))
+        if (meaning) onImplausible({ field, number, meaning, form: describeReadable(readable) })
+      }
       return false
     }
     if (typeof parsed === 'bigint') {
@@ -206,6 +235,7 @@ class Encoder {
       if (given === undefined) this.#missing(field)
       else {
         found++
+        this.#field = field.name
         this.#within(field.name, field.type, given)
       }
     }

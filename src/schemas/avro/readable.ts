@@ -125,6 +125,22 @@ function parseDecimal({ precision, scale }: Decimal, value: JsonValue): Buffer |
 
 const dayMs = 86_400_000
 
+/**
+ * The day that a number stands for, if it's unlikely to be meant. `20240115` days are in the year
+ * 57385, and seconds in a field of milliseconds are in January 1970. Zero and the year 9999 are
+ * common placeholders.
+ */
+export function describeImplausible(type: ReadableType, number: number): string | undefined {
+  const isTimestamp = type.name === 'timestamp' || type.name === 'local-timestamp'
+  if (!isTimestamp && type.name !== 'date') return undefined
+  const ms = number * (isTimestamp ? 10 ** (3 - fractionDigits[type.unit]) : dayMs)
+  const year = 1970 + ms / (365.2425 * dayMs)
+  const isTooSmall = isTimestamp && ms > 0 && ms < 60 * dayMs
+  const isTooLarge = year > 2300 && !(year >= 9999 && year < 10_000.1)
+  if (!isTooSmall && !isTooLarge) return undefined
+  return year < 10_000 ? dateText(Math.floor(ms / dayMs)) : `a day in the year ${Math.floor(year)}`
+}
+
 function dateText(days: number): string | undefined {
   return isoText(days * dayMs)?.replace(/T.*/, '')
 }

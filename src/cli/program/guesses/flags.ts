@@ -132,7 +132,12 @@ const produce: readonly Flag[] = [
   ['-f|--format %kSIGN%v\\n', '--key-separator SIGN'],
   ['-f|--format %v\\n', '--input plain'],
   ['-v|--msg|--data|--body|--payload TEXT', '--value TEXT'],
-  ['-S|--separator|--delimiter|--key-delimiter TEXT', '--key-separator TEXT'],
+  ['-S|--separator|--key-delimiter TEXT', '--key-separator TEXT'],
+  [
+    '!--delimiter TEXT',
+    '--key-separator TEXT',
+    'That is -K. --delimiter requires --input csv or tsv.',
+  ],
   ['--parse-key', '--key-separator :'],
   ['--null-value|--null|--tombstone', '--no-value'],
   ['!-H|--header HEADER:VALUE', '--header HEADER=VALUE'],

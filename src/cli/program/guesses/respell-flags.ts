@@ -112,6 +112,10 @@ function applyRow(
   const [flag = '', joined] = splitAlias(rest[0]!)
   const own = syntax.options.get(flag)
   const value = joined ?? rest[1]
+  // Whether `produce` rejects this option depends on its format, and not on the value.
+  const words = [...rest, ...result.options.map((option) => option.value ?? '')]
+  if (flag === '--delimiter' && own && words.some((word) => /^(--.*=|--)?[ct]sv$/.test(word)))
+    return false
   for (const [typed, ours, note] of rows) {
     const [names = '', forms] = typed.replace(/^!/, '').split(' ')
     if (!names.split('|').includes(flag)) continue

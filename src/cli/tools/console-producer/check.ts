@@ -1,16 +1,17 @@
 /** The second step of a producer: finds mistakes before a topic is created or a record is sent. */
 import { isException } from '../../../compat/exceptions.ts'
-import { LookAhead } from '../../../host/look-ahead.ts'
+import { heldBytesMax, LookAhead } from '../../../host/look-ahead.ts'
 import { Interrupted } from '../../run/interruptible-input.ts'
 import { suggest } from '../../run/invocation.ts'
-import { rejectInput } from './input.ts'
+import { rejectInput } from './doubts.ts'
+import { CheckedHead } from './head.ts'
 import { isEmptyTopic } from './key-layout.ts'
 import type { Job } from './open.ts'
-import { checkHead, planPartitions, type Rules } from './preflight.ts'
+import { planPartitions, RecordCheck } from './preflight.ts'
 import type { Source } from './source.ts'
 
 export interface Checked {
-  /** It starts over, whatever the checks have read. */
+  /** It still has all records, whatever the checks have read. */
   readonly source: Source
   /** Whether the input names partitions, and the topic is known to have no records yet. */
   readonly isEmpty: boolean
@@ -19,7 +20,7 @@ export interface Checked {
 }
 
 export async function check(job: Job): Promise<Checked> {
-  const { plan, invocation, producer, doubts, separator } = job
+  const { plan, invocation, producer, doubts } = job
   const { topic, partition } = plan
   const { cluster } = producer
   const { warn } = invocation.presentation
@@ -39,38 +40,48 @@ export async function check(job: Job): Promise<Checked> {
   const isEmpty =
     partition === undefined && highestPartition >= 0 && (await isEmptyTopic(cluster, topic))
   doubts.settle()
-  separator?.review(warn)
+  source.review?.()
   return { source, isEmpty, createTopic }
 }
 
 /** Parses as much of the input as can be held back. */
 async function checkSource(job: Job): Promise<{ source: Source; highestPartition: number }> {
-  const { plan, invocation, source, producer } = job
-  const { clock } = invocation.machine
-  const parts = source.makeParts()
-  if ('isLate' in parts) return { source, highestPartition: -1 }
-  let { input, head } = source
-  if (head === undefined) {
-    const ahead = new LookAhead(input, clock)
-    head = await ahead.hold({ isHasty: plan.isSync })
-    input = ahead
+  const { plan, invocation, source, producer, doubts } = job
+  const { input, cutter, parts, held } = source
+  const unchecked = { source, highestPartition: -1 }
+  if ('isLate' in parts) return unchecked
+  const createCheck = async () =>
+    new RecordCheck({
+      limits: producer.settings,
+      topic: await job.readRules(),
+      now: invocation.machine.clock.now(),
+      suggest: (words) => suggest(words, invocation),
+    })
+  if (!(input instanceof LookAhead)) {
+    if (!held?.length) return unchecked
+    const check = await createCheck()
+    for (const group of held) check.take(group.take(0, group.count))
+    return { source, highestPartition: check.highestPartition }
   }
-  const { cause } = head
-  if (cause !== undefined && !(cause instanceof Interrupted)) throw rejectInput(cause)
-  const restarted = { ...source, input, head: undefined }
+  if (!input.hasBytes) ensureReadable(await input.hold(0))
   // An empty input needs no broker.
-  if (head.chunks.length === 0) return { source: restarted, highestPartition: -1 }
-  const rules: Rules = {
-    limits: producer.settings,
-    topic: await job.readRules(),
-    now: clock.now(),
-    suggest: (words) => suggest(words, invocation),
-  }
-  // If the whole input is known, a record that is too large is reported with its size.
-  const cutter = source.makeCutter(head.isComplete ? undefined : rules.limits.maxRequestSize)
+  if (!input.hasBytes) return unchecked
+  const check = await createCheck()
+  const head = new CheckedHead(cutter, parts, (taken) => check.take(taken))
   try {
-    return { source: restarted, highestPartition: checkHead(head, cutter, parts, rules) }
+    const end = await input.handOver(plan.isSync ? 0 : heldBytesMax, (chunk) => head.push(chunk))
+    ensureReadable(end)
+    // If the whole input is known, a record that is too large is reported with its size.
+    if (end.isComplete) head.finish()
+    else cutter.ensureFits(producer.settings.maxRequestSize)
   } catch (error) {
-    throw isException(error) ? rejectInput(error, job.opened.fallback) : error
+    throw isException(error) ? doubts.reject(error) : error
   }
+  input.putBack(head.chunks)
+  const { highestPartition } = check
+  return { source: { ...source, cutter: head.cutter, held: head.groups }, highestPartition }
+}
+
+function ensureReadable({ cause }: { cause?: Error | undefined }): void {
+  if (cause !== undefined && !(cause instanceof Interrupted)) throw rejectInput(cause)
 }

@@ -160,6 +160,26 @@ export const consoleProducerDeclaration = {
       ours: true,
     },
     {
+      name: 'delimiter',
+      description:
+        'Delimiter between the columns of CSV, such as ";" or "\\t" (default: detected).',
+      argument: { type: 'String', name: 'text' },
+      ours: true,
+    },
+    {
+      name: 'columns',
+      description: 'Names of the columns, such as id,name, for CSV or TSV that has no header.',
+      argument: { type: 'String', name: 'names' },
+      ours: true,
+    },
+    {
+      name: 'skip-lines',
+      description:
+        'Skip this many lines before the header of CSV or TSV, or with --columns before the first row (default: a detected title).',
+      argument: { type: 'String', name: 'count' },
+      ours: true,
+    },
+    {
       name: 'value',
       description: 'Write one record with this value, instead of reading standard input.',
       argument: { type: 'String', name: 'text' },

@@ -1,44 +1,69 @@
 import { ToolError } from '../../../compat/tool-error.ts'
 import type { Doubt, OnDoubt } from '../../../record-input/doubt.ts'
+import { AdvisedInputError } from '../../../record-input/input-error.ts'
 import type { Invocation } from '../../run/invocation.ts'
 import { applies } from '../../run/terminal-rules.ts'
 
 /**
- * Reports evidence that the input is misread. A terminal refuses such input while nothing has been
+ * Reports evidence that the input is misread. A terminal refuses some input while nothing has been
  * sent. Otherwise it's a warning, because a script may rely on the records that it gets.
  */
 export class Doubts {
   readonly #invocation: Invocation
-  readonly #kinds = new Set<Doubt['kind']>()
-  /** Null once sending has begun. */
-  #waiting: Doubt[] | null = []
+  readonly #raised = new Map<string, Doubt>()
+  readonly #listeners = new Map<string, () => void>()
+  #isSettled = false
 
   constructor(invocation: Invocation) {
     this.#invocation = invocation
   }
 
   readonly raise: OnDoubt = (doubt) => {
-    if (this.#kinds.has(doubt.kind)) return
-    this.#kinds.add(doubt.kind)
-    if (this.#waiting === null) this.#warn(doubt)
-    else this.#waiting.push(doubt)
+    const { kind, level } = doubt
+    // Kafka's tool replaces invalid UTF-8 without a message.
+    if (kind === 'replaced bytes' && this.#invocation.presentation.isKafkaScript) return
+    // Better evidence replaces what hasn't been shown.
+    const known = this.#raised.get(kind)
+    if (known !== undefined && known.level !== 'hint' && known.level !== 'remark') return
+    this.#raised.set(kind, doubt)
+    this.#listeners.get(kind)?.()
+    if (level === undefined || (level === 'refusal' && this.#isSettled)) this.warn(doubt)
   }
 
-  has(kind: Doubt['kind']): boolean {
-    return this.#kinds.has(kind)
+  /** Calls back if there is a doubt of this kind, now or later. */
+  onFirst(kind: string, listener: () => void): void {
+    if (this.#raised.has(kind)) listener()
+    else this.#listeners.set(kind, listener)
+  }
+
+  find(kind: string): Doubt | undefined {
+    return this.#raised.get(kind)
+  }
+
+  list(level: Doubt['level']): Doubt[] {
+    return [...this.#raised.values()].filter((doubt) => doubt.level === level)
   }
 
   /** Call this before anything is created or sent. */
   settle(): void {
-    const waiting = this.#waiting ?? []
-    this.#waiting = null
-    const grave = waiting.find(({ isOnlyWarning }) => !isOnlyWarning)
-    if (grave !== undefined && applies('refuseDoubtfulInput', this.#invocation.machine))
-      throw new ToolError(`${grave.problem}. Nothing was sent.`, { hint: grave.advice })
-    for (const doubt of waiting) this.#warn(doubt)
+    this.#isSettled = true
+    const refusals = this.list('refusal')
+    const [first] = refusals
+    if (first !== undefined && applies('refuseDoubtfulInput', this.#invocation.machine))
+      throw new ToolError(`${first.problem}. Nothing was sent.`, { hint: first.advice })
+    for (const doubt of refusals) this.warn(doubt)
   }
 
-  #warn({ problem, advice }: Doubt): void {
-    this.#invocation.presentation.warn(problem, advice)
+  /** The error for input that was rejected before anything was sent. */
+  reject(error: Error): ToolError {
+    const isAdvised = error instanceof AdvisedInputError
+    return rejectInput(error, isAdvised ? error.hint : this.find('format')?.advice)
+  }
+
+  warn({ problem, advice }: Doubt): void {
+    this.#invocation.presentation.warn(problem, ...(advice === undefined ? [] : [advice]))
   }
 }
+
+export const rejectInput = ({ message }: Error, hint?: ToolError['hint']): ToolError =>
+  new ToolError(`${message.replace(/\.$/, '')}. Nothing was sent.`, { hint: hint ?? null })

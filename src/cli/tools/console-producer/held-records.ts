@@ -1,6 +1,9 @@
+import { Slabs } from '../../../base/slabs.ts'
 import { UserError } from '../../../base/user-error.ts'
 import { ToolError } from '../../../compat/tool-error.ts'
-import { packedCutter, packedParts, RecordPacker } from '../../../record-input/packed-records.ts'
+import { replayChunks } from '../../../host/look-ahead.ts'
+import { type HeldGroup, holdGroup, measureLines } from '../../../record-input/groups.ts'
+import { packedCutter } from '../../../record-input/packed-records.ts'
 import type { CutLines, Parts } from '../../../record-input/parts.ts'
 import { kafkaException } from '../../../record-input/reader.ts'
 import { Interrupted } from '../../run/interruptible-input.ts'
@@ -13,23 +16,16 @@ const heldBytesMax = 1024 ** 3
  * Parses the whole input, so that nothing is sent if a record is faulty. After a signal, the result
  * has the complete records, and ends with the same cause.
  */
-export async function holdRecords(source: Source, recordBytesMax?: number): Promise<Source> {
-  const { input } = source
-  const cutter = source.makeCutter(recordBytesMax)
-  const parts = source.makeParts() as Parts
-  const packer = new RecordPacker()
-  const held: Uint8Array[] = []
-  let size = 0
-  let lineCount = 0
+export async function holdRecords(source: Source, recordBytesMax: number): Promise<Source> {
+  const { input, cutter } = source
+  const slabs = new Slabs()
+  const held: HeldGroup[] = []
   const hold = (lines: CutLines) => {
-    const taken = parts.take(lines)
+    const bytes = measureLines(lines)
+    const taken = (source.parts as Parts).take(lines)
     if (taken.fault !== undefined) throw taken.fault
-    for (let i = 0; i < taken.slices.count; i++)
-      packer.addFrom(taken, i, lines.numbers?.[i] ?? ++lineCount)
-    const bytes = Buffer.from(packer.take().source)
-    held.push(bytes)
-    size += bytes.length
-    if (size > heldBytesMax) {
+    held.push(holdGroup(taken, lines.numbers, bytes, slabs))
+    if (slabs.size > heldBytesMax) {
       throw kafkaException(
         `The input needs more than ${heldBytesMax} bytes of memory: split it, or use --sync`,
       )
@@ -51,6 +47,7 @@ export async function holdRecords(source: Source, recordBytesMax?: number): Prom
       chunk: (bytes) =>
         attempt(() => {
           for (const lines of cutter.push(bytes)) hold(lines)
+          cutter.ensureFits(recordBytesMax)
         }),
       end: (cause) =>
         attempt(() => {
@@ -62,20 +59,7 @@ export async function holdRecords(source: Source, recordBytesMax?: number): Prom
         }),
     })
   })
-  return {
-    input: {
-      isTerminal: false,
-      start({ chunk, end }) {
-        for (const bytes of held.splice(0)) chunk(bytes)
-        end(cause)
-      },
-      pause() {},
-      resume() {},
-    },
-    head: { chunks: [...held], isComplete: cause === undefined, cause },
-    makeCutter: () => packedCutter,
-    makeParts: () => packedParts,
-  }
+  return { ...source, input: replayChunks([], cause), cutter: packedCutter, held }
 }
 
 function rejectAll(cause: UserError): ToolError {

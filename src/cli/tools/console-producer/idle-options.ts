@@ -17,7 +17,8 @@ export function warnOfIdleOptions(
   { warn, isKafkaScript }: Presentation,
 ): void {
   if (isKafkaScript) return
-  const { fixedKey, formats, input } = plan
+  const { input } = plan
+  const { fixedKey } = input
   if (fixedKey !== undefined && /^\$[.[]\S+$|^\.[a-z_][\w.]*$/i.test(fixedKey)) {
     warn(
       `every record gets the text ${fixedKey} as its key`,
@@ -29,7 +30,7 @@ export function warnOfIdleOptions(
     const type = name?.replace(/^.*\./, '').replace(/Serializer$/, '') ?? 'String'
     const format = serializerFormats.get(type)
     const needsSchema = /^Kafka(Avro|Protobuf|JsonSchema)$/.test(type)
-    if (neutralTypes.includes(type) || formats[side] !== undefined) continue
+    if (neutralTypes.includes(type) || input[`${side}Format`] !== undefined) continue
     if (needsSchema && input.hasSchema) continue
     const option = needsSchema
       ? `${side === 'key' ? '--key-schema' : '--schema'} FILE`

@@ -17,7 +17,7 @@ import { readerProperties } from './settings.ts'
 
 export interface LineReader {
   /** Absent if the options leave each line as a bare value. */
-  makeParts?(): Parts | LateParts
+  readonly lineParts?: Parts | LateParts
   /** Throws if the reader's schema registry belongs to another cluster. */
   ensurePaired?(cluster: Cluster): Promise<void>
 }
@@ -50,7 +50,7 @@ export async function prepareLineReader(invocation: Invocation): Promise<LineRea
   const properties = readerProperties(options)
   if (applies('refuseEarly', machine)) ensureMeant(properties, machine)
   const settings = readerSettings(properties)
-  return kafkas === undefined ? {} : { makeParts: () => new LineParts(settings) }
+  return kafkas === undefined ? {} : { lineParts: new LineParts(settings) }
 }
 
 async function prepareSchemaReader(
@@ -74,7 +74,7 @@ async function prepareSchemaReader(
     machine,
   })
   return {
-    makeParts: () => parts,
+    lineParts: parts,
     ensurePaired: (cluster) => ensurePaired(cluster, chosen, machine),
   }
 }

@@ -1,7 +1,9 @@
 /** The first step of a producer: opens the client and the input, and changes nothing. */
 
 import type { Producer } from '../../../client/producer.ts'
-import { KeySeparator } from '../../../record-input/key-separator.ts'
+import type { Doubt } from '../../../record-input/doubt.ts'
+import { createParser } from '../../../record-input/parser.ts'
+import type { Reading } from '../../../record-input/reading.ts'
 import { confirmNewNames } from '../../connect/new-names.ts'
 import { ensureNoTransactions, openProducer } from '../../connect/producer.ts'
 import { userOf } from '../../connect/write-refusal.ts'
@@ -11,21 +13,20 @@ import { Doubts } from './doubts.ts'
 import { Failures } from './failures.ts'
 import { listGivenValues } from './given-values.ts'
 import { warnOfIdleOptions } from './idle-options.ts'
-import { InputReader, type OpenInput } from './input.ts'
+import { InputReader } from './input.ts'
 import { prepareLineReader } from './line-reader.ts'
-import { OwnJsonWarning } from './own-json.ts'
 import { type ProducePlan, wrappingOptions } from './plan.ts'
 import { limitRecordInput, producerProperties, setsRetries, sizedBy } from './settings.ts'
-import { createSource, type Source, type SourceOptions } from './source.ts'
-import { Summary } from './summary.ts'
+import type { Source } from './source.ts'
 import { readTopicRules, type TopicRules } from './topic-rules.ts'
 
-export interface Job extends SourceOptions {
+export interface Job {
+  readonly plan: ProducePlan
+  readonly invocation: Invocation
   readonly producer: Producer
   readonly failures: Failures
   readonly doubts: Doubts
-  readonly reader: InputReader
-  readonly opened: OpenInput
+  readonly reading: Reading
   readonly source: Source
   /** Registers new schemas, and returns the source with their IDs. */
   readonly register?: (() => Promise<Source>) | undefined
@@ -42,8 +43,8 @@ export async function open(plan: ProducePlan, invocation: Invocation): Promise<J
   const findBytesMax = () => limitRecordInput(readProperties(), request)
   const given = request.origin === 'stream' ? null : listGivenValues(invocation, findBytesMax)
   const lineReader = await prepareLineReader(invocation)
-  const separator = request.key.kind === 'separator' ? new KeySeparator(request.key.text) : null
-  const reader = await InputReader.create(plan, invocation)
+  const doubts = new Doubts(invocation)
+  const reader = await InputReader.create({ plan, invocation, doubts })
   const { producer, configs } = await openProducer(
     { tool, server, options, machine },
     readProperties(),
@@ -59,28 +60,21 @@ export async function open(plan: ProducePlan, invocation: Invocation): Promise<J
   await confirmNewNames('topic', [topic], { cluster, machine })
   if (lineReader.ensurePaired === undefined) warnOfIdleOptions(plan, readProperties(), presentation)
   explainTyping(plan, invocation)
+  if (plan.readsDash) doubts.raise(doubtDash(plan))
 
   const recordBytesMax = findBytesMax()
-  const opened = await reader.open(given, recordBytesMax)
-  const { reading } = opened
-  const doubts = new Doubts(invocation)
-  await raiseDoubts(opened, { plan, separator, doubts })
-  const mayBeOwnJson = reading.format === 'records' && reading.reason === 'content'
-  const ownJson = mayBeOwnJson ? new OwnJsonWarning(topic, presentation.warn) : null
-  const summary = new Summary(plan, reading, doubts)
-  const steps = { plan, invocation, lineReader, separator, ownJson, summary, onDoubt: doubts.raise }
+  const { reading, input } = await reader.open(given, recordBytesMax)
+  const { lineParts } = lineReader
+  const setup = { reading, options: request, topic, onDoubt: doubts.raise, lineParts }
+  const job = { plan, invocation, recordBytesMax }
   const { source, register } = request.hasSchema
-    ? await (await import('./schema-source.ts')).encodeSource(
-        opened,
-        steps,
-        cluster,
-        recordBytesMax,
-      )
-    : { source: await createSource(opened, steps), register: undefined }
+    ? await (await import('./schema-source.ts')).encodeSource(input, setup, { ...job, cluster })
+    : { source: { ...(await createParser(setup)), input }, register: undefined }
 
+  const isLines =
+    reading.framing === 'lines' || (reading.framing === 'json' && reading.lineArrays === 'none')
   const countsLines =
-    ['lines', 'text', 'json lines'].includes(reading.format) &&
-    !wrappingOptions.some((name) => options.has(name))
+    isLines && reading.meaning === 'value' && !wrappingOptions.some((name) => options.has(name))
   const failures = new Failures(
     machine,
     {
@@ -93,8 +87,7 @@ export async function open(plan: ProducePlan, invocation: Invocation): Promise<J
     { isQuiet: plan.isSync },
   )
   const readRules = once(() => readTopicRules(cluster, topic))
-  const client = { producer, failures, readRules, recordBytesMax }
-  return { ...steps, ...client, doubts, reader, opened, source, register }
+  return { ...job, producer, failures, readRules, doubts, reading, source, register }
 }
 
 function explainTyping({ isTyped, input }: ProducePlan, invocation: Invocation): void {
@@ -105,21 +98,13 @@ function explainTyping({ isTyped, input }: ProducePlan, invocation: Invocation):
   machine.stderr.write(`${unit}${notation}; press Ctrl-D to finish\n`)
 }
 
-/** The doubts that are known before the input is cut. */
-async function raiseDoubts(
-  { reading, values = [] }: OpenInput,
-  { plan, separator, doubts }: Pick<Job, 'plan' | 'separator' | 'doubts'>,
-): Promise<void> {
-  if (reading.doubt !== undefined) doubts.raise(reading.doubt)
-  if (reading.format !== 'whole' || plan.input.format === 'file') return
-  const { doubtWholeFile } = await import('../../../record-input/whole-file.ts')
-  const isImplied = plan.input.origin === 'stream'
-  const hasKey = reading.key.kind === 'fixed'
-  for (const { bytes, path } of values) {
-    const doubt = doubtWholeFile(bytes!, { path, isImplied, hasKey, separator })
-    if (doubt !== null) doubts.raise(doubt)
-  }
-}
+/** A script that passes each of its values as an argument may not know that one is a dash. */
+const doubtDash = ({ input }: ProducePlan): Doubt => ({
+  ...(input.fixedKey === undefined ? { kind: 'no records', level: 'hint' } : { kind: 'dash' }),
+  problem: `"-" reads standard input${input.fixedKey === undefined ? ', which is empty' : ''}`,
+  advice:
+    'To write a dash, end the command with "-- -". To read standard input, leave the dash out.',
+})
 
 function once<T>(compute: () => T): () => T {
   let value: T | undefined

@@ -11,11 +11,10 @@ import {
 import type { ProducerSettings } from '../../../client/producer/settings.ts'
 import { orThrow } from '../../../client/result.ts'
 import { ToolError } from '../../../compat/tool-error.ts'
-import type { Head } from '../../../host/look-ahead.ts'
 import type { Suggest } from '../../../inspect/connect-options.ts'
 import { type Slices, spanWidth } from '../../../protocol/batch/spans.ts'
 import { BatchWriter } from '../../../protocol/batch/writer.ts'
-import type { CutLines, Cutter, Parts } from '../../../record-input/parts.ts'
+import type { Taken } from '../../../record-input/parts.ts'
 import { ownJsonHint } from '../../../record-input/reading.ts'
 import { isMissing } from '../../connect/missing-topics.ts'
 import type { TopicRules } from './topic-rules.ts'
@@ -25,27 +24,30 @@ const createdPartitionsMax = 1000
 
 type SizeLimits = Parameters<typeof sizeError>[1]
 
-export type Rules = {
+type Rules = {
   readonly limits: SizeLimits & Pick<ProducerSettings, 'compression' | 'compressionLevel'>
   readonly topic: TopicRules
   readonly now: number
   readonly suggest: Suggest
 }
 
-/** Returns the highest partition that the head names, or −1. Throws the head's first fault. */
-export function checkHead(
-  { chunks, isComplete }: Head,
-  cutter: Cutter,
-  parts: Parts,
-  rules: Rules,
-): number {
-  const { limits, topic, now } = rules
-  let highest = -1
-  let recordCount = 0
-  const sizeMax = Math.min(limits.maxRequestSize, limits.bufferMemory)
-  const [earliest, latest] = [now - topic.beforeMaxMs, now + topic.afterMaxMs]
-  const check = (lines: CutLines) => {
-    const { slices, partitions, fault } = parts.take(lines)
+/** Checks records against the limits of the producer and of the topic. */
+export class RecordCheck {
+  /** The highest partition that the records name, or −1. */
+  highestPartition = -1
+  readonly #rules: Rules
+  #recordCount = 0
+
+  constructor(rules: Rules) {
+    this.#rules = rules
+  }
+
+  /** Throws the first fault. */
+  take({ slices, partitions, fault }: Taken): void {
+    const [rules, recordCount] = [this.#rules, this.#recordCount]
+    const { limits, topic, now } = rules
+    const sizeMax = Math.min(limits.maxRequestSize, limits.bufferMemory)
+    const [earliest, latest] = [now - topic.beforeMaxMs, now + topic.afterMaxMs]
     const { source, headers, spans, count, timestamps } = slices
     const mayBeLarge =
       source.length + (headers?.length ?? 0) + sizeMargin > Math.min(sizeMax, topic.batchBytesMax)
@@ -66,20 +68,11 @@ export function checkHead(
         throw rejectTimestamp(recordCount + i + 1, timestamp, rules)
       }
     }
-    recordCount += count
+    this.#recordCount += count
     if (fault !== undefined) throw fault
     for (let i = 0; partitions !== null && i < count; i++)
-      highest = Math.max(highest, partitions[i]!)
+      this.highestPartition = Math.max(this.highestPartition, partitions[i]!)
   }
-  // Parsing overwrites its input.
-  const copy = Buffer.allocUnsafeSlow(chunks.reduce((max, { length }) => Math.max(max, length), 0))
-  for (const chunk of chunks) {
-    copy.set(chunk)
-    for (const lines of cutter.push(copy.subarray(0, chunk.length))) check(lines)
-  }
-  const last = isComplete ? cutter.finish() : null
-  if (last !== null) check(last)
-  return highest
 }
 
 /** The size of a batch with this record alone. The topic's limit applies after compression. */

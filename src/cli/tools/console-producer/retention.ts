@@ -1,12 +1,11 @@
 import { describeExpired } from '../../../operations/expired-records.ts'
-import { ownJsonHint } from '../../../record-input/reading.ts'
 import { type Invocation, suggest } from '../../run/invocation.ts'
-import type { OwnJsonWarning } from './own-json.ts'
+import type { Doubts } from './doubts.ts'
 
 interface Written {
   /** Infinite if the topic doesn't delete records by age, or if the user may not know. */
   readonly readRetentionMs: () => Promise<number>
-  readonly ownJson: OwnJsonWarning | null
+  readonly doubts: Doubts
   readonly topic: string
   readonly invocation: Invocation
 }
@@ -41,9 +40,9 @@ export class RetentionWarning {
   }
 
   #check(retentionMs: number): void {
-    const { topic, ownJson, invocation } = this.#written
+    const { topic, doubts, invocation } = this.#written
     // Keeping records from 1970 forever would be the wrong fix for timestamps in seconds.
-    if (ownJson?.hasWarnedOfSeconds) return
+    if (doubts.find('seconds') !== undefined) return
     const { machine, presentation } = invocation
     const expired = describeExpired(
       { topic, retentionMs, oldest: this.#oldest },
@@ -51,10 +50,11 @@ export class RetentionWarning {
     )
     if (this.#isWarned || expired === null) return
     this.#isWarned = true
+    const ownJsonHint = doubts.find('own JSON')?.advice
     presentation.warn(
       `${expired.problem}. To keep them, run:`,
       `  ${suggest(expired.command, invocation)}`,
-      ...(ownJson?.hasOwnObject ? [ownJsonHint] : []),
+      ...(ownJsonHint === undefined ? [] : [ownJsonHint]),
     )
   }
 }

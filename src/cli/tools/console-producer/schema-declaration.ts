@@ -7,6 +7,9 @@ import { consoleProducerDeclaration } from './declaration.ts'
 /** `jackdaw produce` has these, for complete records. */
 const omitted = [
   'input',
+  'delimiter',
+  'columns',
+  'skip-lines',
   'value',
   'no-value',
   'key',

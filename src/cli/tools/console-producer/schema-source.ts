@@ -5,12 +5,14 @@ import { refused, ToolError } from '../../../compat/tool-error.ts'
 import { replayChunks } from '../../../host/look-ahead.ts'
 import type { Input } from '../../../host/stdio.ts'
 import { topicNameFault } from '../../../protocol/names.ts'
+import { createParser, type ParserSetup } from '../../../record-input/parser.ts'
 import { planTargets, type Targets } from '../../../registry/client/targets.ts'
 import { findRegistryForWrites } from '../../connect/registry-owner.ts'
+import type { Invocation } from '../../run/invocation.ts'
 import { holdRecords } from './held-records.ts'
-import type { OpenInput } from './input.ts'
+import type { ProducePlan } from './plan.ts'
 import { createSchemaSteps } from './schema-steps.ts'
-import { createSource, type Source, type SourceOptions } from './source.ts'
+import type { Source } from './source.ts'
 
 export interface Encoding {
   /** If there is a `register`, these records lack their schema IDs and can only be checked. */
@@ -24,13 +26,13 @@ export interface Encoding {
  * --sync, which send each record at once.
  */
 export async function encodeSource(
-  opened: OpenInput,
-  steps: SourceOptions,
-  cluster: Cluster,
-  recordBytesMax: number,
+  given: Input,
+  setup: ParserSetup,
+  job: { plan: ProducePlan; invocation: Invocation; cluster: Cluster; recordBytesMax: number },
 ): Promise<Encoding> {
-  const { options, machine, target } = steps.invocation
-  const { topic, input: request, formats, isTyped, isSync } = steps.plan
+  const { options, machine, target } = job.invocation
+  const { cluster, recordBytesMax } = job
+  const { topic, input: request, isTyped, isSync } = job.plan
   const value = { schema: options.text('schema'), message: options.text('message') }
   const key = { schema: options.text('key-schema'), message: options.text('key-message') }
   const registry = await findRegistryForWrites(cluster, target.options, machine)
@@ -42,19 +44,21 @@ export async function encodeSource(
   if (nameFault !== null) throw new ToolError(nameFault)
   const isSingle = request.origin !== 'stream'
   const plan = await planTargets(registry, topic, { key, value }, { needsHistory: !isSingle })
-  const encode = (input: Input, targets: Targets) => {
+  const encode = async (input: Input, targets: Targets): Promise<Source> => {
     // A format replaces the schema that the topic's subject would imply.
     const choose = (side: 'key' | 'value') =>
-      formats[side] === undefined ? targets[side] : { ...targets[side], schema: undefined }
-    const schema = createSchemaSteps({ key: choose('key'), value: choose('value') })
-    return createSource({ ...opened, input }, steps, schema)
+      request[`${side}Format`] === undefined
+        ? targets[side]
+        : { ...targets[side], schema: undefined }
+    const schema = createSchemaSteps({ key: choose('key'), value: choose('value') }, setup.onDoubt)
+    return { ...(await createParser({ ...setup, schema })), input }
   }
   if ((isTyped || isSync) && !isSingle)
-    return { source: await encode(opened.input, await plan.register()) }
+    return { source: await encode(given, await plan.register()) }
   const encodeAll = async (input: Input, targets: Targets) =>
     holdRecords(await encode(input, targets), recordBytesMax)
-  if (!plan.isNew) return { source: await encodeAll(opened.input, plan.draft) }
-  const { input, replay } = recordInput(opened.input)
+  if (!plan.isNew) return { source: await encodeAll(given, plan.draft) }
+  const { input, replay } = recordInput(given)
   return {
     source: await encodeAll(input, plan.draft),
     register: async () => encodeAll(replay(), await plan.register()),

@@ -3,8 +3,11 @@ import { isUtf8 } from 'node:buffer'
 import { decodeHeaders } from '../../../protocol/batch/headers.ts'
 import { spanWidth } from '../../../protocol/batch/spans.ts'
 import { convertParts } from '../../../record-input/converted-parts.ts'
+import type { Doubt, OnDoubt } from '../../../record-input/doubt.ts'
+import { rejectEncoding } from '../../../record-input/encodings.ts'
 import { rejectRecord, rejectWithAdvice } from '../../../record-input/input-error.ts'
 import { packEach, RecordPacker } from '../../../record-input/packed-records.ts'
+import type { SchemaSteps } from '../../../record-input/parser.ts'
 import type { Taken } from '../../../record-input/parts.ts'
 import { kafkaException } from '../../../record-input/reader.ts'
 import { readPart } from '../../../record-input/stages.ts'
@@ -13,38 +16,41 @@ import type { WrittenRecord } from '../../../record-json/record-json.ts'
 import { RecordEncoder, RecordError } from '../../../registry/client/encode-record.ts'
 import type { Targets } from '../../../registry/client/targets.ts'
 import { createTypedFormatter } from '../../../registry/client/typed-cells.ts'
-import type { SchemaSteps } from './source.ts'
+import { type ImplausibleDate, watchDates } from '../../../schemas/avro/encode.ts'
 
-export function createSchemaSteps(targets: Targets): SchemaSteps {
+export function createSchemaSteps(targets: Targets, onDoubt: OnDoubt): SchemaSteps {
   const { schema, message } = targets.value
+  const encoder = new RecordEncoder(targets)
+  const packer = new RecordPacker()
+  const encode = (line: number, work: () => WrittenRecord): WrittenRecord => {
+    try {
+      return watchDates(work, (date) => onDoubt(doubtDate(line, date)))
+    } catch (error) {
+      throw rejectLine(line, error as Error)
+    }
+  }
   return {
-    makeJsonParts() {
-      const encoder = new RecordEncoder(targets)
-      return convertParts((json, line) => {
-        try {
-          if (isUtf8(json)) return encoder.encode(json.toString())
-          throw new Error('its bytes are not UTF-8; --input-encoding sets the encoding')
-        } catch (error) {
-          throw rejectLine(line, error as Error)
-        }
-      })
-    },
-    makeStage() {
-      const encoder = new RecordEncoder(targets)
-      const packer = new RecordPacker()
-      return (taken, findLine) =>
-        packEach(packer, { count: taken.slices.count, fault: taken.fault }, (i) => {
-          try {
-            packer.add(encoder.encodeBare(readRecord(taken, i)), findLine(i))
-          } catch (error) {
-            throw rejectLine(findLine(i), error as Error)
-          }
-        })
-    },
+    jsonParts: convertParts((json, line) => {
+      if (!isUtf8(json)) throw rejectEncoding(line, json)
+      return encode(line, () => encoder.encode(json.toString()))
+    }),
+    stage: (taken, lines) =>
+      packEach(packer, { count: taken.slices.count, fault: taken.fault }, (i) =>
+        packer.add(
+          encode(lines[i]!, () => encoder.encodeBare(readRecord(taken, i))),
+          lines[i]!,
+        ),
+      ),
     createFormatter:
       schema && ((names) => createTypedFormatter(names, schema.parsed.codec, message)),
   }
 }
+
+const doubtDate = (line: number, { field, number, meaning, form }: ImplausibleDate): Doubt => ({
+  kind: `date in ${field}`,
+  problem: `line ${line} has the number ${number}${field && ` in "${field}"`}, which its schema reads as ${meaning}`,
+  advice: `If that is wrong, write it as ${form}.`,
+})
 
 function readRecord({ slices, partitions }: Taken, index: number): WrittenRecord {
   const { spans, headers: bytes = slices.source, timestamps } = slices

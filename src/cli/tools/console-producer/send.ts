@@ -9,6 +9,7 @@ import { KeyLayoutWarning } from './key-layout.ts'
 import type { Job } from './open.ts'
 import { RetentionWarning } from './retention.ts'
 import type { Signals } from './signals.ts'
+import { reportSummary } from './summary.ts'
 
 /** Returns 0 only if the brokers have acknowledged every record of the whole input. */
 export async function send(
@@ -16,7 +17,7 @@ export async function send(
   { source, isEmpty }: Checked,
   signals: Signals,
 ): Promise<number> {
-  const { plan, invocation, producer, failures, ownJson } = job
+  const { plan, invocation, producer, failures, doubts } = job
   const { topic, partition } = plan
   const { warn, isKafkaScript } = invocation.presentation
   const readRetentionMs = () =>
@@ -28,19 +29,18 @@ export async function send(
       invocation,
       producer,
       failures,
-      input: source.input,
-      cutter: source.makeCutter(plan.checksInput ? job.recordBytesMax : undefined),
-      parts: source.makeParts(),
+      ...source,
+      recordBytesMax: plan.checksInput ? job.recordBytesMax : Number.POSITIVE_INFINITY,
       progress: createProgress(job, source.input.sizeBytes ?? 0),
-      retention: new RetentionWarning({ topic, readRetentionMs, ownJson, invocation }),
+      retention: new RetentionWarning({ topic, readRetentionMs, doubts, invocation }),
       keyLayout: mayNamePartitions ? new KeyLayoutWarning({ topic, isEmpty, warn }) : null,
     },
     signals.stdin,
   )
   signals.feed = feed
   const code = await feed.run()
-  job.separator?.review(warn)
-  if (!feed.hasStopped) job.summary.report(failures, invocation)
+  source.review?.()
+  if (!feed.hasStopped) reportSummary(job)
   return code
 }
 
@@ -50,12 +50,15 @@ function ignoreKafkaError(error: unknown): number {
   throw error
 }
 
-function createProgress({ plan, invocation, opened, reader }: Job, bytes: number): Progress | null {
+function createProgress(
+  { plan, invocation, reading, doubts }: Job,
+  bytes: number,
+): Progress | null {
   if (!shows('progress', invocation.machine) || plan.isTyped || plan.input.origin !== 'stream')
     return null
-  // The records of CSV are larger than its rows, so the file's size isn't their total.
-  const hasTotal = bytes > 0 && opened.reading.format !== 'csv'
+  // The records of CSV are larger than its rows, and UTF-8 differs from UTF-16 in size.
+  const hasTotal = bytes > 0 && reading.framing !== 'csv'
   const progress = new Progress(invocation.machine, hasTotal ? { bytes } : null)
-  reader.onUtf16 = () => progress.forgetTotal()
+  doubts.onFirst('UTF-16', () => progress.forgetTotal())
   return progress
 }

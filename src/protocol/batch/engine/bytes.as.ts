@@ -23,6 +23,7 @@ export function varint(at: usize, value: u64): usize {
   return at
 }
 
+@inline
 export function copy(to: usize, from: usize, size: i32): usize {
   if (size > shortMax) memory.copy(to, from, size)
   else for (let done = 0; done < size; done += 16) v128.store(to + done, v128.load(from + done))

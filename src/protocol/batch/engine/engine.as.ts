@@ -9,6 +9,7 @@ import { copy, spanBytes, varint, width, zigzag } from './bytes.as'
 
 export { checkRecords } from './check.as'
 export { scanRecords } from './json.as'
+export { packRows } from './rows.as'
 export { findOddQuotes, findUnbalancedLine } from './whole.as'
 
 const newline: u8 = 10

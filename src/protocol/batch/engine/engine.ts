@@ -98,11 +98,34 @@ export type CheckedRecords = {
   readonly haveKeys: boolean
 }
 
+/** How the rows of CSV become JSON. */
+export type RowLayout = {
+  /** For each column, an int32 size and the JSON that precedes its text. */
+  readonly prefixes: Uint8Array
+  readonly columnCount: number
+  /** −1 for records without keys. */
+  readonly keyColumn: number
+  readonly delimiter: number
+}
+
+export type PackedRows = {
+  /** Records as `RecordPacker` has them. */
+  readonly packed: Uint8Array
+  readonly count: number
+  /** The position and the line of the next row. */
+  readonly next: number
+  readonly line: number
+  /** The line of the last row, and its first cell with the escapes of JSON. */
+  readonly lastLine: number
+  readonly lastCell: Uint8Array
+}
+
 type Calls = {
   checkRecords(...places: number[]): number
   cutLines(...places: number[]): number
   findOddQuotes(...places: number[]): number
   findUnbalancedLine(...places: number[]): number
+  packRows(...places: number[]): number
   splitHeaders(...places: number[]): number
   splitLines(...places: number[]): number
   scanRecords(...places: number[]): number
@@ -229,6 +252,15 @@ class Engine {
     return { source: this.#lines, bounds: this.#bounds, count }
   }
 
+  loadSlices(slices: Slices): Slices {
+    const { source, spans, count } = slices
+    if (count > linesMax || source.length > this.#lines.length) return slices
+    this.#lines.set(source)
+    this.#lineSpans.set(spans.subarray(0, count * spanWidth))
+    const loaded = { ...slices, source: this.#lines, spans: this.#lineSpans }
+    return slices.headers === source ? { ...loaded, headers: this.#lines } : loaded
+  }
+
   recordRows(): RecordRows {
     const { buffer, byteOffset, length } = this.#lineHeaders
     return {
@@ -250,6 +282,32 @@ class Engine {
     )
     headers.length = this.#result.getInt32(0, true)
     return next
+  }
+
+  loadRows(bytes: Uint8Array): boolean {
+    if (bytes.length <= windowSize) this.#source.set(bytes)
+    return bytes.length <= windowSize
+  }
+
+  packRows(layout: RowLayout, from: number, to: number, line: number): PackedRows | null {
+    const { prefixes, columnCount, keyColumn, delimiter } = layout
+    if (prefixes.length > windowSize) return null
+    this.#headers.set(prefixes)
+    const [source, out, result] = [this.#source.byteOffset, this.#out, this.#result]
+    const next = this.#calls.packRows(
+      ...[source + from, source + to, this.#headers.byteOffset, columnCount, keyColumn, delimiter],
+      ...[line, out.byteOffset, out.byteOffset + outSize - slack, result.byteOffset],
+    )
+    if (next === source + from) return null
+    const read = (index: number) => result.getInt32(index * 4, true)
+    return {
+      packed: out.subarray(0, read(0)),
+      count: read(1),
+      next: next - source,
+      line: read(2),
+      lastLine: read(3),
+      lastCell: out.subarray(read(4), read(5)),
+    }
   }
 
   /** Copies a pattern into the memory. Returns its address and its size. */
@@ -441,6 +499,14 @@ export function loadLines(lines: Lines): Lines {
 }
 
 /**
+ * Copies records from other memory in place of the lines, unless they are too large. `writeRecords`
+ * would otherwise copy them once for each partition.
+ */
+export function loadSlices(slices: Slices): Slices {
+  return started().loadSlices(slices)
+}
+
+/**
  * The rows that `scanRecords` fills. There is one set of them, without headers at first. More rows
  * than that get memory of their own, and the caller has to fill them.
  */
@@ -462,7 +528,7 @@ export function findOddQuotes(lines: Lines, from: number): number {
   return started().findLine('findOddQuotes', lines, from)
 }
 
-/** The same for a line that starts with a brace or bracket, and doesn't end where that closes. */
+/** The same for a line that starts with a bracket, or with a brace that its end doesn't close. */
 export function findUnbalancedLine(lines: Lines, from: number): number {
   return started().findLine('findUnbalancedLine', lines, from)
 }
@@ -481,6 +547,24 @@ export function prependToLines(source: Uint8Array, bytes: Uint8Array): Uint8Arra
  */
 export function scanRecords(lines: Lines, from: number, headers: HeaderBytes): number {
   return started().scanRecords(lines, from, headers)
+}
+
+/** Copies whole lines of CSV for `packRows`, unless they are too large. */
+export function loadRows(bytes: Uint8Array): boolean {
+  return started().loadRows(bytes)
+}
+
+/**
+ * Packs the loaded rows between two positions, until one is unusual or has no room. Null if that is
+ * the first one. No other function of the engine may have been called since `loadRows`.
+ */
+export function packRows(
+  layout: RowLayout,
+  from: number,
+  to: number,
+  line: number,
+): PackedRows | null {
+  return started().packRows(layout, from, to, line)
 }
 
 /**

@@ -1,5 +1,5 @@
 /** Finds the lines that may be only a part of a JSON value or of a CSV row. */
-import { backslash, closeBrace, openBrace, quote } from './syntax.as'
+import { backslash, closeBrace, openBrace, openBracket, quote } from './syntax.as'
 
 /** A bracket becomes a brace when this bit is set. */
 const braceBit: u8 = 0x20
@@ -33,8 +33,10 @@ export function findUnbalancedLine(source: usize, bounds: usize, from: i32, coun
     let start = source + load<i32>(bound)
     const end = source + load<i32>(bound, 4)
     while (start < end && load<u8>(start) <= 0x20) start++
-    const isOpening = start < end && (load<u8>(start) | braceBit) === openBrace
-    if (isOpening && findClosing(start, end) !== end - 1) return index
+    if (start === end) continue
+    const first = load<u8>(start)
+    if (first === openBracket || (first === openBrace && findClosing(start, end) !== end - 1))
+      return index
   }
   return count
 }

@@ -4,8 +4,8 @@ import { describe, expect, test } from 'vitest'
 import { holdRecords } from '../../../../src/cli/tools/console-producer/held-records.ts'
 import { createSchemaSteps } from '../../../../src/cli/tools/console-producer/schema-steps.ts'
 import { replayChunks } from '../../../../src/host/look-ahead.ts'
+import type { Doubt } from '../../../../src/record-input/doubt.ts'
 import { JsonCutter } from '../../../../src/record-input/json-cutter.ts'
-import type { Taken } from '../../../../src/record-input/parts.ts'
 import { readPart } from '../../../../src/record-input/stages.ts'
 import { formats } from '../../../../src/schemas/formats.ts'
 
@@ -21,25 +21,28 @@ const order = {
 const parseSchema = (type: string, schema: object) =>
   formats.get(type)!.parse(JSON.stringify(schema))
 
+const doubts: Doubt[] = []
+
 /** Returns the records for the producer. */
 async function encode(text: string | Buffer, parsed = parseSchema('AVRO', order)) {
   const schema = { id: 258, guid: '', title: 'order.avsc', parsed }
+  doubts.length = 0
   const none = { versions: [], message: undefined }
-  const steps = createSchemaSteps({
-    key: { ...none, subject: 'orders-key', choice: 'implied', schema: undefined },
-    value: { ...none, subject: 'orders-value', choice: 'file', schema },
-  })
-  const held = await holdRecords({
-    input: replayChunks([Buffer.from(text as string)]),
-    makeCutter: () => new JsonCutter(),
-    makeParts: steps.makeJsonParts,
-  })
-  const groups = held.head!.chunks.flatMap((chunk) => [...held.makeCutter().push(chunk)])
-  return groups.flatMap((lines) => {
-    const { slices, partitions } = held.makeParts().take(lines) as Taken
-    return Array.from(lines.numbers!, (line, i) => ({
+  const steps = createSchemaSteps(
+    {
+      key: { ...none, subject: 'orders-key', choice: 'implied', schema: undefined },
+      value: { ...none, subject: 'orders-value', choice: 'file', schema },
+    },
+    (doubt) => doubts.push(doubt),
+  )
+  const input = replayChunks([Buffer.from(text as string)])
+  const cutter = new JsonCutter({ lineArrays: 'all', isRecords: true })
+  const { held } = await holdRecords({ input, cutter, parts: steps.jsonParts }, 1024 * 1024)
+  return held!.flatMap((group) => {
+    const { slices, partitions } = group.take(0, group.count)
+    return Array.from(group.numbers, (line, i) => ({
       line,
-      partition: partitions![i],
+      partition: partitions?.[i] ?? -1,
       key: readPart(slices, i, 'key')?.toString() ?? null,
       value: readPart(slices, i, 'value')?.toString('hex') ?? null,
     }))
@@ -128,9 +131,7 @@ test.each([
 
 test('a line that is not UTF-8 is refused instead of being changed', async () => {
   const line = Buffer.from('{"id":5,"customer":"Jörg"}', 'latin1')
-  await expect(encode(line)).rejects.toThrow(
-    'Line 1 is not a valid record: its bytes are not UTF-8',
-  )
+  await expect(encode(line)).rejects.toThrow('Line 1 is not UTF-8')
 })
 
 describe('a line that has only the members of a record', () => {
@@ -170,4 +171,24 @@ describe('a line that has only the members of a record', () => {
     const bytes = framed(...Buffer.from('{"id":1}'))
     expect(await encode('{"key":"a","value":{"id":1}}', open)).toEqual(record(bytes, 'a'))
   })
+})
+
+test.each([
+  ['date', 20240115, 'a day in the year 57385'],
+  ['timestamp-millis', 1705312800, '1970-01-20'],
+  ['timestamp-millis', 1705312800000000, 'a day in the year 56009'],
+  ['timestamp-micros', 1705312800000, '1970-01-20'],
+  ['date', 19737, undefined],
+  ['date', -20000, undefined],
+  ['date', 2932896, undefined],
+  ['timestamp-millis', 0, undefined],
+  ['timestamp-millis', 1705312800000, undefined],
+  ['timestamp-millis', '"1970-01-02T00:00:00Z"', undefined],
+  ['time-micros', 1000, undefined],
+])('a %s of %s is doubted as %s', async (logicalType, value, meaning) => {
+  const type = ['null', { type: logicalType === 'date' ? 'int' : 'long', logicalType }]
+  const schema = parseSchema('AVRO', { ...order, fields: [{ name: 'at', type }] })
+  expect(await encode(`{"at":null}\n{"at":${value}}`, schema)).toHaveLength(2)
+  const problem = `line 2 has the number ${value} in "at", which its schema reads as ${meaning}`
+  expect(doubts.map((doubt) => doubt.problem)).toEqual(meaning ? [problem] : [])
 })

@@ -134,9 +134,11 @@ describe.each<[string, string, string, string[], Advice[]]>([
     for (const [words] of advice) expect(said).toContain(words)
   })
 
-  test('is refused at a terminal, with an option for each reading', async () => {
+  // Scripts that write a file as one record are also run from terminals.
+  const isRefused = !/--file|-k /.test(line)
+  test(`${isRefused ? 'is refused' : 'gets it'} at a terminal, with an option for each reading`, async () => {
     const { code, records, said } = await run(line, input, { isWatched: true })
-    expect([code, records]).toEqual([1, []])
+    expect([code, show(records)]).toEqual(isRefused ? [1, []] : [0, inScript])
     await follow(said, input, advice)
   })
 })
@@ -234,6 +236,48 @@ test.each<[string, string, string | Buffer, string, Advice[]]>([
     ],
   ],
   ['a key field of invalid JSON', '--key-field a', '{"a":NaN}\n{"a":2}\n', 'Correct the JSON', []],
+  [
+    'CSV in Korean',
+    '--input csv',
+    Buffer.from('c0ccb8a72cb5b5bdc30ab0a1b0d42cbcadbfef0a', 'hex'),
+    'It reads as "이름,도시" with --input-encoding cp949',
+    [['cp949', '--input csv --input-encoding cp949', ['{"이름":"가게","도시":"서울"}']]],
+  ],
+  [
+    'a title with fields',
+    '--input csv',
+    'Account,7\nid,n,m\na,1,2\n',
+    'Line 2 has 3 fields',
+    [['--skip-lines 1', '--input csv --skip-lines 1', ['{"id":"a","n":"1","m":"2"}']]],
+  ],
+  [
+    'a first row with equal cells',
+    '--input csv',
+    'x,x\ny,z\n',
+    'named "x"',
+    [['--columns a,b', '--input csv --columns a,b', ['{"a":"x","b":"x"}', '{"a":"y","b":"z"}']]],
+  ],
+  [
+    'columns with an unusual delimiter',
+    '--input csv --columns a,b',
+    '1~x\n',
+    'Line 1 has 1 field, but --columns has 2',
+    [["--delimiter '~'", '--input csv --columns a,b --delimiter ~', ['{"a":"1","b":"x"}']]],
+  ],
+  [
+    'a delimiter for lines',
+    '--delimiter ,',
+    'a,1\n',
+    'use -K ,',
+    [['--input csv', '-K ,', ['a → 1']]],
+  ],
+  [
+    'columns for lines',
+    '--columns a',
+    'x\n',
+    'requires --input csv or tsv',
+    [['--input csv', '--input csv --columns a', ['{"a":"x"}']]],
+  ],
   ['compressed CSV', '--input csv', gzipSync(csv), 'gunzip', []],
   ['a spreadsheet', '--input csv', 'PK\x03\x04\x14\0', 'spreadsheet', []],
   ['a row with too many fields', '--input csv', `${csv}\nr3,a,b\n`, 'Line 6 has 3 fields', []],
@@ -275,6 +319,54 @@ test.each<[string, string, string, string[], Advice]>([
     ['{"a,b":"x,y"}'],
     ['--input csv', '--input csv', ['{"a":"x","b":"y"}']],
   ],
+  [
+    'a table without a header',
+    '--input tsv',
+    'AED\t2008-04-30\nAFA\t2008-05-01\n',
+    ['{"AED":"AFA","2008-04-30":"2008-05-01"}'],
+    [
+      'the columns are "AED", "2008-04-30"\nIf it is data, add --columns a,b',
+      '--input tsv --columns a,b',
+      ['{"a":"AED","b":"2008-04-30"}', '{"a":"AFA","b":"2008-05-01"}'],
+    ],
+  ],
+  [
+    'one column with a regular separator',
+    '--input csv',
+    'id~n\n1~a\n',
+    ['{"id~n":"1~a"}'],
+    ["--delimiter '~'", '--input csv --delimiter ~', ['{"id":"1","n":"a"}']],
+  ],
+  [
+    'a title that is longer than its table',
+    '--input csv',
+    'a\nb\nc\nd\nid,n\nx,1\n',
+    ['{"id":"x","n":"1"}'],
+    ['"id", "n"\nAdd --skip-lines 4', '--input csv --skip-lines 4', ['{"id":"x","n":"1"}']],
+  ],
+  [
+    'a header that could be a title',
+    '--input csv',
+    'from, to\nJFK,LAX\nATL,SFO\n',
+    ['{"from":"JFK","to":"LAX"}', '{"from":"ATL","to":"SFO"}'],
+    ['--skip-lines 1', '--input csv --skip-lines 1', ['{"JFK":"ATL","LAX":"SFO"}']],
+  ],
+  [
+    'a table that gives no records',
+    '--input csv',
+    'x,y\n',
+    [],
+    ['--columns', '--input csv --columns a,b', ['{"a":"x","b":"y"}']],
+  ],
+  [
+    'a log line that resembles a dump',
+    '',
+    `{"id":1}\n${keyless}`,
+    [ids[0]!, keyless],
+    ['--input values', '--input values', [ids[0]!, keyless]],
+  ],
+  ['a dash with a key', '-k a -', 'x', ['a → x'], ['"-- -"', '-k a -- -', ['a → -']]],
+  ['a dash without input', '-', '', [], ['"-- -"', '-- -', ['-']]],
   ['a setting that looks like a record', '', setting, ['theme → dark'], asValue(setting)],
   [
     'a path as the key',
@@ -346,6 +438,23 @@ test.each<[string, string, string, string[]]>([
     ['{"name":"Doe, J"}', '{"name":"Ann"}'],
   ],
   ["Excel's sep= line", '--input csv', 'sep=;\na,x;b\n1,2;3', ['{"a,x":"1,2","b":"3"}']],
+  [
+    'a tab after a quoted amount',
+    '--input csv',
+    'id,n,m\na,"1,2"\t,b\n',
+    ['{"id":"a","n":"1,2","m":"b"}'],
+  ],
+  ['a last CRLF after carriage returns', '--input csv', 'a,b\r1,2\r\n', ['{"a":"1","b":"2"}']],
+  [
+    'a stated table',
+    '--input csv --skip-lines 1 --delimiter \\t',
+    '"x\na\t b\n\t\n',
+    ['{"a":""," b":""}'],
+  ],
+  ['a column with a comma', '--input csv --columns "a,b",c', '1,2\n', ['{"a,b":"1","c":"2"}']],
+  ['a file that resembles UTF-16 with a key', '-k a', 'a\0b\0', ['a → a\0b\0']],
+  ['a line that resembles UTF-16 as bytes', '--input-encoding bytes', 'a\0b\0', ['a\0b\0']],
+  ['a line that resembles an archive', '--input plain', 'PK\x03\x04', ['PK\x03\x04']],
   ['spaces after commas', '--input csv', 'a, b\n1, 2\n', ['{"a":"1","b":"2"}']],
   ['spaces before quotes', '--input csv', 'a, b\n1, "2, 3"\n', ['{"a":"1","b":"2, 3"}']],
   ['carriage returns as line ends', '--input csv', 'a,b\r1,2\r', ['{"a":"1","b":"2"}']],
@@ -361,8 +470,8 @@ test.each<[string, string, string, string[]]>([
 })
 
 test.each([
-  ['a title', 'Orders, May 2026\n\nid,n\na,1\n', 'The header is on line 3'],
-  ['a title with empty cells', 'Orders,\nid,n\na,1\n', 'The header is on line 2'],
+  ['a title', 'Orders, May 2026\n\nid,n\na,1\n', 'the header is on line 3'],
+  ['a title with empty cells', 'Orders,\nid,n\na,1\n', 'the header is on line 2'],
   ['a repeated header', 'id,n\na,1\n\ufeffid,n\n', 'line 3 repeats the header'],
 ])('a script is told that %s was skipped', async (_, input, message) => {
   const { records, said } = await run('--input csv', input)
@@ -373,6 +482,8 @@ test.each([
   ['the header looks like data', 'a,1\nb,2\n', 'line 1 is read as the header'],
   ['a row has units', 'id,n\n,kg\na,1\nb,2\n', 'looks like units'],
   ['a row has totals', 'id,n\na,1\nTotal,1\n', 'line 3 becomes a record'],
+  ['a quoted field swallows rows', 'id,n\na,"x\nb,y\nc,27"\n', 'joins lines 2 to 4'],
+  ['all rows have the same shapes', 'Ann,Paris\nBob,Rome\nCy,New York\n', '"Ann", "Paris"'],
 ])('even a terminal only warns if %s', async (_, input, warning) => {
   const { code, said } = await run('--input csv', input, { isWatched: true })
   expect([code, said]).toEqual([0, expect.stringContaining(warning)])
@@ -390,6 +501,11 @@ test.each([
   ],
 ])('produce %s says at a terminal what it stored', async (line, input, summary) => {
   expect((await run(line, input, { isWatched: true })).said).toBe(summary)
+})
+
+test('even a terminal only warns of an archive that is split into keys and values', async () => {
+  const { code, said } = await run('-K :', gzipSync('a:1\n'), { isWatched: true })
+  expect([code, said]).toEqual([0, expect.stringContaining('gunzip')])
 })
 
 test('a terminal only warns once sending has begun', async () => {

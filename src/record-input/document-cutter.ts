@@ -1,26 +1,38 @@
+/** Cuts JSON documents byte by byte, so that an array may have any size and any layout. */
+import { isUtf8 } from 'node:buffer'
 import { windowSize } from '../protocol/batch/engine/engine.ts'
 import { isBlank, openBrace, openBracket, quote } from '../record-json/json-syntax.ts'
+import { isJson, withoutBlanks } from '../record-json/json-text.ts'
+import { rejectEncoding } from './encodings.ts'
 import { limitJsonBytes, rejectLongInput } from './limits.ts'
-import type { CutLines, Cutter } from './parts.ts'
+import type { CutLines } from './parts.ts'
 import { kafkaException } from './reader.ts'
 
 const comma = 0x2c
 const backslash = 0x5c
 const newline = 0x0a
+const carriageReturn = 0x0d
 const closeBracket = 0x5d
 const closeBrace = 0x7d
 
 const recordsMax = 4096
-/** Larger than any broker accepts. Without a limit, a missing brace would fill the memory. */
-const objectBytesMax = 256 * 1024 * 1024
+
+interface DocumentOptions {
+  /** Records are objects, and their parser checks them. Values are checked here. */
+  readonly isRecords?: boolean | undefined
+  readonly firstLine?: number
+}
+
+/** Whether the line at this position belongs to the documents. */
+type Continues = (bytes: Uint8Array, at: number) => boolean
 
 /** Splits a sequence of JSON objects and arrays into the objects and the elements of the arrays. */
-export class ValueCutter implements Cutter {
-  readonly #bytesMax: number
-  readonly #takesAnyElement: boolean
-  readonly #bounds = new Int32Array(recordsMax * 2)
-  readonly #numbers = new Int32Array(recordsMax)
-  #count = 0
+export class DocumentCutter {
+  readonly #options: DocumentOptions
+  #strings = new Set<number>()
+  #elementCount = 0
+  readonly #bounds: number[] = []
+  readonly #numbers: number[] = []
   #line: number
   /** The line of the bracket that opened the array. 0 outside an array. */
   #arrayLine = 0
@@ -34,15 +46,37 @@ export class ValueCutter implements Cutter {
   #isInRecord = false
   #isText = false
   #isEscaped = false
+  /** Whether the next byte starts a line outside of any document. */
+  #isAtLine = true
 
-  /** Unless it `takesAnyElement`, the elements of an array must be objects. */
-  constructor(
-    recordBytesMax = Number.POSITIVE_INFINITY,
-    { firstLine = 1, takesAnyElement = false } = {},
-  ) {
-    this.#takesAnyElement = takesAnyElement
-    this.#bytesMax = limitJsonBytes(recordBytesMax)
-    this.#line = firstLine
+  constructor(options: DocumentOptions = {}) {
+    this.#options = options
+    this.#line = options.firstLine ?? 1
+  }
+
+  get line(): number {
+    return this.#line
+  }
+
+  clone(): DocumentCutter {
+    const copy = new DocumentCutter({ ...this.#options, firstLine: this.#line })
+    copy.#elementCount = this.#elementCount
+    copy.#arrayLine = this.#arrayLine
+    copy.#last = this.#last
+    copy.#rest = [...this.#rest]
+    copy.#restBytes = this.#restBytes
+    copy.#recordLine = this.#recordLine
+    copy.#depth = this.#depth
+    copy.#isInRecord = this.#isInRecord
+    copy.#isText = this.#isText
+    copy.#isEscaped = this.#isEscaped
+    copy.#isAtLine = this.#isAtLine
+    return copy
+  }
+
+  ensureFits(recordBytesMax: number): void {
+    if (this.#restBytes > limitJsonBytes(recordBytesMax))
+      throw rejectLongInput(`The object that starts on line ${this.#recordLine}`)
   }
 
   finish(): null {
@@ -55,20 +89,22 @@ export class ValueCutter implements Cutter {
     return null
   }
 
-  *push(chunk: Uint8Array): Generator<CutLines> {
+  /** Returns the position of the first line that `continues` leaves out, or the chunk's end. */
+  *push(chunk: Uint8Array, continues: Continues = () => true): Generator<CutLines, number> {
     try {
-      yield* this.#records(chunk)
+      return yield* this.#records(chunk, continues)
     } catch (fault) {
       // The records before the error are valid.
-      if (this.#count > 0) yield this.#takeRecords(chunk)
+      if (this.#numbers.length > 0) yield this.#takeRecords(chunk)
       throw fault
     }
   }
 
-  *#records(chunk: Uint8Array): Generator<CutLines> {
-    let start = 0
-    for (let at = 0; at < chunk.length; ) {
+  *#records(chunk: Uint8Array, continues: Continues): Generator<CutLines, number> {
+    let [start, at] = [0, 0]
+    while (at < chunk.length) {
       if (!this.#isInRecord) {
+        if (this.#isAtLine && !continues(chunk, at)) break
         if (this.#readBetween(chunk[at]!)) start = at
         else at++
         continue
@@ -80,20 +116,25 @@ export class ValueCutter implements Cutter {
         continue
       }
       if (this.#isFull(at)) yield this.#takeRecords(chunk)
-      this.#note(start, at)
+      this.#note(chunk, start, at)
     }
-    if (this.#count > 0) yield this.#takeRecords(chunk)
-    if (this.#isInRecord) this.#keep(chunk.subarray(this.#rest.length > 0 ? 0 : start))
+    if (this.#numbers.length > 0) yield this.#takeRecords(chunk)
+    if (this.#isInRecord) {
+      this.#rest.push(new Uint8Array(chunk.subarray(start)))
+      this.#restBytes += chunk.length - start
+    }
+    return at
   }
 
   /** Reads a byte between records. Returns true if it begins a record. */
   #readBetween(byte: number): boolean {
     if (byte === newline) this.#line++
-    if (isBlank(byte)) return false
     const isInArray = this.#arrayLine > 0
+    this.#isAtLine = !isInArray && (byte === newline || byte === carriageReturn)
+    if (isBlank(byte)) return false
     const isWanted = !isInArray || this.#last !== 'record'
     const isElement =
-      this.#takesAnyElement &&
+      !this.#options.isRecords &&
       isInArray &&
       byte !== comma &&
       byte !== closeBracket &&
@@ -115,7 +156,7 @@ export class ValueCutter implements Cutter {
 
   #unexpected(byte: number, isWanted: boolean) {
     const found = byte > 0x20 && byte < 0x7f ? `"${String.fromCharCode(byte)}"` : `byte ${byte}`
-    const record = this.#takesAnyElement && this.#arrayLine > 0 ? 'a value' : 'an object'
+    const record = !this.#options.isRecords && this.#arrayLine > 0 ? 'a value' : 'an object'
     const wanted = `expected ${isWanted ? record : 'a comma between records'}`
     return kafkaException(`Line ${this.#line} is not a valid record: ${wanted}, but found ${found}`)
   }
@@ -164,44 +205,59 @@ export class ValueCutter implements Cutter {
     return at
   }
 
-  #note(start: number, end: number): void {
-    this.#bounds[this.#count * 2] = start
-    this.#bounds[this.#count * 2 + 1] = end
-    this.#numbers[this.#count++] = this.#recordLine
+  #note(source: Uint8Array, start: number, end: number): void {
+    const size = this.#options.isRecords
+      ? end - start
+      : this.#convert(Buffer.from(source.buffer, source.byteOffset + start, end - start))
+    this.#bounds.push(start, start + size)
+    this.#numbers.push(this.#recordLine)
+  }
+
+  /**
+   * Turns a piece into a value, and returns its size. A string gives its text, and indentation
+   * belongs to the array. Neither makes a piece longer, so the value overwrites it.
+   */
+  #convert(piece: Buffer): number {
+    // Latin-1 keeps every byte, and only JSON's ASCII matters here.
+    const json = piece.toString('latin1')
+    this.#elementCount++
+    if (!isJson(json)) throw kafkaException(`Line ${this.#recordLine} is not valid JSON`)
+    if (!json.startsWith('"')) {
+      const isIndented = json.startsWith('[') || (this.#arrayLine > 0 && /[\n\r]/.test(json))
+      return isIndented ? piece.write(withoutBlanks(json), 'latin1') : piece.length
+    }
+    if (!isUtf8(piece)) throw rejectEncoding(this.#recordLine, piece)
+    const text = JSON.parse(piece.toString()) as string
+    if (/\p{Surrogate}/u.test(text)) {
+      throw kafkaException(
+        `Element ${this.#elementCount} of the array has half of a surrogate pair, which UTF-8 can't store`,
+      )
+    }
+    this.#strings.add(this.#numbers.length)
+    return piece.write(text)
   }
 
   /**
    * Whether a record that ends here must go to the next lines. The parser takes so many at once.
    */
   #isFull(end: number): boolean {
-    if (this.#count === 0) return false
-    return this.#count === recordsMax || end - this.#bounds[0]! > windowSize
+    if (this.#numbers.length === 0) return false
+    return this.#numbers.length === recordsMax || end - this.#bounds[0]! > windowSize
   }
 
   #takeRecords(source: Uint8Array): CutLines {
-    const count = this.#count
-    this.#count = 0
-    return { source, bounds: this.#bounds, count, numbers: this.#numbers }
-  }
-
-  #keep(piece: Uint8Array): void {
-    this.#restBytes += piece.length
-    if (this.#restBytes > this.#bytesMax) {
-      throw rejectLongInput(`The object that starts on line ${this.#recordLine}`)
-    }
-    if (this.#restBytes > objectBytesMax) {
-      throw kafkaException(
-        `The record that starts on line ${this.#recordLine} is longer than ${objectBytesMax} bytes`,
-      )
-    }
-    this.#rest.push(new Uint8Array(piece))
+    const bounds = Int32Array.from(this.#bounds.splice(0))
+    const numbers = Int32Array.from(this.#numbers.splice(0))
+    const lines = { source, bounds, count: numbers.length, numbers, strings: this.#strings }
+    this.#strings = new Set()
+    return lines
   }
 
   #restWith(end: Uint8Array): CutLines {
     const source = Buffer.concat([...this.#rest, end])
     this.#rest = []
     this.#restBytes = 0
-    this.#note(0, source.length)
+    this.#note(source, 0, source.length)
     return this.#takeRecords(source)
   }
 }

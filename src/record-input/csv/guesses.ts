@@ -1,0 +1,133 @@
+/** Shows the guesses about a table that could lose or mangle a row, each with its option. */
+import { plural } from '../../base/format.ts'
+import { plainWord } from '../../base/shell-word.ts'
+import type { OnDoubt } from '../doubt.ts'
+import type { InputOptions } from '../options.ts'
+import { isAboveNumbers, isNumber, isSpaced, measureWidth, type Table } from './table.ts'
+
+export function doubtTable(table: Table, options: InputOptions, onDoubt: OnDoubt): void {
+  const { header, rows, firstLine, titleCount } = table
+  const { columns, skipLines, format } = options
+  if (columns !== undefined) return
+  const names = `the columns are ${listNames(header)}`
+  const skip = `--skip-lines ${firstLine - 1}`
+  const separator = header.length === 1 ? findSeparator([header[0]!, ...rows.flat()]) : undefined
+  if (separator !== undefined) {
+    const option =
+      format === 'tsv' && separator === ',' && options.delimiter === undefined
+        ? '--input csv'
+        : describeDelimiter(separator)
+    return onDoubt({
+      kind: 'delimiter',
+      problem: `the table has one column, ${listNames(header)}, but every line contains ${JSON.stringify(separator)}`,
+      advice: `Use ${option} to split it into columns.`,
+    })
+  }
+  if (hasDataAsHeader(table, skipLines !== undefined)) {
+    return onDoubt({
+      kind: 'header',
+      problem: `line ${firstLine} is read as the header, but looks like data: ${names}`,
+      advice: `If it is data, add ${firstLine > 1 ? `${skip} ` : ''}${describeColumns(header.length)}.`,
+    })
+  }
+  if (titleCount > 0) {
+    onDoubt({
+      kind: 'header',
+      problem: `the header is on line ${firstLine}, and the lines above it were skipped: ${names}`,
+      advice: `Add ${skip} to confirm that, or another number to move the header.`,
+    })
+  } else if (skipLines !== undefined) {
+    onDoubt({
+      kind: 'header',
+      level: 'remark',
+      problem: `the header is on line ${firstLine}: ${names}`,
+    })
+  } else if (
+    isSpaced(header.slice(0, measureWidth(header))) &&
+    rows.length > 0 &&
+    !rows.some(isSpaced)
+  ) {
+    onDoubt({
+      kind: 'header',
+      problem: `line ${firstLine} is read as the header, but could be a title: ${names}`,
+      advice: `Add ${skip} to confirm that, or --skip-lines ${firstLine} to skip it.`,
+    })
+  }
+  if (rows.length > 2 && isAboveNumbers(rows[0]!, rows.slice(1))) {
+    onDoubt({
+      kind: 'second header',
+      problem: 'the row below the header becomes a record, but looks like units or a second header',
+      advice: `If it is not data, add --skip-lines ${firstLine + 1} and name the columns with --columns.`,
+    })
+  }
+}
+
+const namesShownMax = 12
+const nameShownMax = 40
+
+function listNames(names: readonly string[]): string {
+  const shown = names
+    .slice(0, namesShownMax)
+    .map((name) => JSON.stringify(name.trim().slice(0, nameShownMax)))
+  return shown.join(', ') + (names.length > namesShownMax ? ', …' : '')
+}
+
+/** Such as `--columns a,b,c with the names of its 3 columns`. */
+export function describeColumns(count: number): string {
+  const example = count > 4 ? 'a,b,…' : [...'abcd'.slice(0, count)].join()
+  return `--columns ${example} with your names for its ${plural(count, 'column')}`
+}
+
+export const describeDelimiter = (text: string): string =>
+  `--delimiter ${plainWord(text.replace(/[\0-\x1f]/g, escapeControl))}`
+
+const escapeControl = (sign: string): string =>
+  sign === '\t' ? '\\t' : `\\x${Buffer.from(sign).toString('hex')}`
+
+/** A run of signs that occurs equally often in every line. */
+export function findSeparator(lines: readonly string[]): string | undefined {
+  const signs = new Set(lines[0]!.slice(0, 1024).match(/([^\p{L}\p{M}\p{N}"'()[\]\n\r])\1*/gu))
+  const count = (line: string, sign: string) => line.split(sign).length - 1
+  // These also join words and numbers, so they are the last choice, and one isn't enough.
+  const isWeak = (sign: string) => /^[ ._/-]$/.test(sign)
+  return [...signs]
+    .sort((a, b) => Number(isWeak(a)) - Number(isWeak(b)))
+    .find((sign) => {
+      const expected = count(lines[0]!, sign)
+      const isEnough = expected > (isWeak(sign) ? 1 : 0) && lines.length > 1
+      return isEnough && lines.every((line) => count(line, sign) === expected)
+    })
+}
+
+const usualName =
+  /(^|[^a-z])(id|key|name|title|type|kind|code|date|time|city|country|state|status|text|value|label|category|description|comment|email|url|user|first|last|from|to|source|target)s?($|[^a-z])/i
+
+/** `isStated`: the user has pointed at the header, so only strong evidence counts. */
+function hasDataAsHeader({ header, rows }: Table, isStated: boolean): boolean {
+  const listColumn = (column: number) =>
+    rows.map((cells) => cells[column]?.trim() ?? '').filter((text) => text !== '')
+  const cells = header.map((text, column) => ({ text: text.trim(), below: listColumn(column) }))
+  if (cells.some(({ text, below }) => isValue(text, below))) return true
+  if (isStated || rows.length < 2 || header.some((text) => usualName.test(text))) return false
+  // Among words, a header gives itself away only by looking different from some column.
+  return cells.every(({ text, below }) => below.some((other) => shape(other) === shape(text)))
+}
+
+/** Whether a cell is a number, a date, an address or a code, like those below it. */
+function isValue(text: string, below: readonly string[]): boolean {
+  const isYear = (cell: string) => /^(19|20)\d\d$/.test(cell)
+  // Years are common names for columns.
+  if (isYear(text)) return below.length > 0 && below.every(isYear)
+  if (isNumber(text)) return isNumber(below[0] ?? text)
+  if (/^[^@\s]+@[^@\s.]+\.[^@\s]+$|^https?:\/\//.test(text.slice(0, 256))) return true
+  return /\d\D*\d/.test(text.slice(0, 256)) && below.some((other) => shape(other) === shape(text))
+}
+
+/** The text with one letter or digit for each run of them, such as `Aa 9-9` for `Jan 10-12`. */
+const shape = (text: string): string =>
+  text
+    .replace(/[\p{Ll}\p{M}]+/gu, 'a')
+    .replace(/\p{Lu}+/gu, 'A')
+    .replace(/\p{Lo}+/gu, 'o')
+    .replace(/\d+/g, '9')
+    .replace(/([Aa]+)([ '-][Aa]+)+/g, '$1')

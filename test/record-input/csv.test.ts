@@ -1,0 +1,168 @@
+import { execFileSync } from 'node:child_process'
+import fc from 'fast-check'
+import Papa from 'papaparse'
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { formatStrings } from '../../src/record-input/csv/row-cutter.ts'
+import { adviseEncoding } from '../../src/record-input/encodings.ts'
+import { packedParts } from '../../src/record-input/packed-records.ts'
+import type { SchemaSteps } from '../../src/record-input/parser.ts'
+import { which } from '../support/project.ts'
+import { parse, seedFactor } from './parse.ts'
+
+const signs = [
+  ...'ab7 ,;|\t"\'\\~{é日😀\n\r\x01\x7f\xa0\u3000\ufeff',
+  '\r\n',
+  '""',
+  'sixteen bytes....',
+]
+const cell = fc.oneof(
+  fc.string({ unit: fc.constantFrom(...signs), maxLength: 5 }),
+  fc.constantFrom('', 'a', 'b', 'c', 'x', '7', 'Total'),
+)
+const sizes = fc.array(fc.integer({ min: 1, max: 300 }), { minLength: 1, maxLength: 3 })
+
+const writeTables = `
+import csv, io, json, sys
+def write(table):
+    out = io.StringIO()
+    csv.writer(out, delimiter=table['delimiter'], lineterminator=table['end'],
+               quoting=table['quoting']).writerows(table['rows'])
+    return out.getvalue()
+print(json.dumps([write(table) for table in json.loads(sys.stdin.buffer.read())]))`
+
+test.skipIf(which('python3') === null)(
+  "with the three options, a table from Python's csv comes back exactly, whatever is above it",
+  async () => {
+    const junk = fc.oneof(
+      fc.constantFrom(
+        '',
+        'sep=;',
+        '"open',
+        '{"a":1}',
+        'a,b,c',
+        'PK\x03\x04',
+        '\x1f\x8b',
+        'K\xf6ln',
+      ),
+      fc.string(),
+    )
+    const table = fc.record({
+      width: fc.integer({ min: 1, max: 3 }),
+      rows: fc.array(fc.tuple(cell, cell, cell), { minLength: 1, maxLength: 6 }),
+      delimiter: fc.constantFrom(...',;\t| ~:§a\\\x01'),
+      end: fc.constantFrom('\r\n', '\r\n', '\n', '\r'),
+      quoting: fc.constantFrom(0, 1),
+      above: fc.array(fc.tuple(junk, fc.constantFrom('\n', '\r\n')), { maxLength: 3 }),
+      hasHeader: fc.boolean(),
+      sizes,
+    })
+    const tables = fc.sample(table, { seed: 101, numRuns: 1000 * seedFactor }).map((table) => {
+      const { width, rows, hasHeader, end, quoting } = table
+      const names = ['a', 'b', 'c'].slice(0, width)
+      const data = rows.map((row) => row.slice(0, width))
+      // Some versions of Python only quote the line breaks that their own lines end with.
+      const isUnsafe = end.length === 1 && data.flat().some((text) => /[\n\r]/.test(text))
+      const written = hasHeader ? [names, ...data] : data
+      return { ...table, names, data, rows: written, quoting: isUnsafe ? 1 : quoting }
+    })
+    const input = JSON.stringify(tables)
+    const output = execFileSync('python3', ['-c', writeTables], { input, maxBuffer: 1 << 30 })
+    for (const [index, text] of (JSON.parse(output.toString()) as string[]).entries()) {
+      const { names, data, delimiter, above, hasHeader, sizes } = tables[index]!
+      const bytes = Buffer.concat([Buffer.from(above.flat().join(''), 'latin1'), Buffer.from(text)])
+      const columns = hasHeader ? undefined : names
+      const options = { format: 'csv', delimiter, columns, skipLines: above.length } as const
+      const { records, fault } = await parse(bytes, options, { sizes })
+      const rows = records.map(({ value }) => Object.entries(JSON.parse(value!)))
+      expect({ fault, rows }, JSON.stringify({ text, options })).toEqual({
+        rows: data.map((row) => row.map((text, column) => [names[column], text])),
+      })
+    }
+  },
+)
+
+/** A formatter of its own keeps every row away from the engine. */
+const withoutEngine: SchemaSteps = {
+  jsonParts: packedParts,
+  stage: (taken) => taken,
+  createFormatter: formatStrings,
+}
+
+test('the engine and Papa Parse give the same records, lines, doubts and faults', async () => {
+  const quote = (text: string) => `"${text.replaceAll('"', '""')}"`
+  const field = fc.oneof(
+    { arbitrary: cell.map(quote), weight: 10 },
+    { arbitrary: cell.map((text) => text.replace(/^"+|[,;\t\n]/g, '')), weight: 10 },
+    fc.tuple(cell, cell).map(([inside, after]) => quote(inside) + after),
+    cell,
+  )
+  const row = fc.oneof(
+    { arbitrary: fc.tuple(field, field, field), weight: 12 },
+    fc.constantFrom([], ['a', 'b', 'c'], ['"a"', '"b"', '"c"'], ['1', '2', '3', '']),
+    fc.constantFrom(['1', '2', '"x\n4', '5', '6"'], ['"Al" Y', '"', 'x']),
+  )
+  const table = fc.record({
+    rows: fc.array(fc.tuple(row, fc.constantFrom('\n', '\n', '\r\n', '\r\r\n')), { maxLength: 8 }),
+    delimiter: fc.constantFrom(',', ';', '\t', '\t'),
+    name: fc.constantFrom('a', 'b', 'c'),
+    skipLines: fc.constantFrom(undefined, 0),
+    sizes,
+  })
+  let recordCount = 0
+  const property = fc.asyncProperty(table, async ({ rows, name, sizes, ...given }) => {
+    const lines = [[['a', 'b', 'c'], '\n'] as const, ...rows]
+    const text = lines.map(([cells, end]) => cells.join(given.delimiter) + end).join('')
+    const options = { ...given, format: 'csv', key: { kind: 'field', name } } as const
+    const parsed = await parse(text, options, { sizes })
+    expect(parsed).toEqual(await parse(text, options, { schema: withoutEngine }))
+    recordCount += parsed.records.length
+  })
+  await fc.assert(property, { seed: 102, numRuns: 1500 * seedFactor })
+  expect(recordCount).toBeGreaterThan(2000)
+})
+
+/** The number of characters that Papa Parse gets, which is where quadratic time could go. */
+async function measureWork(input: string, sizes: number[], schema?: SchemaSteps) {
+  const spy = vi.spyOn(Papa, 'parse')
+  onTestFinished(() => spy.mockRestore())
+  const { records } = await parse(input, { format: 'tsv' }, { sizes, ...(schema && { schema }) })
+  const work = spy.mock.calls.reduce((sum, [text]) => sum + String(text).length, 0)
+  spy.mockClear()
+  return { count: records.length, work }
+}
+
+test.each([
+  ['quoted fields', '"a,""b"\t"c\nd"\n'],
+  ['text after a closing quote', '"Weird" text\t1\n'],
+])('the engine takes all rows with %s', async (_, row) => {
+  const { count, work } = await measureWork(`a\tb\n${row.repeat(5000)}`, [1 << 19])
+  expect(count).toBe(5000)
+  // It leaves a row that the end of a piece has cut in two.
+  expect(work).toBeLessThan(3 * row.length)
+})
+
+test.each([
+  ['text after a closing quote', '', '"Weird" text\t1\n', 5000],
+  ['quotes that are never closed', '', '"open\t1\n', 5000],
+  ['quotes that continue the row before', '', 'x"\t"y\n', 5000],
+  ['doubled quotes after a stray one', '"x\t1\n', 'a""b\t1\n', 5001],
+])('rows with %s take linear time', async (_, first, row, count) => {
+  const input = `a\tb\n${first}${row.repeat(5000)}`
+  for (const sizes of [[1 << 19], [100]]) {
+    const { work, ...result } = await measureWork(input, sizes, withoutEngine)
+    expect(result).toEqual({ count })
+    expect(work).toBeLessThan(100 * input.length)
+  }
+})
+
+test.each([
+  ['windows-1252', 'Köln;Zürich', '4bf66c6e3b5afc72696368'],
+  ['windows-1250', 'Łódź;Gdańsk', 'a3f3649f3b476461f1736b'],
+  ['windows-1251', 'Имя;Город', 'c8ecff3bc3eef0eee4'],
+  ['cp949', '이름,도시', 'c0ccb8a72cb5b5bdc3'],
+  ['shift_jis', '名前,まち', '96bc914f2c82dc82bf'],
+  ['gbk', '姓名,城市', 'd0d5c3fb2cb3c7cad0'],
+])('the advice for %s shows "%s" first', (name, text, hex) => {
+  const start = `It reads as "${text}" with --input-encoding ${name}`
+  expect(adviseEncoding(Buffer.from(`${hex}0a`, 'hex')).slice(0, start.length)).toBe(start)
+})
