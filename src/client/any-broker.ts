@@ -1,13 +1,12 @@
 /** Chooses a broker for the requests that any can answer, and makes a client's first contact. */
 import type { Address } from '../host/net.ts'
 import { RouteFailed } from '../host/routes/dial.ts'
-import { KafkaError } from '../protocol/errors.ts'
+import { isErrorIn, KafkaError } from '../protocol/errors.ts'
 import type { Connection } from '../wire/connection.ts'
 import type { Connections } from './connections.ts'
 import { firstSuccess } from './first-success.ts'
 import type { MetadataCache } from './metadata-cache.ts'
 import type { ClientSettings } from './settings.ts'
-import { noResponse } from './unavailable.ts'
 import { within } from './within.ts'
 
 /** Long enough for a nearby broker to win, so that most commands open one connection. */
@@ -65,7 +64,7 @@ export class AnyBroker {
       .toSorted((a, b) => rank(a) - rank(b))
       .map((address) => () => this.#connections.get(address, 'general'))
     const isFinal = (error: unknown) =>
-      !(error instanceof KafkaError) || !noResponse.includes(error.error)
+      !(error instanceof KafkaError) || !isErrorIn(error.error, 'noResponse')
     const opening = firstSuccess(attempts, {
       clock,
       staggerMs,

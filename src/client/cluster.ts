@@ -2,6 +2,7 @@
  * A client's view of a cluster: its brokers, the leaders of partitions, and connections to them. It
  * connects at the first request.
  */
+
 import { describeQuorum } from '../protocol/apis/describe-quorum.ts'
 import { metadata } from '../protocol/apis/metadata.ts'
 import { errorName, KafkaError } from '../protocol/errors.ts'
@@ -12,11 +13,11 @@ import { Connections, type Purpose } from './connections.ts'
 import { controllersOf } from './controllers.ts'
 import { type Leader, MetadataCache, type MetadataResponse } from './metadata-cache.ts'
 import { Outages } from './outages.ts'
-import { type Attempt, retrying } from './retry.ts'
+import { done, orThrow, type Results } from './result.ts'
+import { type Attempt, type Call, retryEach } from './retry.ts'
 import { type ClientOptions, type ClientSettings, clientSettings } from './settings.ts'
 
-/** `callName` stands in the message of a timeout, as in Kafka's admin client. */
-export type Call = { callName: string; timeoutMs?: number | undefined }
+type Use<T> = (connection: Connection, attempt: Attempt) => Promise<T>
 
 /** A leader that was deposed in a network partition doesn't return an error, so this is short. */
 const locationAgeMsMax = 10_000
@@ -70,7 +71,7 @@ export class Cluster {
     try {
       return await this.broker(id)
     } catch (cause) {
-      const isRetriable = cause instanceof KafkaError && cause.fate !== 'final'
+      const isRetriable = cause instanceof KafkaError && this.outages.shouldRetry(cause)
       if (isRetriable && wasOut && this.outages.isOut(id, mayFailOver))
         throw this.outages.explain(id)
       throw cause
@@ -145,8 +146,7 @@ export class Cluster {
     { create = false, on: connection }: { create?: boolean; on?: Connection } = {},
   ): Promise<MetadataResponse> {
     if (connection === undefined) {
-      const request = (on: Connection) => this.metadata(topics, { create, on })
-      return this.withConnection({ callName: 'metadata' }, () => this.any(), request)
+      return this.atAny({ callName: 'metadata' }, (on) => this.metadata(topics, { create, on }))
     }
     if (this.settings.viaControllers) return this.#controllerMetadata(connection)
     const response = await connection.call(metadata, {
@@ -259,17 +259,33 @@ export class Cluster {
     if (this.isStale) await this.refresh(options)
   }
 
-  /** Retries until the timeout. Errors that may come from old metadata mark it as stale. */
-  retrying<T>(
-    { callName, timeoutMs = this.settings.defaultApiTimeoutMs }: Call,
-    attempt: (attempt: Attempt) => Promise<T>,
-  ): Promise<T> {
-    return retrying(this.settings, { callName, timeoutMs }, attempt, (error) =>
-      this.noteError(error),
-    )
+  /** The ids of the brokers, in order. */
+  async listBrokers(): Promise<number[]> {
+    await this.retrying({ callName: 'metadata' }, () => this.ensureFresh())
+    return [...this.cache.brokers.keys()].sort((a, b) => a - b)
   }
 
-  /** Call this before a retry. */
+  /** `locateLeaders` with retries. */
+  knowLeaders(topics: readonly string[]): Promise<void> {
+    return this.retrying({ callName: 'metadata' }, () => this.locateLeaders(topics))
+  }
+
+  /** Repeats the attempt until it succeeds, fails for good, or the time is over. */
+  async retrying<T>(call: Call, run: (attempt: Attempt) => Promise<T>): Promise<T> {
+    const send = async (_: unknown, attempt: Attempt) => new Map([[null, done(await run(attempt))]])
+    return orThrow((await this.requestEach(call, [null], send)).get(null)!)
+  }
+
+  /** The same for a request with a result for each item. */
+  requestEach<K, V>(
+    call: Call,
+    items: Iterable<K>,
+    send: (items: readonly K[], attempt: Attempt) => Promise<Results<K, V>>,
+  ): Promise<Results<K, V>> {
+    return retryEach(this, call, items, { send })
+  }
+
+  /** Errors that may come from old metadata mark it as stale. */
   noteError(error: KafkaError): void {
     if (error.fate !== 'refresh' && error.error !== 'NOT_CONTROLLER') return
     this.#isStale = true
@@ -277,16 +293,20 @@ export class Cluster {
   }
 
   /** Finds a connection and uses it, with retries. */
-  withConnection<T>(
-    call: Call,
-    find: () => Promise<Connection>,
-    use: (connection: Connection, attempt: Attempt) => Promise<T>,
-  ): Promise<T> {
+  withConnection<T>(call: Call, find: () => Promise<Connection>, use: Use<T>): Promise<T> {
     return this.retrying(call, async (attempt) => {
       const connection = await find()
       attempt.begin()
       return use(connection, attempt)
     })
+  }
+
+  atAny<T>(call: Call, use: Use<T>): Promise<T> {
+    return this.withConnection(call, () => this.any(), use)
+  }
+
+  atController<T>(call: Call, use: Use<T>): Promise<T> {
+    return this.withConnection(call, () => this.controller(), use)
   }
 
   /** Sends one request, with retries. Does not look at the error codes of the response. */

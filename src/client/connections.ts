@@ -1,6 +1,6 @@
 /**
  * The connections of a client, one for each address and purpose. A connection opens when it is
- * first needed, and again after it broke, with back-off. With a finite `patienceMs`, the client
+ * first needed, and again after it broke, with back-off. A client that skips outages
  * also watches the health of each address, and stops waiting for a silent one if it has others.
  */
 import { type Cancel, pause } from '../host/clock.ts'
@@ -68,7 +68,7 @@ export class Connections {
     const { silentMs, wasListed } = this.findHealth(address)
     if (silentMs === null) return false
     const isFenced = wasListed && this.#findId(address) === undefined
-    return (isFenced || silenceMs + silentMs >= this.#settings.patienceMs) && this.hasWorkingAddress
+    return (isFenced || silenceMs + silentMs >= this.#settings.outageMs) && this.hasWorkingAddress
   }
 
   get hasWorkingAddress(): boolean {
@@ -217,7 +217,7 @@ export class Connections {
         net,
         clock,
         address: health.address,
-        name: this.#settings.hasJavaTimeouts ? undefined : this.#formatName(health.address),
+        name: this.#settings.imitatesKafka ? undefined : this.#formatName(health.address),
         clientId,
         requestTimeoutMs,
         isReadOnly,
@@ -243,8 +243,8 @@ export class Connections {
   }
 
   #scheduleCheck(): void {
-    const { host, patienceMs } = this.#settings
-    if (this.#cancelCheck !== null || this.#isClosed || !Number.isFinite(patienceMs)) return
+    const { host, skipsOutages } = this.#settings
+    if (this.#cancelCheck !== null || this.#isClosed || !skipsOutages) return
     this.#cancelCheck = host.clock.schedule(checkIntervalMs, () => {
       this.#cancelCheck = null
       this.#check()

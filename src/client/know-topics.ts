@@ -7,9 +7,7 @@ export async function knowTopics(
   partitions: readonly TopicPartition[],
 ): Promise<void> {
   const topics = [...new Set(partitions.map(({ topic }) => topic))]
-  await cluster.retrying({ callName: 'metadata', timeoutMs }, async (attempt) => {
-    const on = await cluster.any()
-    attempt.begin()
+  await cluster.atAny({ callName: 'metadata', timeoutMs }, async (on) => {
     await cluster.metadata(topics, { on })
   })
 }

@@ -1,11 +1,12 @@
-/** Decides when a call stops waiting for a broker or a leader, and says why. */
+/** Decides whether a call retries, does without a broker or a leader, or fails, and says why. */
+import { type ErrorClass, isErrorIn, type KafkaError } from '../protocol/errors.ts'
 import { coordinatorPartition } from '../protocol/names.ts'
 import type { Connections } from './connections.ts'
 import { silenceMs } from './health.ts'
 import type { MetadataCache } from './metadata-cache.ts'
 import type { ClientSettings } from './settings.ts'
 import { keyOf, type TopicPartition } from './topic-partition.ts'
-import { explainLeaderless, Unavailable } from './unavailable.ts'
+import { explainLeaderless, MissingPartition, Unavailable } from './unavailable.ts'
 
 export class Outages {
   readonly #settings: ClientSettings
@@ -15,6 +16,8 @@ export class Outages {
   readonly #unlistedSince = new Map<number, number>()
   /** The start of each partition's last outage that the user has heard of. */
   readonly #warned = new Map<string, number>()
+  /** When each subject of `awaitsFailover` first failed after its last success. */
+  readonly #failingSince = new WeakMap<object, number>()
   #jobs = 0
 
   constructor(settings: ClientSettings, cache: MetadataCache, connections: Connections) {
@@ -30,6 +33,30 @@ export class Outages {
   persist(): () => void {
     this.#jobs++
     return () => void this.#jobs--
+  }
+
+  /**
+   * Whether another attempt may follow. A request is retried after any error that isn't final, but
+   * an item of a response only after those in `retriable`.
+   */
+  shouldRetry(
+    error: KafkaError,
+    retriable: readonly ErrorClass[] = [],
+    { isOfItem = false } = {},
+  ): boolean {
+    if (error instanceof Unavailable || error instanceof MissingPartition) return false
+    return isErrorIn(error.error, ...retriable) || (!isOfItem && error.fate !== 'final')
+  }
+
+  /** Whether a failover may still end the errors of a subject, such as a call or a queue. */
+  awaitsFailover(subject: object): boolean {
+    const since = this.#failingSince.get(subject) ?? this.#now()
+    this.#failingSince.set(subject, since)
+    return this.#now() - since < this.#settings.failoverMs
+  }
+
+  noteSuccess(subject: object): void {
+    this.#failingSince.delete(subject)
   }
 
   /** Whether the metadata lists the broker, and nothing suggests that it's out. */
@@ -55,13 +82,13 @@ export class Outages {
     const address = this.#cache.addressOf(id)
     if (address === null) {
       if (!this.#unlistedSince.has(id)) this.#unlistedSince.set(id, this.#now())
-      return this.#hasWaitedSince(this.#unlistedSince.get(id)!)
+      return this.hasWaitedSince(this.#unlistedSince.get(id)!)
     }
     this.#unlistedSince.delete(id)
     if (mayFailOver && this.#findLongestOutageMs() < this.#settings.failoverMs) return false
     if (this.#connections.isAvoided(address)) return this.#jobs === 0
     const { failure } = this.#connections.findHealth(address)
-    if (failure === null || !this.#hasWaitedSince(failure.since)) return false
+    if (failure === null || !this.hasWaitedSince(failure.since)) return false
     // The whole cluster may be restarting, and then there is nothing to report yet.
     return this.#connections.hasWorkingAddress
   }
@@ -90,12 +117,23 @@ export class Outages {
   /** Null unless the partition has been leaderless for so long that a call should do without it. */
   findLeaderless(at: TopicPartition): Unavailable | null {
     const since = this.#cache.findPartition(at.topic, at.partition)?.leaderlessSince ?? null
-    return since !== null && this.#hasWaitedSince(since) ? explainLeaderless(this.#cache, at) : null
+    return since !== null && this.hasWaitedSince(since) ? explainLeaderless(this.#cache, at) : null
+  }
+
+  /** The same for a caller that will come back to the partition, and so needn't wait at all. */
+  findSkippable(at: TopicPartition): Unavailable | null {
+    return this.#settings.userTimeoutMs > silenceMs ? null : explainLeaderless(this.#cache, at)
+  }
+
+  /** Null while a new topic or partition may still be on its way to the brokers. */
+  findMissing(at: TopicPartition, since: number): MissingPartition | null {
+    if (this.#now() - since < this.#settings.missingTimeoutMs) return null
+    return new MissingPartition(at, this.#cache.topics.get(at.topic)?.partitions.length ?? 0)
   }
 
   /** For a client that keeps trying: names each partition once per outage. */
   warnIfLeaderless(partitions: Iterable<TopicPartition>): void {
-    if (!Number.isFinite(this.#settings.patienceMs)) return
+    if (!this.#settings.skipsOutages) return
     for (const at of partitions) {
       const since = this.#cache.findPartition(at.topic, at.partition)?.leaderlessSince ?? null
       if (since === null || this.#now() - since < silenceMs) continue
@@ -106,8 +144,8 @@ export class Outages {
     }
   }
 
-  #hasWaitedSince(since: number): boolean {
-    return this.#jobs === 0 && this.#now() - since >= this.#settings.patienceMs
+  hasWaitedSince(since: number): boolean {
+    return this.#jobs === 0 && this.#now() - since >= this.#settings.outageMs
   }
 
   #now(): number {

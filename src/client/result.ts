@@ -3,6 +3,8 @@ import { code, errorName, KafkaError } from '../protocol/errors.ts'
 /** The result for one of several items of a request. */
 export type Result<T> = { ok: true; value: T } | { ok: false; error: KafkaError }
 
+export type Results<K, V> = Map<K, Result<V>>
+
 export const done = <T>(value: T): Result<T> => ({ ok: true, value })
 
 export const failed = (error: KafkaError): { ok: false; error: KafkaError } => ({

@@ -1,11 +1,28 @@
+/**
+ * The retry loop of all calls. A call has items, which may belong to different brokers. Each
+ * broker's items are retried by themselves, so that none waits for another broker.
+ */
+import { groupBy } from '../base/group-by.ts'
 import { pause } from '../host/clock.ts'
 import { describeError } from '../protocol/describe-error.ts'
-import { KafkaError } from '../protocol/errors.ts'
+import { type ErrorClass, isErrorIn, KafkaError } from '../protocol/errors.ts'
 import { LostWrite } from '../wire/lost-write.ts'
 import { retryWaitMs } from './backoff.ts'
+import type { Outages } from './outages.ts'
+import { failed, type Result, type Results } from './result.ts'
 import type { ClientSettings } from './settings.ts'
-import { Unavailable } from './unavailable.ts'
+import { NotYet } from './unavailable.ts'
 import { within } from './within.ts'
+
+export type Call = {
+  /** The name of the call in a timeout of Kafka's admin client. */
+  readonly callName: string
+  readonly timeoutMs?: number | undefined
+  /** Overrides the client's `retries`. */
+  readonly retries?: number
+  /** See `Outages.shouldRetry`. */
+  readonly retriable?: readonly ErrorClass[]
+}
 
 export type Attempt = {
   /** The time that is left for the whole call. */
@@ -15,27 +32,137 @@ export type Attempt = {
    * timed out in the meantime: a request that the caller believes to have failed must not be sent.
    */
   begin(): void
-  /** See `CallTimer.qualify`. */
-  qualify(error: KafkaError): KafkaError
 }
 
-/** `error` is null if the time ran out. */
-export type Outcome<T> = { readonly value: T } | { readonly error: KafkaError | null }
+export interface Steps<K, V> {
+  /** Finds each item's broker, from the cache unless `isRetry`. Without it, `send` chooses one. */
+  locate?(items: readonly K[], attempt: Attempt, isRetry: boolean): Promise<Results<K, number>>
+  send(items: readonly K[], attempt: Attempt, brokerId: number | null): Promise<Results<K, V>>
+  /** Receives each result as soon as it's final. */
+  readonly onResult?: ((item: K, result: Result<V>) => void) | undefined
+  /** The APIs of the two steps, if Kafka's admin client names them in a timeout. */
+  readonly apis?: { readonly locate: string; readonly send: string }
+  /** Says why an item had no broker when the time ran out. */
+  explain?(item: K, options: ErrorOptions & { javaText?: string }): KafkaError | null
+}
+
+interface Client {
+  readonly settings: ClientSettings
+  readonly outages: Outages
+  noteError(error: KafkaError): void
+}
+
+/** Items that travel together. `brokerId` is null until they've been located. */
+type Shard<K> = { items: readonly K[]; tries: number; brokerId: number | null }
+
+/** Null if the time ran out. */
+type Outcome<T> = T | KafkaError | null
+
+/**
+ * Never throws a KafkaError: an error of a whole request becomes the result of its items. The
+ * results are in the order of the items.
+ */
+export async function retryEach<K, V>(
+  client: Client,
+  call: Call,
+  items: Iterable<K>,
+  steps: Steps<K, V>,
+): Promise<Results<K, V>> {
+  const { settings, outages } = client
+  const timer = new CallTimer(settings, call)
+  const all = [...new Set(items)]
+  const results: Results<K, V> = new Map()
+  /** They explain a timeout better than an attempt that the deadline has interrupted. */
+  const lastErrors = new Map<K, KafkaError>()
+
+  function settle(item: K, received: Result<V>): void {
+    const result = received.ok ? received : failed(timer.qualify(received.error))
+    results.set(item, result)
+    steps.onResult?.(item, result)
+  }
+
+  async function start(shard: Shard<K>): Promise<void> {
+    const { locate } = steps
+    if (locate === undefined) return send(shard)
+    const found = await timer.attempt((attempt) => locate(shard.items, attempt, shard.tries > 1))
+    if (!(found instanceof Map)) return handle(shard, found)
+    const byBroker = groupBy(shard.items, (item) => {
+      const result = found.get(item)
+      return result?.ok ? result.value : null
+    })
+    await Promise.all(
+      [...byBroker].map(([brokerId, items]) =>
+        brokerId === null
+          ? handle({ ...shard, items }, found as Results<K, never>)
+          : send({ ...shard, items, brokerId }),
+      ),
+    )
+  }
+
+  async function send(shard: Shard<K>): Promise<void> {
+    const { items, brokerId } = shard
+    return handle(shard, await timer.attempt((attempt) => steps.send(items, attempt, brokerId)))
+  }
+
+  async function handle(shard: Shard<K>, outcome: Outcome<Results<K, V>>): Promise<void> {
+    if (outcome === null) return timeOut(shard, null)
+    const isOfItem = outcome instanceof Map
+    const left: K[] = []
+    for (const item of shard.items) {
+      const result = isOfItem ? (outcome.get(item) ?? createMissingResult()) : failed(outcome)
+      if (!result.ok && outages.shouldRetry(result.error, call.retriable, { isOfItem })) {
+        lastErrors.set(item, result.error)
+        left.push(item)
+      } else settle(item, result)
+    }
+    if (left.length === 0) return
+    const error = lastErrors.get(left.at(-1)!)!
+    client.noteError(error)
+    if (!(await timer.backOff(shard.tries))) return timeOut({ ...shard, items: left }, error)
+    return start({ items: left, tries: shard.tries + 1, brokerId: null })
+  }
+
+  function timeOut({ items, tries, brokerId }: Shard<K>, error: KafkaError | null): void {
+    const cause = error ?? lastErrors.get(items[0]!) ?? null
+    const api = steps.apis?.[brokerId === null ? 'locate' : 'send']
+    const timeout = timer.createTimeout(call.callName + (api ? `(api=${api})` : ''), tries, cause)
+    const options = {
+      ...(cause !== null && { cause }),
+      ...(settings.imitatesKafka && { javaText: timeout.message }),
+    }
+    const isUnanswered =
+      error === null || (isErrorIn(error.error, 'noResponse') && !(error instanceof NotYet))
+    const isOut = brokerId !== null && isUnanswered && !settings.imitatesKafka
+    const fallback = isOut ? outages.explain(brokerId, options) : timeout
+    for (const item of items) settle(item, failed(steps.explain?.(item, options) ?? fallback))
+  }
+
+  if (all.length > 0) await start({ items: all, tries: 1, brokerId: null })
+  return new Map(all.map((item) => [item, results.get(item)!]))
+}
+
+const createMissingResult = () =>
+  failed(
+    new KafkaError('UNKNOWN_SERVER_ERROR', 'The server response did not contain a result for it.'),
+  )
 
 /** The deadline of one call, which all its attempts share. */
-export class CallTimer {
+class CallTimer {
   readonly #settings: ClientSettings
   readonly #timeoutMs: number
+  readonly #retries: number
   readonly #deadline: number
   /** The same on the wall clock, for Kafka's message. */
   readonly #deadlineMs: number
   #isConnected = false
   #hasLostWrite = false
 
-  constructor(settings: ClientSettings, timeoutMs: number) {
+  constructor(settings: ClientSettings, call: Call) {
+    const { timeoutMs = settings.defaultApiTimeoutMs, retries = settings.retries } = call
     const { clock } = settings.host
     this.#settings = settings
     this.#timeoutMs = timeoutMs
+    this.#retries = retries
     this.#deadline = clock.monotonic() + timeoutMs
     this.#deadlineMs = clock.now() + timeoutMs
   }
@@ -45,17 +172,16 @@ export class CallTimer {
     const { clock } = this.#settings.host
     const leftMs = this.#deadline - clock.monotonic()
     let isOver = false
-    const qualify = (error: KafkaError) => this.qualify(error)
     const begin = () => {
       if (isOver) throw new KafkaError('REQUEST_TIMED_OUT', 'the call has timed out')
       this.#isConnected = true
     }
     try {
-      const outcome = await within(clock, leftMs, run({ leftMs, begin, qualify }))
-      return outcome.ended ? { value: outcome.value } : { error: null }
+      const outcome = await within(clock, leftMs, run({ leftMs, begin }))
+      return outcome.ended ? outcome.value : null
     } catch (error) {
       this.#hasLostWrite ||= error instanceof LostWrite
-      if (error instanceof KafkaError) return { error }
+      if (error instanceof KafkaError) return error
       throw error
     } finally {
       isOver = true
@@ -64,58 +190,29 @@ export class CallTimer {
 
   /** A retry can fail because the first attempt has succeeded, as with "already exists". */
   qualify(cause: KafkaError): KafkaError {
-    if (!this.#hasLostWrite || this.#settings.hasJavaTimeouts) return cause
+    if (!this.#hasLostWrite || this.#settings.imitatesKafka) return cause
     const text = `${describeError(cause).replace(/\.$/, '')}; an earlier attempt lost its response, and may have taken effect`
     return new KafkaError(cause.error, text, { cause })
   }
 
   /** Waits after this number of attempts. Returns false at once if no other may follow. */
   async backOff(tries: number): Promise<boolean> {
-    const { host, retries } = this.#settings
+    const { host } = this.#settings
     const waitMs = retryWaitMs(this.#settings, tries - 1)
-    if (tries > retries || host.clock.monotonic() + waitMs >= this.#deadline) return false
+    if (tries > this.#retries || host.clock.monotonic() + waitMs >= this.#deadline) return false
     await pause(host.clock, waitMs)
     return true
   }
 
   /** `cause` is the error of the last attempt. */
   createTimeout(callName: string, tries: number, cause: KafkaError | null): KafkaError {
-    const { host, hasJavaTimeouts, retryBackoffMs } = this.#settings
+    const { host, imitatesKafka, retryBackoffMs } = this.#settings
     const now = host.clock.now()
     const javaText = this.#isConnected
       ? `Call(callName=${callName}, deadlineMs=${this.#deadlineMs}, tries=${tries}, nextAllowedTryMs=${now + retryBackoffMs}) timed out at ${now} after ${tries} attempt(s)`
       : `Timed out waiting for a node assignment. Call: ${callName}`
     const sentence = `the cluster didn't answer within ${this.#timeoutMs} ms`
     const options = cause === null ? {} : { cause }
-    return new KafkaError('REQUEST_TIMED_OUT', hasJavaTimeouts ? javaText : sentence, options)
-  }
-}
-
-export const endsCall = (error: KafkaError): boolean =>
-  error.fate === 'final' || error instanceof Unavailable
-
-/**
- * Repeats `attempt` until it succeeds, throws an error that no retry can solve, or the time is
- * over. `onError` runs between two attempts.
- */
-export async function retrying<T>(
-  settings: ClientSettings,
-  { callName, timeoutMs }: { callName: string; timeoutMs: number },
-  attempt: (attempt: Attempt) => Promise<T>,
-  onError: (error: KafkaError) => void = () => {},
-): Promise<T> {
-  const timer = new CallTimer(settings, timeoutMs)
-  // It explains a timeout better than an attempt that the deadline has interrupted.
-  let lastError: KafkaError | null = null
-  for (let tries = 1; ; tries++) {
-    const outcome = await timer.attempt(attempt)
-    if ('value' in outcome) return outcome.value
-    const { error } = outcome
-    if (error !== null && endsCall(error)) throw timer.qualify(error)
-    if (error !== null) onError(error)
-    lastError = error ?? lastError
-    if (error === null || !(await timer.backOff(tries))) {
-      throw timer.qualify(timer.createTimeout(callName, tries, lastError))
-    }
+    return new KafkaError('REQUEST_TIMED_OUT', imitatesKafka ? javaText : sentence, options)
   }
 }

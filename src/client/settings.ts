@@ -2,6 +2,7 @@ import { type Clock, systemClock } from '../host/clock.ts'
 import { type Address, type Net, systemNet } from '../host/net.ts'
 import { type Random, systemRandom } from '../host/random.ts'
 import type { ConnectionOptions } from '../wire/connection.ts'
+import { type Caller, choosePolicy, type Policy } from './policy.ts'
 
 /** A client's access to the machine. Tests replace it. */
 export type ClientHost = { net: Net; clock: Clock; random: Random }
@@ -9,7 +10,7 @@ export type ClientHost = { net: Net; clock: Clock; random: Random }
 export const systemHost: ClientHost = { net: systemNet, clock: systemClock, random: systemRandom }
 
 /** The settings that all clients share. Names and defaults are those of Kafka's configurations. */
-export type ClientSettings = {
+type GivenSettings = {
   bootstrap: readonly Address[]
   clientId: string
   /** The bootstrap addresses are those of controllers (KIP-919). */
@@ -37,26 +38,19 @@ export type ClientSettings = {
   firstContactTimeoutMs: number
   /** How long to look for missing topics and partitions. By default as long as each call lasts. */
   missingTimeoutMs: number
-  /**
-   * How long a broker may be out, or a partition leaderless, before a call does without it. By
-   * default as long as each call lasts, and then the client doesn't probe brokers either.
-   */
-  patienceMs: number
-  /**
-   * How long a broker that is out is waited for if another could take over. Kafka notices a dead
-   * broker after 9 s with KRaft and after 18 s with ZooKeeper.
-   */
-  failoverMs: number
-  /** Whether a timeout has the message of Kafka's admin client instead of a sentence. */
-  hasJavaTimeouts: boolean
+  caller: Caller
+  /** The longest timeout that the user has set, or 0. No outage ends a call sooner. */
+  userTimeoutMs: number
   /** Called with problems that the client retries, such as a broker that cannot be reached. */
   warn: (message: string, cause?: unknown, address?: Address) => void
   authenticate?: ConnectionOptions['authenticate']
 }
 
-export type ClientOptions = Pick<ClientSettings, 'bootstrap'> & Partial<ClientSettings>
+export type ClientSettings = GivenSettings & Policy
+export type ClientOptions = Pick<GivenSettings, 'bootstrap'> & Partial<GivenSettings>
 
 export function clientSettings(options: ClientOptions): ClientSettings {
+  const { caller = 'service', userTimeoutMs = 0 } = options
   return {
     clientId: 'jackdaw',
     viaControllers: false,
@@ -73,11 +67,11 @@ export function clientSettings(options: ClientOptions): ClientSettings {
     metadataMaxAgeMs: 300_000,
     firstContactTimeoutMs: Number.POSITIVE_INFINITY,
     missingTimeoutMs: Number.POSITIVE_INFINITY,
-    patienceMs: Number.POSITIVE_INFINITY,
-    failoverMs: 20_000,
-    hasJavaTimeouts: false,
+    caller,
+    userTimeoutMs,
     warn: () => {},
     ...options,
+    ...choosePolicy(caller, userTimeoutMs),
     isReadOnly: options.isReadOnly === true || options.readOnlyProfile !== undefined,
   }
 }

@@ -14,7 +14,6 @@ import {
   responsesByPartition,
 } from './consumer/fetch-request.ts'
 import { errorOf } from './result.ts'
-import { endsCall } from './retry.ts'
 import { partitionKey } from './topic-partition.ts'
 
 export type Wanted = {
@@ -172,7 +171,7 @@ export class TopicReader {
   /** Refreshes the leaders after a back-off. */
   async #recover(errors: readonly KafkaError[]): Promise<void> {
     const { host, retryBackoffMs, defaultApiTimeoutMs } = this.#cluster.settings
-    const final = errors.find(endsCall)
+    const final = errors.find((error) => !this.#cluster.outages.shouldRetry(error))
     if (final !== undefined) throw final
     const now = host.clock.monotonic()
     this.#failingSince ??= now

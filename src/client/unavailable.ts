@@ -1,10 +1,7 @@
 /** Why a cluster has no answer for a partition, a group or a broker. */
-import { type ErrorName, KafkaError } from '../protocol/errors.ts'
+import { isErrorIn, KafkaError } from '../protocol/errors.ts'
 import type { MetadataCache } from './metadata-cache.ts'
 import type { TopicPartition } from './topic-partition.ts'
-
-/** A broker that accepts the connection but doesn't respond causes the timeout. */
-export const noResponse: readonly ErrorName[] = ['NETWORK_EXCEPTION', 'REQUEST_TIMED_OUT']
 
 /** A call has stopped waiting. It isn't retried, but a later call may succeed. */
 export class Unavailable extends KafkaError {
@@ -21,6 +18,25 @@ export class Unavailable extends KafkaError {
     super('REQUEST_TIMED_OUT', message, options)
     this.reason = reason
     this.brokers = brokers
+  }
+}
+
+/** A call has stopped waiting for a topic or a partition to appear. */
+export class MissingPartition extends KafkaError {
+  /** `count` is the number of partitions that the topic has. */
+  constructor({ topic, partition }: TopicPartition, count: number) {
+    const text =
+      count === 0
+        ? `there is no topic ${topic}`
+        : `${topic} has no partition ${partition}, only 0 to ${count - 1}`
+    super('UNKNOWN_TOPIC_OR_PARTITION', text)
+  }
+}
+
+/** A broker has answered, but it's behind. An attempt throws this to be repeated. */
+export class NotYet extends KafkaError {
+  constructor(message: string) {
+    super('REQUEST_TIMED_OUT', message)
   }
 }
 
@@ -43,10 +59,10 @@ export function toGap(error: KafkaError): Gap {
 }
 
 function classify({ error }: KafkaError): Gap['reason'] {
-  if (error.endsWith('AUTHORIZATION_FAILED')) return 'denied'
+  if (isErrorIn(error, 'denied')) return 'denied'
   if (error === 'UNSUPPORTED_VERSION') return 'unsupported'
   if (error === 'LEADER_NOT_AVAILABLE' || error === 'COORDINATOR_NOT_AVAILABLE') return 'leaderless'
-  return error === 'NETWORK_EXCEPTION' || error === 'REQUEST_TIMED_OUT' ? 'unreachable' : 'failed'
+  return isErrorIn(error, 'noResponse') ? 'unreachable' : 'failed'
 }
 
 /** Null unless the cached metadata has the partition without a leader. */

@@ -1,10 +1,11 @@
 /** Writes records and waits for the result, for callers that don't stream. */
+
 import type { Header } from '../protocol/batch/headers.ts'
-import { missingPartition } from './admin/at-leaders.ts'
 import type { Cluster } from './cluster.ts'
 import type { Delivery, DeliveryFailure, ProducerOptions } from './producer/settings.ts'
 import { Producer } from './producer.ts'
 import type { ClientOptions } from './settings.ts'
+import { MissingPartition } from './unavailable.ts'
 
 export type OutgoingRecord = {
   /** By default, the partitioner chooses. */
@@ -83,7 +84,7 @@ export class RecordWriter {
       for (const partition of partitions) {
         const count = target.partitionCount
         const exists = Number.isInteger(partition) && partition >= 0 && partition < count
-        if (!exists) throw missingPartition({ topic, partition }, count)
+        if (!exists) throw new MissingPartition({ topic, partition }, count)
       }
       for (const { key, value, headers, partition, timestamp } of records) {
         const hasRoom = target.append(timestamp ?? clock.now(), key, value, headers, partition)

@@ -1,7 +1,9 @@
 /** The part of the brokers' client timeline that belongs to the service in one run. */
+
 import { groupBy } from '../base/group-by.ts'
 import { type BrokerTimeline, describeTimelines } from '../client/admin/timeline.ts'
 import type { Cluster } from '../client/cluster.ts'
+import { isErrorIn } from '../protocol/errors.ts'
 import { schemaTopicName } from '../protocol/names.ts'
 import { partitionName, type Recording, type Sent } from './judge/recording.ts'
 import type { DrillEvent } from './report.ts'
@@ -20,7 +22,7 @@ export interface ReadBack {
 }
 
 /** Responses that every client gets in normal operation. */
-const routineErrors = /^(NONE|UNSUPPORTED_VERSION|GROUP_ID_NOT_FOUND)$/
+const isRoutine = (error: string) => error === 'NONE' || isErrorIn(error, 'discovery')
 
 /** `hasPassed`: the committed offset is beyond the record concerned. */
 type StepEvent = Omit<TimedEvent, 'isKey'> & { isKey: boolean; readonly hasPassed?: boolean }
@@ -112,7 +114,7 @@ export class ServiceTimeline {
     const clientIds = new Set(this.connections.map(({ clientId }) => clientId))
     return [...this.#timelines.values()]
       .flatMap(({ refusals }) => refusals)
-      .filter(({ clientId, error }) => clientIds.has(clientId) && !routineErrors.test(error))
+      .filter(({ clientId, error }) => clientIds.has(clientId) && !isRoutine(error))
   }
 
   /** Whether a member or a transactional ID is known, and has no connection left. */

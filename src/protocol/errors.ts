@@ -41,6 +41,54 @@ const fates: { readonly [name in ErrorName]?: Fate } = {
   SHARE_SESSION_LIMIT_REACHED: 'retry',
 }
 
+const coordinatorMove = ['COORDINATOR_NOT_AVAILABLE', 'NOT_COORDINATOR'] as const
+
+/** Errors that call for the same reaction. An error can be in several classes. */
+const errorClasses = {
+  denied: [
+    'TOPIC_AUTHORIZATION_FAILED',
+    'GROUP_AUTHORIZATION_FAILED',
+    'CLUSTER_AUTHORIZATION_FAILED',
+    'TRANSACTIONAL_ID_AUTHORIZATION_FAILED',
+    'DELEGATION_TOKEN_AUTHORIZATION_FAILED',
+  ],
+  /** A broker that accepts the connection but doesn't respond causes the timeout. */
+  noResponse: ['NETWORK_EXCEPTION', 'REQUEST_TIMED_OUT'],
+  /** Another broker may be the coordinator. */
+  coordinatorMove,
+  coordinatorChange: [...coordinatorMove, 'COORDINATOR_LOAD_IN_PROGRESS'],
+  /** Kafka's tools don't retry THROTTLING_QUOTA_EXCEEDED either, which can last for minutes. */
+  controllerChange: ['NOT_CONTROLLER'],
+  leaderChange: [
+    'LEADER_NOT_AVAILABLE',
+    'NOT_LEADER_OR_FOLLOWER',
+    'FENCED_LEADER_EPOCH',
+    'UNKNOWN_LEADER_EPOCH',
+    'OFFSET_NOT_AVAILABLE',
+  ],
+  replicaOffline: ['REPLICA_NOT_AVAILABLE', 'KAFKA_STORAGE_ERROR'],
+  /** The broker may not have heard of a new topic yet. */
+  unknownTopic: ['UNKNOWN_TOPIC_OR_PARTITION', 'UNKNOWN_TOPIC_ID'],
+  rebalance: ['REBALANCE_IN_PROGRESS'],
+  /** The member got another epoch while its request was running. */
+  staleMember: ['STALE_MEMBER_EPOCH'],
+  pendingTransaction: ['CONCURRENT_TRANSACTIONS', 'UNSTABLE_OFFSET_COMMIT'],
+  lostSession: [
+    'FETCH_SESSION_ID_NOT_FOUND',
+    'FETCH_SESSION_TOPIC_ID_ERROR',
+    'INVALID_FETCH_SESSION_EPOCH',
+    'SHARE_SESSION_NOT_FOUND',
+    'INVALID_SHARE_SESSION_EPOCH',
+  ],
+  /** Clients provoke these to find out what a broker supports, and what type a group has. */
+  discovery: ['UNSUPPORTED_VERSION', 'GROUP_ID_NOT_FOUND'],
+} as const satisfies Record<string, readonly ErrorName[]>
+
+export type ErrorClass = keyof typeof errorClasses
+
+export const isErrorIn = (name: string, ...classes: readonly ErrorClass[]): boolean =>
+  classes.some((key) => (errorClasses[key] as readonly string[]).includes(name))
+
 const names = Object.keys(errorTexts) as ErrorName[]
 const codes = new Map(names.map((name, index) => [name, index - 1]))
 

@@ -3,11 +3,9 @@ import { expect, onTestFinished, test } from 'vitest'
 import { deleteGroups } from '../../src/client/admin/group-offsets.ts'
 import { shareGroupOffsets } from '../../src/client/admin/share-groups.ts'
 import { Cluster } from '../../src/client/cluster.ts'
-import { silenceMs } from '../../src/client/health.ts'
 import { Producer } from '../../src/client/producer.ts'
 import { orThrow } from '../../src/client/result.ts'
 import { pause } from '../../src/host/clock.ts'
-import { listBrokers } from '../../src/operations/copy/sides.ts'
 import { readTopicConfigs } from '../../src/operations/copy/topic-configs.ts'
 import { deleteGroups as deleteGroupsApi } from '../../src/protocol/apis/delete-groups.ts'
 import { describeConfigs } from '../../src/protocol/apis/describe-configs.ts'
@@ -23,7 +21,7 @@ import { pass, play } from './support/time.ts'
 async function begin(settings = {}, brokerCount = 3) {
   const scripted = await ScriptedCluster.start(brokerCount)
   const partition = scripted.addTopic('t', [1])[0]!
-  const cluster = new Cluster({ ...scripted.options(), patienceMs: silenceMs, ...settings })
+  const cluster = new Cluster({ ...scripted.options(), caller: 'command', ...settings })
   onTestFinished(() => cluster.close())
   return { scripted, cluster, partition, clock: scripted.clock, broker: scripted.brokers.get(1)! }
 }
@@ -85,8 +83,8 @@ test.each<[string, ErrorName, string | null, boolean, boolean]>([
   ["fails if the coordinator couldn't list it", 'COORDINATOR_NOT_AVAILABLE', null, false, false],
   ['fails after a timeout in a script for Kafka', 'COORDINATOR_NOT_AVAILABLE', 'g', true, false],
   ['fails after an attempt without effect', 'COORDINATOR_LOAD_IN_PROGRESS', 'g', false, false],
-])('deleting a group that is gone %s', async (_, first, listed, hasJavaTimeouts, ok) => {
-  const { cluster, clock, broker } = await begin({ hasJavaTimeouts })
+])('deleting a group that is gone %s', async (_, first, listed, isScript, ok) => {
+  const { cluster, clock, broker } = await begin({ caller: isScript ? 'kafka-script' : 'command' })
   broker.on(listGroups, () => ({
     errorCode: listed === null ? code('COORDINATOR_NOT_AVAILABLE') : 0,
     groups: listed !== null && errors.length > 0 ? [{ groupId: listed, protocolType: '' }] : [],
@@ -160,5 +158,5 @@ test('copy lists the brokers although one restarts during the request', async ()
       isDue = false
     })
   }
-  expect(await play(clock, listBrokers({ cluster } as never))).toEqual([1, 2, 3])
+  expect(await play(clock, cluster.listBrokers())).toEqual([1, 2, 3])
 })

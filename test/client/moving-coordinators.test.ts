@@ -5,7 +5,6 @@
 import { expect, onTestFinished, test } from 'vitest'
 import { listGroups } from '../../src/client/admin/list-groups.ts'
 import { Cluster } from '../../src/client/cluster.ts'
-import { silenceMs } from '../../src/client/health.ts'
 import type { MetadataResponse } from '../../src/client/metadata-cache.ts'
 import { pause } from '../../src/host/clock.ts'
 import { apiVersions } from '../../src/protocol/apis/api-versions.ts'
@@ -45,12 +44,15 @@ async function begin(random: SeededRandom) {
 
   for (const [id, broker] of scripted.brokers) {
     const lagMs = random.pick([0, 0, 100, 1000])
-    const readView = (delayMs = 0) =>
-      views.findLast(({ at }) => at <= clock.monotonic() - lagMs - delayMs)!.view
+    const findView = (delayMs: number) =>
+      views.findLastIndex(({ at }) => at <= clock.monotonic() - lagMs - delayMs)
+    const readView = () => views[findView(0)]!.view
     // Kafka's coordinator hears of an election later than the broker's metadata does.
     const loadMs = random.pick([0, 300, 2000])
     const isLoaded = (partition: number) =>
-      [0, loadMs].every((ms) => readView(ms).topics[0]!.partitions[partition]!.leaderId === id)
+      views
+        .slice(findView(loadMs), findView(0) + 1)
+        .every(({ view }) => view.topics[0]!.partitions[partition]!.leaderId === id)
     broker.on(findCoordinator, ({ coordinatorKeys }) => ({
       coordinators: coordinatorKeys.map((key) => {
         const { partitions } = readView().topics[0]!
@@ -122,7 +124,7 @@ async function begin(random: SeededRandom) {
     }
   }
 
-  const cluster = new Cluster({ ...scripted.options(), patienceMs: silenceMs })
+  const cluster = new Cluster({ ...scripted.options(), caller: 'command' })
   onTestFinished(() => cluster.close())
   return { cluster, clock, story, disturb }
 }
@@ -182,7 +184,7 @@ test.each<[string, Situation, { probes: boolean; doubt: string | null }]>([
       if (topic && topicError) Object.assign(topic, { errorCode: code(topicError), partitions: [] })
     })
   }
-  const cluster = new Cluster({ ...scripted.options(), patienceMs: silenceMs })
+  const cluster = new Cluster({ ...scripted.options(), caller: 'command' })
   onTestFinished(() => cluster.close())
   const { groups, errors, doubt } = await play(clock, listGroups(cluster))
   const probes = [...brokers.values()].some(({ requests }) => requests.includes('DescribeGroups'))

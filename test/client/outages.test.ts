@@ -1,4 +1,4 @@
-/** A client with a finite `patienceMs` tells slow brokers from dead ones. Time is simulated. */
+/** A command's client tells slow brokers from dead ones. Time is simulated. */
 import { expect, onTestFinished, test } from 'vitest'
 import { listGroups } from '../../src/client/admin/list-groups.ts'
 import { listOffsets } from '../../src/client/admin/offsets.ts'
@@ -6,7 +6,6 @@ import { listTopics } from '../../src/client/admin/topics.ts'
 import { listTransactions } from '../../src/client/admin/transactions.ts'
 import { Cluster } from '../../src/client/cluster.ts'
 import { Consumer } from '../../src/client/consumer.ts'
-import { silenceMs } from '../../src/client/health.ts'
 import { Producer } from '../../src/client/producer.ts'
 import type { ClientSettings } from '../../src/client/settings.ts'
 import { toGap } from '../../src/client/unavailable.ts'
@@ -38,7 +37,7 @@ async function begin(settings: Partial<ClientSettings> = {}) {
   }
   const warnings: string[] = []
   const warn = (text: string) => void warnings.push(text)
-  const cluster = new Cluster({ ...scripted.options(), patienceMs: silenceMs, warn, ...settings })
+  const cluster = new Cluster({ ...scripted.options(), caller: 'command', warn, ...settings })
   onTestFinished(() => cluster.close())
   const { clock } = scripted
   const readEnds = async () => {
@@ -121,11 +120,11 @@ test('a client succeeds if every response of every broker takes six seconds', as
 })
 
 test.each([
-  ['dead', kill, silenceMs],
-  ['silent', silence, silenceMs],
+  ['dead', kill, 0],
+  ['silent', silence, 0],
   ['stalled, with a long timeout,', stall, 60_000],
-])('a client follows a %s leader to its successor', async (_, harm, patienceMs) => {
-  const world = await begin({ patienceMs })
+])('a client follows a %s leader to its successor', async (_, harm, userTimeoutMs) => {
+  const world = await begin({ userTimeoutMs })
   replicated(harm)(world)
   failOver(world, 12_000)
   expect(await world.readEnds()).toEqual([1n, 1n, 1n])
@@ -285,7 +284,7 @@ test.each([
 )
 
 test("a client names a silent broker early, but waits as long as the user's timeout", async () => {
-  const world = await begin({ patienceMs: 20_000 })
+  const world = await begin({ userTimeoutMs: 20_000 })
   world.delay(2, [apiVersions], 15_000)
   expect([await world.readEnds(), world.warnings]).toEqual([[1n, 1n, 1n], [silent.message]])
 })
@@ -312,10 +311,10 @@ test('a suspended client accuses no broker', async () => {
 })
 
 test.each([
-  ['silent', [apiVersions], Number.POSITIVE_INFINITY, 1000],
-  ['stalled', [metadata], silenceMs, 5000],
-])('a %s first bootstrap address costs little', async (_, apis, patienceMs, limitMs) => {
-  const { cluster, clock, delay } = await begin({ patienceMs })
+  ['silent', [apiVersions], 'kafka-script' as const, 1000],
+  ['stalled', [metadata], 'command' as const, 5000],
+])('a %s first bootstrap address costs little', async (_, apis, caller, limitMs) => {
+  const { cluster, clock, delay } = await begin({ caller })
   delay(1, apis, never)
   expect(await play(clock, listTopics(cluster))).toMatchObject([{ name: 't' }])
   expect(clock.monotonic()).toBeLessThan(limitMs)
@@ -357,27 +356,29 @@ test('connections that a NAT has forgotten are replaced within seconds', async (
 })
 
 test.each([
-  ['silent', silence, silenceMs, [silent.message]],
-  ['offline', takeOffline, silenceMs, [expect.stringContaining('partition 1 of t has no leader')]],
-  ['silent, in a script for Kafka', silence, Number.POSITIVE_INFINITY, []],
-])(
-  'a consumer reads the other partitions at once if one is %s',
-  async (_, harm, patienceMs, said) => {
-    const world = await begin({ patienceMs })
-    harm(world)
-    const consumer = new Consumer(world.cluster, { autoOffsetReset: 'earliest' })
-    consumer.assign(all)
-    const read = async (timeoutMs: number) => {
-      const run = await play(world.clock, consumer.poll(timeoutMs))
-      while (run?.next());
-      return run?.partition
-    }
-    expect([await read(500), await read(500)].sort()).toEqual([0, 2])
-    expect([await read(6000), world.warnings]).toEqual([undefined, said])
-    world.scripted.move('t', 1, 3)
-    expect(await read(40_000)).toBe(1)
-  },
-)
+  ['silent', silence, 'command' as const, [silent.message]],
+  [
+    'offline',
+    takeOffline,
+    'command' as const,
+    [expect.stringContaining('partition 1 of t has no leader')],
+  ],
+  ['silent, in a script for Kafka', silence, 'kafka-script' as const, []],
+])('a consumer reads the other partitions at once if one is %s', async (_, harm, caller, said) => {
+  const world = await begin({ caller })
+  harm(world)
+  const consumer = new Consumer(world.cluster, { autoOffsetReset: 'earliest' })
+  consumer.assign(all)
+  const read = async (timeoutMs: number) => {
+    const run = await play(world.clock, consumer.poll(timeoutMs))
+    while (run?.next());
+    return run?.partition
+  }
+  expect([await read(500), await read(500)].sort()).toEqual([0, 2])
+  expect([await read(6000), world.warnings]).toEqual([undefined, said])
+  world.scripted.move('t', 1, 3)
+  expect(await read(40_000)).toBe(1)
+})
 
 test.each(['none', 'gzip'] as const)(
   'on a long link, a producer joins its backlog and keeps order and times (%s)',

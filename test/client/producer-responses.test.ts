@@ -180,11 +180,11 @@ test.each([
   [true, /^Expiring 1 record/],
 ])(
   'a record above socket.request.max.bytes fails (with Java’s timeouts: %s)',
-  async (hasJavaTimeouts, message) => {
+  async (isScript, message) => {
     const backoffs = { retryBackoffMs: 20, retryBackoffMaxMs: 20, reconnectBackoffMs: 0 }
     const { cluster, send, failures } = await begin(
       { deliveryTimeoutMs: 500, batchSize: 100 },
-      { ...backoffs, hasJavaTimeouts },
+      { ...backoffs, caller: isScript ? 'kafka-script' : 'command' },
     )
     cluster.requestBytesMax = 2000
     await send('x'.repeat(3000))

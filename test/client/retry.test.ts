@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest'
-import { retrying } from '../../src/client/retry.ts'
-import { clientSettings } from '../../src/client/settings.ts'
+import { Cluster } from '../../src/client/cluster.ts'
 import { KafkaError } from '../../src/protocol/errors.ts'
 import { SeededRandom } from '../sim/random.ts'
 import { MemoryNet } from './support/memory-net.ts'
@@ -9,14 +8,14 @@ import { play, SimClock } from './support/time.ts'
 test('a call sends no request if its connection opens after the timeout', async () => {
   const clock = new SimClock()
   const host = { net: new MemoryNet(), clock, random: new SeededRandom(1) }
-  const settings = clientSettings({ bootstrap: [], host, hasJavaTimeouts: true })
+  const cluster = new Cluster({ bootstrap: [], host, caller: 'kafka-script' })
   let connect = () => {}
   const connected = new Promise<void>((resolve) => {
     connect = resolve
   })
   const sent: string[] = []
   let late: Promise<void> | null = null
-  const call = retrying(settings, { callName: 'createTopics', timeoutMs: 1000 }, (attempt) => {
+  const call = cluster.retrying({ callName: 'createTopics', timeoutMs: 1000 }, (attempt) => {
     late = connected.then(() => {
       attempt.begin()
       sent.push('CreateTopics')
@@ -36,7 +35,7 @@ test('a timeout keeps the last error as its cause if it interrupts an attempt', 
   const host = { net: new MemoryNet(), clock, random: new SeededRandom(1) }
   const cause = new KafkaError('NETWORK_EXCEPTION', 'no token')
   const outcomes = [() => Promise.reject(cause), () => new Promise(() => {})]
-  const settings = clientSettings({ bootstrap: [], host })
-  const call = retrying(settings, { callName: 'a', timeoutMs: 1000 }, () => outcomes.shift()!())
+  const cluster = new Cluster({ bootstrap: [], host })
+  const call = cluster.retrying({ callName: 'a', timeoutMs: 1000 }, () => outcomes.shift()!())
   await expect(play(clock, call)).rejects.toMatchObject({ error: 'REQUEST_TIMED_OUT', cause })
 })

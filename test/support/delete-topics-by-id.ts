@@ -1,4 +1,3 @@
-import { controllerErrors, requestEach } from '../../src/client/admin/request-each.ts'
 import type { TimeoutOption } from '../../src/client/admin/topics.ts'
 import type { Cluster } from '../../src/client/cluster.ts'
 import { type Result, resultOf } from '../../src/client/result.ts'
@@ -11,8 +10,8 @@ export async function deleteTopicsById(
   ids: readonly string[],
   { timeoutMs }: TimeoutOption = {},
 ): Promise<Map<string, Result<null>>> {
-  const call = { callName: 'deleteTopics', timeoutMs, retriable: controllerErrors }
-  return requestEach(cluster, call, ids, async (left, attempt) => {
+  const call = { callName: 'deleteTopics', timeoutMs, retriable: ['controllerChange'] as const }
+  return cluster.requestEach(call, ids, async (left, attempt) => {
     const connection = await cluster.controller()
     attempt.begin()
     if ((connection.version(deleteTopicsApi) ?? 0) < 6) {

@@ -50,7 +50,7 @@ export async function openProducer(
   )
   const producer = new Producer(new Cluster(connecting), {
     ...producerOptions(configs, { sized }),
-    awaitsFailover: hasDefaultRetries && !contact.hasJavaTimeouts,
+    awaitsFailover: hasDefaultRetries,
     transactionalId: configs.get('transactional.id'),
     transactionTimeoutMs: configs.get('transaction.timeout.ms'),
     ...events,

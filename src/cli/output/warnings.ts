@@ -1,4 +1,3 @@
-import { silenceMs } from '../../client/health.ts'
 import type { ClientSettings } from '../../client/settings.ts'
 import { Unavailable } from '../../client/unavailable.ts'
 import { exceptionOf, textOf } from '../../compat/exceptions.ts'
@@ -16,13 +15,13 @@ const logger = 'org.apache.kafka.clients.NetworkClient'
 
 export type Contact = Pick<
   ClientSettings,
-  'warn' | 'firstContactTimeoutMs' | 'missingTimeoutMs' | 'patienceMs' | 'hasJavaTimeouts'
+  'warn' | 'firstContactTimeoutMs' | 'missingTimeoutMs' | 'caller' | 'userTimeoutMs'
 >
 
 /**
  * How long tools retry for a person at a terminal. Kafka's tools retry for a minute or for ever.
  */
-const patienceMs = {
+const terminalTimeoutsMs = {
   firstContact: 5000,
   // A new topic takes a moment to reach all brokers.
   missing: 1000,
@@ -40,8 +39,7 @@ export function contactSettings(tool: string, call: Call): Contact {
   const { stderr, clock } = machine
   // The group tools have an option for the timeout of each call.
   const hasTimeout = tool.endsWith('-groups') && options.has('timeout')
-  const givenMs = hasTimeout ? Number(options.text('timeout')) || 0 : 0
-  const isImpatient = applies('giveUpEarly', machine)
+  const givesUpEarly = applies('giveUpEarly', machine)
   return {
     warn(message, cause, address) {
       const isOurs = cause instanceof Unavailable
@@ -56,10 +54,12 @@ export function contactSettings(tool: string, call: Call): Contact {
         : (reasonOf(cause) ?? silence(cause, address) ?? hangUp(cause, address) ?? message)
       stderr.write(`${commandName(tool, machine)}: ${why}\n`)
     },
-    firstContactTimeoutMs: isImpatient ? patienceMs.firstContact : Number.POSITIVE_INFINITY,
-    missingTimeoutMs: isImpatient ? patienceMs.missing : Number.POSITIVE_INFINITY,
-    patienceMs: isForKafka ? Number.POSITIVE_INFINITY : Math.max(silenceMs, givenMs),
-    hasJavaTimeouts: isForKafka,
+    firstContactTimeoutMs: givesUpEarly
+      ? terminalTimeoutsMs.firstContact
+      : Number.POSITIVE_INFINITY,
+    missingTimeoutMs: givesUpEarly ? terminalTimeoutsMs.missing : Number.POSITIVE_INFINITY,
+    caller: isForKafka ? 'kafka-script' : 'command',
+    userTimeoutMs: hasTimeout ? Number(options.text('timeout')) || 0 : 0,
   }
 }
 

@@ -75,9 +75,7 @@ export async function createAcls(cluster: Cluster, acls: readonly Acl[]): Promis
 }
 
 async function sendAcls(cluster: Cluster, acls: readonly Acl[]): Promise<void> {
-  await cluster.retrying({ callName: 'createAcls' }, async (attempt) => {
-    const connection = await cluster.controller()
-    attempt.begin()
+  await cluster.atController({ callName: 'createAcls' }, async (connection) => {
     const response = await connection.call(createApi, {
       creations: acls.map(({ patternType, ...rest }) => ({
         ...rest,
@@ -90,9 +88,7 @@ async function sendAcls(cluster: Cluster, acls: readonly Acl[]): Promise<void> {
 
 /** Deletes all entries that match one of the filters, and returns them. */
 export async function deleteAcls(cluster: Cluster, filters: readonly AclFilter[]): Promise<Acl[]> {
-  return cluster.retrying({ callName: 'deleteAcls' }, async (attempt) => {
-    const connection = await cluster.controller()
-    attempt.begin()
+  return cluster.atController({ callName: 'deleteAcls' }, async (connection) => {
     const response = await connection.call(deleteApi, { filters: filters.map(requestOf) })
     return response.filterResults.flatMap(({ errorCode, errorMessage, matchingAcls }) => {
       ensureNone(errorCode, errorMessage)

@@ -23,7 +23,7 @@ async function versionsOf(cluster: Cluster, id: number): Promise<Result<Supporte
     return done((await cluster.broker(id)).supported)
   } catch (error) {
     if (!(error instanceof KafkaError)) throw error
-    const isOut = error.fate !== 'final' && !cluster.settings.hasJavaTimeouts
+    const isOut = error.fate !== 'final' && !cluster.settings.imitatesKafka
     return failed(isOut ? cluster.outages.explain(id, { cause: error }) : error)
   }
 }

@@ -1,10 +1,13 @@
 /** Requests for lists of groups or transactions, of which each broker has those it coordinates. */
+
 import { KafkaError } from '../../protocol/errors.ts'
 import type { Connection } from '../../wire/connection.ts'
-import type { Call, Cluster } from '../cluster.ts'
+import type { Cluster } from '../cluster.ts'
 import type { PartitionMetadata } from '../metadata-cache.ts'
-import { done, failed, type Result } from '../result.ts'
-import { explainLeaderless, Unavailable } from '../unavailable.ts'
+import type { Result } from '../result.ts'
+import type { Call } from '../retry.ts'
+import { explainLeaderless, NotYet, Unavailable } from '../unavailable.ts'
+import { type BrokerRole, requestAtBrokers } from './at-owners.ts'
 
 /** Only a change of leaders causes another round, and a broker's restart makes two of them. */
 const roundsMax = 10
@@ -22,7 +25,7 @@ export async function requestAtAllCoordinators<T>(
   request: (connection: Connection, brokerId: number) => Promise<T>,
 ): Promise<Map<number, Result<T>>> {
   const { cache, outages } = cluster
-  const follows = !cluster.settings.hasJavaTimeouts
+  const follows = !cluster.settings.imitatesKafka
   const readTopic = (on: Connection) => cluster.metadata(follows ? [topic] : [], { on })
 
   /** Null if the topic's metadata is unavailable. Without the topic, nothing is coordinated yet. */
@@ -37,34 +40,21 @@ export async function requestAtAllCoordinators<T>(
     listPartitions()
       ?.map(({ leaderId, leaderEpoch }) => `${leaderId}@${leaderEpoch}`)
       .join()
-  const hasSuccessor = (id: number) =>
-    listLed(id)?.some(({ partition }) => outages.hasSuccessor({ topic, partition })) ?? true
 
-  function isDispensable(id: number): boolean {
-    const led = listLed(id)
-    return led ? led.length === 0 && !outages.isResponsive(id) : follows && !cache.brokers.has(id)
+  const role: BrokerRole = {
+    refresh: async () => follows && readTopic(await cluster.any()),
+    mayFailOver: (id) =>
+      listLed(id)?.some(({ partition }) => outages.hasSuccessor({ topic, partition })) ?? true,
+    isDispensable(id) {
+      const led = listLed(id)
+      return led ? led.length === 0 && !outages.isResponsive(id) : follows && !cache.brokers.has(id)
+    },
   }
 
-  /** Null if the broker has failed and coordinates nothing. */
-  async function ask(id: number): Promise<Result<T> | null> {
-    let tries = 0
-    try {
-      return await cluster.retrying(call, async (attempt) => {
-        if (tries++ > 0 && follows) {
-          await readTopic(await cluster.any())
-          if (isDispensable(id)) return null
-        }
-        const connection = await cluster.requireBroker(id, { mayFailOver: hasSuccessor(id) })
-        attempt.begin()
-        // A broker answers in order, so the confirmations enclose the list without a round trip.
-        const confirm = () => confirmLeader(connection, id)
-        const [, value] = await Promise.all([confirm(), request(connection, id), confirm()])
-        return done(value)
-      })
-    } catch (error) {
-      if (!(error instanceof KafkaError)) throw error
-      return error instanceof Unavailable && isDispensable(id) ? null : failed(error)
-    }
+  /** A broker answers in order, so the confirmations enclose the list without a round trip. */
+  async function ask(connection: Connection, id: number): Promise<T> {
+    const confirm = () => confirmLeader(connection, id)
+    return (await Promise.all([confirm(), request(connection, id), confirm()]))[1]
   }
 
   /** A broker that has resigned, or hasn't heard of its election, leaves that partition out. */
@@ -75,19 +65,18 @@ export async function requestAtAllCoordinators<T>(
     const own = topics[0]?.partitions.filter(({ leaderId }) => leaderId === id)
     const led = new Set(own?.map(({ partitionIndex }) => partitionIndex))
     if (expected.every(({ partition }) => led.has(partition))) return
-    throw new KafkaError('COORDINATOR_LOAD_IN_PROGRESS')
+    throw new NotYet(`broker ${id} doesn't lead all its partitions of ${topic}`)
   }
 
   for (let round = 0; round < roundsMax; round++) {
-    await cluster.withConnection(call, () => cluster.any(), readTopic)
+    await cluster.atAny(call, readTopic)
     const before = formatLeaders()
     // Outdated metadata may not list a leader that has just restarted.
     const leaders = listPartitions()?.map(({ leaderId }) => leaderId) ?? []
     const ids = [...new Set([...cache.brokers.keys(), ...leaders.filter((id) => id >= 0)])]
-    const results = await Promise.all(ids.map(ask))
-    const hasMoved = before === undefined ? results.includes(null) : formatLeaders() !== before
-    if (hasMoved) continue
-    return new Map(results.flatMap((result, at) => (result ? [[ids[at]!, result]] : [])))
+    const results = await requestAtBrokers(cluster, { ...call, role }, ids, ask)
+    const hasMoved = before === undefined ? results.size < ids.length : formatLeaders() !== before
+    if (!hasMoved) return results
   }
   throw new KafkaError('COORDINATOR_NOT_AVAILABLE', `the leaders of ${topic} keep changing`)
 }
@@ -104,7 +93,7 @@ export function findOfflineCoordinators(
   const causes = partitions.flatMap(
     ({ partition }) => explainLeaderless(cache, { topic, partition }) ?? [],
   )
-  if (causes.length === 0 || settings.hasJavaTimeouts) return null
+  if (causes.length === 0 || settings.imitatesKafka) return null
   const brokers = [...new Set(causes.flatMap((cause) => cause.brokers))].sort((a, b) => a - b)
   const text = `${causes.length} of the ${partitions.length} partitions of ${topic} are offline on broker ${brokers.join(', ')}`
   return new Unavailable('leaderless', brokers, text)

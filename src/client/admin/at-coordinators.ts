@@ -1,23 +1,14 @@
 /** Requests about groups, which go to each group's coordinator. */
-import { type ErrorName, KafkaError } from '../../protocol/errors.ts'
+import { KafkaError } from '../../protocol/errors.ts'
 import { coordinatorPartition, offsetsTopic } from '../../protocol/names.ts'
 import type { Connection } from '../../wire/connection.ts'
 import type { Cluster } from '../cluster.ts'
 import { findCoordinators } from '../coordinators.ts'
 import type { BrokerMetadata } from '../metadata-cache.ts'
-import { done, failed, type Result } from '../result.ts'
+import { done, failed, type Result, type Results } from '../result.ts'
 import type { Attempt } from '../retry.ts'
 import { Unavailable } from '../unavailable.ts'
 import { type OwnedCall, type Owners, requestAtOwners } from './at-owners.ts'
-import type { Results } from './request-each.ts'
-
-const coordinatorErrors = [
-  'COORDINATOR_LOAD_IN_PROGRESS',
-  'COORDINATOR_NOT_AVAILABLE',
-  'NOT_COORDINATOR',
-  'NETWORK_EXCEPTION',
-  'REQUEST_TIMED_OUT',
-] as const satisfies readonly ErrorName[]
 
 export type AtCoordinator = {
   connection: Connection
@@ -34,7 +25,7 @@ const refusal = (groupId: string) =>
 /** Sends requests to all coordinators at the same time. */
 export function requestAtCoordinators<V>(
   cluster: Cluster,
-  call: OwnedCall<string, V> & { readonly retriable?: readonly ErrorName[] },
+  call: OwnedCall<string, V>,
   groupIds: Iterable<string>,
   request: (at: AtCoordinator) => Promise<Results<string, V>>,
 ): Promise<Results<string, V>> {
@@ -42,7 +33,7 @@ export function requestAtCoordinators<V>(
   const brokers = new Map<number, BrokerMetadata>()
   const owners: Owners<string> = {
     api: 'FIND_COORDINATOR',
-    retriable: [...coordinatorErrors, ...(call.retriable ?? [])],
+    retriable: ['coordinatorChange', 'noResponse'],
     async locate(some, attempt, isRetry) {
       const found = await locateCoordinators(cluster, some, attempt, isRetry)
       for (const [id, broker] of cluster.cache.brokers) brokers.set(id, broker)
@@ -89,7 +80,7 @@ async function locateCoordinators(
 
 /** Its partitions show whether a group without a working coordinator is about to get one. */
 async function readOffsetsTopic(cluster: Cluster, on: Connection): Promise<void> {
-  if (Number.isFinite(cluster.settings.patienceMs)) await cluster.metadata([offsetsTopic], { on })
+  if (cluster.settings.skipsOutages) await cluster.metadata([offsetsTopic], { on })
 }
 
 function findOfflineCoordinator(cluster: Cluster, groupId: string): Unavailable | null {

@@ -1,28 +1,12 @@
 /** Requests about partitions, which go to each partition's leader. */
-import { type ErrorName, KafkaError } from '../../protocol/errors.ts'
+import { KafkaError } from '../../protocol/errors.ts'
 import type { Connection } from '../../wire/connection.ts'
 import type { Cluster } from '../cluster.ts'
-import { done, failed, type Result } from '../result.ts'
+import { done, failed, type Result, type Results } from '../result.ts'
 import type { Attempt } from '../retry.ts'
 import { partitionKey, type TopicPartition } from '../topic-partition.ts'
 import { explainLeaderless } from '../unavailable.ts'
 import { type OwnedCall, type Owners, requestAtOwners } from './at-owners.ts'
-import type { Results } from './request-each.ts'
-
-/** The partition has no leader yet, or another one, or the leader cannot be reached. */
-const leaderErrors = [
-  'LEADER_NOT_AVAILABLE',
-  'NOT_LEADER_OR_FOLLOWER',
-  'REPLICA_NOT_AVAILABLE',
-  'FENCED_LEADER_EPOCH',
-  'UNKNOWN_LEADER_EPOCH',
-  'OFFSET_NOT_AVAILABLE',
-  'KAFKA_STORAGE_ERROR',
-  'NETWORK_EXCEPTION',
-  'REQUEST_TIMED_OUT',
-  'UNKNOWN_TOPIC_OR_PARTITION',
-  'UNKNOWN_TOPIC_ID',
-] as const satisfies readonly ErrorName[]
 
 /** Sends requests to all leaders at the same time. */
 export function requestAtLeaders<P extends TopicPartition, V>(
@@ -35,30 +19,24 @@ export function requestAtLeaders<P extends TopicPartition, V>(
     attempt: Attempt,
   ) => Promise<Results<P, V>>,
 ): Promise<Results<P, V>> {
-  const { cache, settings } = cluster
-  const missingDeadline = settings.host.clock.monotonic() + settings.missingTimeoutMs
-  const abandoned = new Set<KafkaError>()
+  const { cache, outages, settings } = cluster
+  const since = settings.host.clock.monotonic()
   const findLeader = (at: P): Result<number> => {
     const leader = cluster.leaderOf(at.topic, at.partition)
     if (leader !== null) return done(leader.id)
     const error = leaderError(cluster, at)
     const isMissing = error.error === 'UNKNOWN_TOPIC_OR_PARTITION'
-    if (!isMissing || settings.host.clock.monotonic() < missingDeadline) {
-      return failed(cluster.outages.findLeaderless(at) ?? error)
-    }
-    const missing = missingPartition(at, cache.topics.get(at.topic)?.partitions.length ?? 0)
-    abandoned.add(missing)
-    return failed(missing)
+    const missing = isMissing ? outages.findMissing(at, since) : null
+    return failed(missing ?? outages.findLeaderless(at) ?? error)
   }
   const owners: Owners<P> = {
     api: 'METADATA',
-    retriable: leaderErrors,
+    retriable: ['leaderChange', 'replicaOffline', 'unknownTopic', 'noResponse'],
     async locate(some, attempt, isRetry) {
       // Only a working leader is taken from the cache. Bad news has to be current.
       for (const { topic, partition } of some) {
         const leader = cluster.leaderOf(topic, partition)
-        if (isRetry || leader === null || !cluster.outages.isResponsive(leader.id))
-          cache.expire(topic)
+        if (isRetry || leader === null || !outages.isResponsive(leader.id)) cache.expire(topic)
       }
       await cluster.locateLeaders(
         some.map(({ topic }) => topic),
@@ -66,8 +44,7 @@ export function requestAtLeaders<P extends TopicPartition, V>(
       )
       return new Map(some.map((at) => [at, findLeader(at)]))
     },
-    mayFailOver: (at) => cluster.outages.hasSuccessor(at),
-    isFinal: (error) => abandoned.has(error),
+    mayFailOver: (at) => outages.hasSuccessor(at),
     explain: (at, options) => explainLeaderless(cluster.cache, at, options),
   }
   return requestAtOwners(cluster, call, partitions, owners, request)
@@ -98,13 +75,4 @@ function leaderError(cluster: Cluster, { topic, partition }: TopicPartition): Ka
   const { partitions } = cluster.cache.topics.get(topic)!
   const exists = partitions.some((each) => each.partition === partition)
   return new KafkaError(exists ? 'LEADER_NOT_AVAILABLE' : 'UNKNOWN_TOPIC_OR_PARTITION')
-}
-
-/** Names the partitions that the topic has instead. */
-export function missingPartition({ topic, partition }: TopicPartition, count: number): KafkaError {
-  const text =
-    count === 0
-      ? `there is no topic ${topic}`
-      : `${topic} has no partition ${partition}, only 0 to ${count - 1}`
-  return new KafkaError('UNKNOWN_TOPIC_OR_PARTITION', text)
 }

@@ -1,42 +1,24 @@
-/**
- * Requests about items that each belong to one broker, such as partitions and groups. Each broker's
- * items are retried by themselves, so that none waits for another broker.
- */
-import { groupBy } from '../../base/group-by.ts'
-import type { ErrorName, KafkaError } from '../../protocol/errors.ts'
+/** Requests that only one broker can answer: a leader, a coordinator, or the one with this id. */
+import type { ErrorClass } from '../../protocol/errors.ts'
 import type { Connection } from '../../wire/connection.ts'
 import type { Cluster } from '../cluster.ts'
-import { failed, type Result } from '../result.ts'
-import { type Attempt, CallTimer, endsCall } from '../retry.ts'
-import { noResponse, Unavailable } from '../unavailable.ts'
-import { createMissingResult, type Results } from './request-each.ts'
+import { done, failed, type Result, type Results } from '../result.ts'
+import { type Attempt, type Call, retryEach, type Steps } from '../retry.ts'
+import { Unavailable } from '../unavailable.ts'
 
-export interface OwnedCall<K, V> {
-  /** With `api`, the name of the call in a timeout of Kafka's admin client. */
-  readonly callName: string
-  readonly api: string
-  readonly timeoutMs: number | undefined
-  /** Receives each result as soon as it's final. */
-  readonly onResult?: ((item: K, result: Result<V>) => void) | undefined
-}
+export type OwnedCall<K, V> = Call & Pick<Steps<K, V>, 'onResult'> & { readonly api?: string }
 
-export interface Owners<K> {
+export interface Owners<K> extends Pick<Steps<K, never>, 'explain'> {
   /** The request that finds the owners. */
-  readonly api: string
+  readonly api?: string
   /** The errors after which an item is located and requested again. */
-  readonly retriable: readonly ErrorName[]
-  /** The broker of each item. It may answer from the cache unless `isRetry`. */
-  locate(items: readonly K[], attempt: Attempt, isRetry: boolean): Promise<Results<K, number>>
+  readonly retriable: readonly ErrorClass[]
+  readonly locate: NonNullable<Steps<K, never>['locate']>
   /** Whether another broker could take over if the item's owner is dead. */
   mayFailOver(item: K): boolean
-  /** Whether an error is final although it's `retriable`. */
-  isFinal?(error: KafkaError): boolean
-  /** Says why an item had no owner when the time ran out. */
-  explain?(item: K, options: ErrorOptions & { javaText?: string }): KafkaError | null
 }
 
-/** Never throws a KafkaError. The results are in the order of the items. */
-export async function requestAtOwners<K, V>(
+export function requestAtOwners<K, V>(
   cluster: Cluster,
   call: OwnedCall<K, V>,
   items: Iterable<K>,
@@ -48,105 +30,50 @@ export async function requestAtOwners<K, V>(
     id: number,
   ) => Promise<Results<K, V>>,
 ): Promise<Results<K, V>> {
-  const { settings } = cluster
-  const timer = new CallTimer(settings, call.timeoutMs ?? settings.defaultApiTimeoutMs)
-  const all = [...new Set(items)]
-  const results: Results<K, V> = new Map()
-  const lastErrors = new Map<K, KafkaError>()
-
-  function settle(item: K, received: Result<V>): void {
-    const result = received.ok ? received : failed(timer.qualify(received.error))
-    results.set(item, result)
-    call.onResult?.(item, result)
-  }
-
-  async function locate(some: readonly K[], tries: number): Promise<void> {
-    const outcome = await timer.attempt((attempt) => owners.locate(some, attempt, tries > 1))
-    if ('error' in outcome) return handleError(some, outcome.error, tries, null)
-    const found = outcome.value
-    const byOwner = groupBy(some, (item) => {
-      const result = found.get(item)
-      return result?.ok ? result.value : null
-    })
-    await Promise.all(
-      [...byOwner].map(([id, owned]) =>
-        id === null
-          ? handleResults(owned, found as Results<K, never>, tries, null)
-          : send(owned, tries, id),
-      ),
-    )
-  }
-
-  async function send(some: readonly K[], tries: number, id: number): Promise<void> {
-    const outcome = await timer.attempt(async (attempt) => {
+  const retriable = [...owners.retriable, ...(call.retriable ?? [])]
+  return retryEach<K, V>(cluster, { ...call, retriable }, items, {
+    ...owners,
+    onResult: call.onResult,
+    ...(owners.api && call.api && { apis: { locate: owners.api, send: call.api } }),
+    async send(some, attempt, id) {
       const mayFailOver = some.some((item) => owners.mayFailOver(item))
-      const connection = await cluster.requireBroker(id, { mayFailOver })
+      const connection = await cluster.requireBroker(id!, { mayFailOver })
       attempt.begin()
-      return request(connection, some, attempt, id)
-    })
-    if ('error' in outcome) return handleError(some, outcome.error, tries, id)
-    return handleResults(some, outcome.value, tries, id)
-  }
+      return request(connection, some, attempt, id!)
+    },
+  })
+}
 
-  async function handleError(
-    some: readonly K[],
-    error: KafkaError | null,
-    tries: number,
-    id: number | null,
-  ) {
-    if (error === null) return timeOut(some, null, tries, id)
-    if (!endsCall(error)) return retry(some, error, tries, id)
-    for (const item of some) settle(item, failed(error))
-  }
+/** What a call needs a broker for. The answers are based on the cached metadata. */
+export interface BrokerRole {
+  /** Updates that metadata before a retry. */
+  refresh(): Promise<unknown>
+  mayFailOver(id: number): boolean
+  isDispensable(id: number): boolean
+}
 
-  async function handleResults(
-    some: readonly K[],
-    received: Results<K, V>,
-    tries: number,
-    id: number | null,
-  ) {
-    const left: K[] = []
-    let lastError: KafkaError | null = null
-    for (const item of some) {
-      const result = received.get(item) ?? failed(createMissingResult())
-      if (result.ok || !isRetriable(result.error)) settle(item, result)
-      else {
-        left.push(item)
-        lastError = result.error
-      }
+/** Asks each broker, and leaves out those that have failed and turn out to be dispensable. */
+export async function requestAtBrokers<V>(
+  cluster: Cluster,
+  call: Call & { readonly role?: BrokerRole },
+  ids: readonly number[],
+  request: (connection: Connection, id: number) => Promise<V>,
+): Promise<Results<number, V>> {
+  const { role } = call
+  async function ask(id: number): Promise<[number, Result<V>][]> {
+    const owners: Owners<number> = {
+      retriable: [],
+      async locate(_items, _attempt, isRetry) {
+        if (isRetry) await role?.refresh()
+        const isDropped = isRetry && role?.isDispensable(id)
+        return new Map([[id, isDropped ? failed(cluster.outages.explain(id)) : done(id)]])
+      },
+      mayFailOver: () => role?.mayFailOver(id) ?? false,
     }
-    if (lastError !== null) await retry(left, lastError, tries, id)
+    const send = async (on: Connection) => new Map([[id, done(await request(on, id))]])
+    const result = (await requestAtOwners(cluster, call, [id], owners, send)).get(id)!
+    const isOut = !result.ok && result.error instanceof Unavailable
+    return isOut && role?.isDispensable(id) ? [] : [[id, result]]
   }
-
-  const isRetriable = (error: KafkaError) =>
-    owners.retriable.includes(error.error) &&
-    !(error instanceof Unavailable) &&
-    owners.isFinal?.(error) !== true
-
-  async function retry(some: readonly K[], error: KafkaError, tries: number, id: number | null) {
-    cluster.noteError(error)
-    for (const item of some) lastErrors.set(item, error)
-    if (await timer.backOff(tries)) await locate(some, tries + 1)
-    else timeOut(some, error, tries, id)
-  }
-
-  function timeOut(some: readonly K[], error: KafkaError | null, tries: number, id: number | null) {
-    const cause = error ?? lastErrors.get(some[0]!) ?? null
-    const callName = `${call.callName}(api=${id === null ? owners.api : call.api})`
-    const timeout = timer.createTimeout(callName, tries, cause)
-    const options = {
-      ...(cause !== null && { cause }),
-      ...(settings.hasJavaTimeouts && { javaText: timeout.message }),
-    }
-    const isUnanswered = error === null || noResponse.includes(error.error)
-    const outage =
-      id !== null && isUnanswered && !settings.hasJavaTimeouts
-        ? cluster.outages.explain(id, options)
-        : null
-    for (const item of some)
-      settle(item, failed(owners.explain?.(item, options) ?? outage ?? timeout))
-  }
-
-  if (all.length > 0) await locate(all, 1)
-  return new Map(all.map((item) => [item, results.get(item)!]))
+  return new Map((await Promise.all(ids.map(ask))).flat())
 }

@@ -24,9 +24,7 @@ export async function describeCluster(
   cluster: Cluster,
   { timeoutMs, includeFenced = false }: TimeoutOption & { includeFenced?: boolean } = {},
 ): Promise<ClusterDescription> {
-  return cluster.retrying({ callName: 'describeCluster', timeoutMs }, async (attempt) => {
-    const connection = await cluster.any()
-    attempt.begin()
+  return cluster.atAny({ callName: 'describeCluster', timeoutMs }, async (connection) => {
     const version = connection.version(describeClusterApi)
     const { viaControllers } = cluster.settings
     if (version === null) {
@@ -97,9 +95,7 @@ export async function movePartitions<M extends Move>(
     replicas,
   }))
   const callName = 'alterPartitionReassignments'
-  return cluster.retrying({ callName, timeoutMs }, async (attempt) => {
-    const connection = await cluster.controller()
-    attempt.begin()
+  return cluster.atController({ callName, timeoutMs }, async (connection) => {
     const hasCounts = (connection.version(alterReassignmentsApi) ?? 0) >= 1
     const response = await connection.call(alterReassignmentsApi, {
       topics,
@@ -126,9 +122,7 @@ export async function unregisterBroker(
   brokerId: number,
   { timeoutMs }: TimeoutOption = {},
 ): Promise<void> {
-  await cluster.retrying({ callName: 'unregisterBroker', timeoutMs }, async (attempt) => {
-    const connection = await cluster.controller()
-    attempt.begin()
+  await cluster.atController({ callName: 'unregisterBroker', timeoutMs }, async (connection) => {
     const response = await connection.call(unregisterBrokerApi, { brokerId })
     ensureNone(response.errorCode, response.errorMessage)
   })
@@ -136,9 +130,7 @@ export async function unregisterBroker(
 
 /** Removes a controller that has left the quorum from the metadata (KIP-1312). */
 export async function unregisterController(cluster: Cluster, controllerId: number): Promise<void> {
-  await cluster.retrying({ callName: 'unregisterController' }, async (attempt) => {
-    const connection = await cluster.controller()
-    attempt.begin()
+  await cluster.atController({ callName: 'unregisterController' }, async (connection) => {
     const response = await connection.call(unregisterControllerApi, { controllerId })
     ensureNone(response.errorCode, response.errorMessage)
   })
@@ -156,11 +148,9 @@ export async function listPartitionReassignments(
   topics: ReadonlyMap<string, readonly number[]> | null = null,
   { timeoutMs }: TimeoutOption = {},
 ): Promise<Reassignment[]> {
-  return cluster.retrying(
+  return cluster.atController(
     { callName: 'listPartitionReassignments', timeoutMs },
-    async (attempt) => {
-      const connection = await cluster.controller()
-      attempt.begin()
+    async (connection) => {
       if (connection.version(listReassignmentsApi) === null) return []
       const response = await connection.call(listReassignmentsApi, {
         topics:

@@ -1,4 +1,5 @@
 /** Reads and changes the configurations of topics, brokers, groups and other resources. */
+
 import { memoizeLast } from '../../base/memoize-last.ts'
 import { alterConfigs as alterConfigsApi } from '../../protocol/apis/alter-configs.ts'
 import { describeConfigs as describeConfigsApi } from '../../protocol/apis/describe-configs.ts'
@@ -10,9 +11,10 @@ import { code, KafkaError } from '../../protocol/errors.ts'
 import type { ResponseOf } from '../../protocol/schema.ts'
 import type { Connection } from '../../wire/connection.ts'
 import type { Cluster } from '../cluster.ts'
-import { ensureNone, failed, type Result, resultOf } from '../result.ts'
+import type { PartitionMetadata } from '../metadata-cache.ts'
+import { ensureNone, failed, orThrow, type Result, resultOf } from '../result.ts'
+import { type BrokerRole, requestAtBrokers } from './at-owners.ts'
 import { inPortions } from './portions.ts'
-import { controllerErrors, requestEach } from './request-each.ts'
 import { byBroker, connectionFor, matched, type Resource, resourceTypeOf } from './resources.ts'
 import type { TimeoutOption } from './topics.ts'
 
@@ -52,7 +54,10 @@ export async function describeConfigs(
     includeDocumentation = false,
     wants = () => true,
     atBroker = null,
+    isNew = false,
   }: TimeoutOption & {
+    /** The topics have just been created, so a broker may not know them yet. */
+    isNew?: boolean
     /** The broker to ask about topics. Each broker applies its own defaults to them. */
     atBroker?: number | null
     /** Only these configurations. */
@@ -66,11 +71,12 @@ export async function describeConfigs(
     wants?: (name: string, source: ConfigSource) => boolean
   } = {},
 ): Promise<Map<Resource, Result<readonly ConfigEntry[]>>> {
-  const call = { callName: 'describeConfigs', timeoutMs, retriable: [] }
+  const retriable = isNew ? (['unknownTopic'] as const) : []
+  const call = { callName: 'describeConfigs', timeoutMs, retriable }
   // The decoder returns the same list for topics with the same configurations.
   const entries = memoizeLast((configs: ResourceResponse['configs']) => entriesOf(configs, wants))
   return byBroker(resources, (some, brokerId) =>
-    requestEach(cluster, call, some, async (left, attempt) => {
+    cluster.requestEach(call, some, async (left, attempt) => {
       const connection = await connectionFor(cluster, brokerId ?? atBroker)
       attempt.begin()
       return inPortions(left, resourcesPerRequest, async (portion) => {
@@ -84,22 +90,53 @@ export async function describeConfigs(
           includeDocumentation:
             (connection.version(describeConfigsApi) ?? 0) >= 3 && includeDocumentation,
         })
-        return matched(portion, response.results, (each) =>
-          each.errorCode === code('TOPIC_AUTHORIZATION_FAILED')
-            ? failed(explainDenial(each))
-            : resultOf(each.errorCode, each.errorMessage, () => entries(each.configs)),
-        )
+        return matched(portion, response.results, (each) => toResult(each, entries))
       })
     }),
   )
 }
 
+/** One list for each broker, because each applies its own defaults. The topic may be new. */
+export async function describeTopicAtBrokers(
+  cluster: Cluster,
+  topic: string,
+): Promise<ConfigEntry[][]> {
+  const { cache, outages, settings } = cluster
+  const since = settings.host.clock.monotonic()
+  const hasSuccessor = ({ partition }: PartitionMetadata) =>
+    outages.hasSuccessor({ topic, partition })
+  const role: BrokerRole = {
+    refresh: async () => cluster.metadata([topic], { on: await cluster.any() }),
+    mayFailOver: () => cache.topics.get(topic)?.partitions.some(hasSuccessor) ?? true,
+    // A broker that is being replaced won't serve the topic, so its defaults don't matter.
+    isDispensable: (id) => !cache.brokers.has(id) && outages.hasWaitedSince(since),
+  }
+  const resource = {
+    resourceType: resourceTypes.topic,
+    resourceName: topic,
+    configurationKeys: null,
+  }
+  const call = { callName: 'describeConfigs', role }
+  const results = await requestAtBrokers(cluster, call, await cluster.listBrokers(), async (on) => {
+    const { results } = await on.call(describeConfigsApi, {
+      resources: [resource],
+      includeSynonyms: false,
+    })
+    return orThrow(toResult(results[0]!, (configs) => entriesOf(configs, () => true)))
+  })
+  return [...results.values()].map(orThrow)
+}
+
 export type ResourceResponse = ResponseOf<typeof describeConfigsApi>['results'][number]
 
-function explainDenial({ resourceName, errorMessage }: ResourceResponse): KafkaError {
+function toResult<V>(
+  { resourceName, errorCode, errorMessage, configs }: ResourceResponse,
+  read: (configs: ResourceResponse['configs']) => V,
+): Result<V> {
   const error = 'TOPIC_AUTHORIZATION_FAILED'
+  if (errorCode !== code(error)) return resultOf(errorCode, errorMessage, () => read(configs))
   const text = `not authorized: topic ${resourceName} requires the DescribeConfigs permission`
-  return new KafkaError(error, text, { javaText: errorMessage ?? errorTexts[error] })
+  return failed(new KafkaError(error, text, { javaText: errorMessage ?? errorTexts[error] }))
 }
 
 function entriesOf(
@@ -138,9 +175,13 @@ export async function incrementalAlterConfigs(
   changes: ReadonlyMap<Resource, readonly ConfigChange[]>,
   { timeoutMs, validateOnly = false }: TimeoutOption & { validateOnly?: boolean } = {},
 ): Promise<Map<Resource, Result<null>>> {
-  const call = { callName: 'incrementalAlterConfigs', timeoutMs, retriable: controllerErrors }
+  const call = {
+    callName: 'incrementalAlterConfigs',
+    timeoutMs,
+    retriable: ['controllerChange'] as const,
+  }
   return byBroker([...changes.keys()], (some, brokerId) =>
-    requestEach(cluster, call, some, async (left, attempt) => {
+    cluster.requestEach(call, some, async (left, attempt) => {
       const connection = await (brokerId === null
         ? cluster.controller()
         : connectionFor(cluster, brokerId))
@@ -234,9 +275,7 @@ export async function listConfigResources(
   types: readonly ResourceType[] = [],
   { timeoutMs }: TimeoutOption = {},
 ): Promise<Resource[]> {
-  return cluster.retrying({ callName: 'listConfigResources', timeoutMs }, async (attempt) => {
-    const connection = await cluster.any()
-    attempt.begin()
+  return cluster.atAny({ callName: 'listConfigResources', timeoutMs }, async (connection) => {
     // Version 0 lists only subscriptions to client metrics.
     const lowest = types.some((type) => type !== 'clientMetrics') ? 1 : 0
     const hasTypes = (connection.version(listConfigResourcesApi) ?? 0) >= 1

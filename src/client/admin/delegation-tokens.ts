@@ -31,9 +31,7 @@ export async function createDelegationToken(
   },
 ): Promise<DelegationToken> {
   const { owner, renewers, maxLifetimeMs } = options
-  return cluster.retrying({ callName: 'createDelegationToken' }, async (attempt) => {
-    const connection = await cluster.any()
-    attempt.begin()
+  return cluster.atAny({ callName: 'createDelegationToken' }, async (connection) => {
     const found = await connection.call(createApi, {
       ownerPrincipalType: owner?.type ?? null,
       ownerPrincipalName: owner?.name ?? null,
@@ -58,9 +56,7 @@ export async function describeDelegationTokens(
   cluster: Cluster,
   owners: readonly Principal[] | null,
 ): Promise<DelegationToken[]> {
-  return cluster.retrying({ callName: 'describeDelegationToken' }, async (attempt) => {
-    const connection = await cluster.any()
-    attempt.begin()
+  return cluster.atAny({ callName: 'describeDelegationToken' }, async (connection) => {
     const wanted = owners === null ? null : owners.map(fieldsOf)
     const response = await connection.call(describeApi, { owners: wanted })
     ensureNone(response.errorCode)
@@ -84,9 +80,7 @@ export async function renewDelegationToken(
   cluster: Cluster,
   { hmac, periodMs }: { readonly hmac: Uint8Array; readonly periodMs: bigint },
 ): Promise<number> {
-  return cluster.retrying({ callName: 'renewDelegationToken' }, async (attempt) => {
-    const connection = await cluster.any()
-    attempt.begin()
+  return cluster.atAny({ callName: 'renewDelegationToken' }, async (connection) => {
     const response = await connection.call(renewApi, { hmac, renewPeriodMs: periodMs })
     ensureNone(response.errorCode)
     return Number(response.expiryTimestampMs)
@@ -98,9 +92,7 @@ export async function expireDelegationToken(
   cluster: Cluster,
   { hmac, periodMs }: { readonly hmac: Uint8Array; readonly periodMs: bigint },
 ): Promise<number> {
-  return cluster.retrying({ callName: 'expireDelegationToken' }, async (attempt) => {
-    const connection = await cluster.any()
-    attempt.begin()
+  return cluster.atAny({ callName: 'expireDelegationToken' }, async (connection) => {
     const response = await connection.call(expireApi, { hmac, expiryTimePeriodMs: periodMs })
     ensureNone(response.errorCode)
     return Number(response.expiryTimestampMs)

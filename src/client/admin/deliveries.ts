@@ -52,9 +52,7 @@ export function adoptGivenUpRecords(
     last: BigInt(note.last),
     at: BigInt(note.at),
   }))
-  return cluster.retrying({ callName: 'adoptGivenUp' }, async (attempt) => {
-    const connection = await cluster.any()
-    attempt.begin()
+  return cluster.atAny({ callName: 'adoptGivenUp' }, async (connection) => {
     checked(await connection.call(adoptGivenUp, { notes: sent }))
   })
 }

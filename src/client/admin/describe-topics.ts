@@ -9,7 +9,6 @@ import type { Connection } from '../../wire/connection.ts'
 import type { Cluster } from '../cluster.ts'
 import { done, failed, type Result, resultOf } from '../result.ts'
 import { inPortions } from './portions.ts'
-import { requestEach } from './request-each.ts'
 import { type TimeoutOption, unnamedTopic } from './topics.ts'
 
 export type PartitionDescription = {
@@ -40,9 +39,9 @@ export async function describeTopics(
   names: readonly string[],
   { timeoutMs }: TimeoutOption = {},
 ): Promise<Map<string, Result<TopicDescription>>> {
-  const call = { callName: 'describeTopics', timeoutMs, retriable: [] }
+  const call = { callName: 'describeTopics', timeoutMs }
   const sorted = [...new Set(names)].filter((name) => name !== '').sort(byCodeUnit)
-  const described = await requestEach(cluster, call, sorted, async (left, attempt) => {
+  const described = await cluster.requestEach(call, sorted, async (left, attempt) => {
     const connection = await cluster.any()
     attempt.begin()
     return connection.version(describeTopicPartitions) === null
@@ -123,8 +122,8 @@ export async function describeTopicsById(
   ids: readonly string[],
   { timeoutMs }: TimeoutOption = {},
 ): Promise<Map<string, Result<TopicDescription>>> {
-  const call = { callName: 'describeTopicsWithIds', timeoutMs, retriable: [] }
-  return requestEach(cluster, call, ids, async (left, attempt) => {
+  const call = { callName: 'describeTopicsWithIds', timeoutMs }
+  return cluster.requestEach(call, ids, async (left, attempt) => {
     const connection = await cluster.any()
     attempt.begin()
     if ((connection.version(metadata) ?? 0) < 12) {

@@ -18,34 +18,35 @@ export async function electLeaders(
   partitions: readonly TopicPartition[] | null,
   { timeoutMs }: TimeoutOption = {},
 ): Promise<Elected[]> {
-  return cluster.retrying({ callName: 'electLeaders', timeoutMs }, async (attempt) => {
-    const connection = await cluster.controller()
-    attempt.begin()
-    const hasTypes = (connection.version(electApi) ?? 0) >= 1
-    if (!hasTypes && type !== 'PREFERRED') {
-      throw new KafkaError(
-        'UNSUPPORTED_VERSION',
-        'the broker only supports preferred leader elections',
+  return cluster.atController(
+    { callName: 'electLeaders', timeoutMs },
+    async (connection, attempt) => {
+      const hasTypes = (connection.version(electApi) ?? 0) >= 1
+      if (!hasTypes && type !== 'PREFERRED') {
+        throw new KafkaError(
+          'UNSUPPORTED_VERSION',
+          'the broker only supports preferred leader elections',
+        )
+      }
+      const response = await connection.call(electApi, {
+        ...(hasTypes ? { electionType: electionTypes[type] } : {}),
+        topicPartitions:
+          partitions === null
+            ? null
+            : [...byTopic(partitions)].map(([topic, list]) => ({
+                topic,
+                partitions: list.map(({ partition }) => partition),
+              })),
+        timeoutMs: Math.ceil(attempt.leftMs),
+      })
+      ensureNone(response.errorCode)
+      return response.replicaElectionResults.flatMap(({ topic, partitionResult }) =>
+        partitionResult.map(({ partitionId, errorCode, errorMessage }) => ({
+          topic,
+          partition: partitionId,
+          result: resultOf(errorCode, errorMessage, () => null),
+        })),
       )
-    }
-    const response = await connection.call(electApi, {
-      ...(hasTypes ? { electionType: electionTypes[type] } : {}),
-      topicPartitions:
-        partitions === null
-          ? null
-          : [...byTopic(partitions)].map(([topic, list]) => ({
-              topic,
-              partitions: list.map(({ partition }) => partition),
-            })),
-      timeoutMs: Math.ceil(attempt.leftMs),
-    })
-    ensureNone(response.errorCode)
-    return response.replicaElectionResults.flatMap(({ topic, partitionResult }) =>
-      partitionResult.map(({ partitionId, errorCode, errorMessage }) => ({
-        topic,
-        partition: partitionId,
-        result: resultOf(errorCode, errorMessage, () => null),
-      })),
-    )
-  })
+    },
+  )
 }

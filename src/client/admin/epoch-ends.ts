@@ -1,10 +1,9 @@
 /** Looks up where leader epochs end in the current logs (KIP-320). */
 import { offsetForLeaderEpoch } from '../../protocol/apis/offset-for-leader-epoch.ts'
 import type { Cluster } from '../cluster.ts'
-import { resultOf } from '../result.ts'
+import { type Results, resultOf } from '../result.ts'
 import { byTopic, type TopicPartition, withoutRepeats } from '../topic-partition.ts'
 import { requestAtLeaders } from './at-leaders.ts'
-import type { Results } from './request-each.ts'
 
 /** The offset after each epoch's last record. Null if the leader doesn't know the epoch. */
 export function listEpochEnds<P extends TopicPartition & { readonly leaderEpoch: number }>(

@@ -45,9 +45,7 @@ export async function describeFeatures(
 
 /** Asks again, whereas `describeFeatures` knows the levels from when its connection was opened. */
 export function readFeatureLevel(cluster: Cluster, feature: string): Promise<number> {
-  return cluster.retrying({ callName: 'describeFeatures' }, async (attempt) => {
-    const connection = await cluster.any()
-    attempt.begin()
+  return cluster.atAny({ callName: 'describeFeatures' }, async (connection) => {
     const { errorCode, finalizedFeatures } = await connection.call(apiVersions, {
       clientSoftwareName: softwareDefault.name,
       clientSoftwareVersion: softwareDefault.version,
@@ -71,32 +69,33 @@ export async function updateFeatures(
     timeoutMs,
   }: TimeoutOption & { type: UpgradeType; validateOnly?: boolean },
 ): Promise<Map<string, Result<null>>> {
-  return cluster.retrying({ callName: 'updateFeatures', timeoutMs }, async (attempt) => {
-    const connection = await cluster.controller()
-    attempt.begin()
-    const hasTypes = (connection.version(updateApi) ?? 0) >= 1
-    const response = await connection.call(updateApi, {
-      timeoutMs: Math.ceil(attempt.leftMs),
-      featureUpdates: [...levels].map(([feature, maxVersionLevel]) => ({
-        feature,
-        maxVersionLevel,
-        ...(hasTypes
-          ? { upgradeType: upgradeTypes[type] }
-          : { allowDowngrade: type !== 'upgrade' }),
-      })),
-      ...(hasTypes ? { validateOnly } : {}),
-    })
-    if (response.errorCode === code('NOT_CONTROLLER')) throw new KafkaError('NOT_CONTROLLER')
-    const results = new Map(response.results.map((each) => [each.feature, each]))
-    return new Map(
-      [...levels.keys()].map((feature) => {
-        const own = results.get(feature)
-        const [errorCode, message] =
-          response.errorCode !== 0
-            ? [response.errorCode, response.errorMessage]
-            : [own?.errorCode ?? 0, own?.errorMessage ?? null]
-        return [feature, errorCode === 0 ? done(null) : failed(errorOf(errorCode, message))]
-      }),
-    )
-  })
+  return cluster.atController(
+    { callName: 'updateFeatures', timeoutMs },
+    async (connection, attempt) => {
+      const hasTypes = (connection.version(updateApi) ?? 0) >= 1
+      const response = await connection.call(updateApi, {
+        timeoutMs: Math.ceil(attempt.leftMs),
+        featureUpdates: [...levels].map(([feature, maxVersionLevel]) => ({
+          feature,
+          maxVersionLevel,
+          ...(hasTypes
+            ? { upgradeType: upgradeTypes[type] }
+            : { allowDowngrade: type !== 'upgrade' }),
+        })),
+        ...(hasTypes ? { validateOnly } : {}),
+      })
+      if (response.errorCode === code('NOT_CONTROLLER')) throw new KafkaError('NOT_CONTROLLER')
+      const results = new Map(response.results.map((each) => [each.feature, each]))
+      return new Map(
+        [...levels.keys()].map((feature) => {
+          const own = results.get(feature)
+          const [errorCode, message] =
+            response.errorCode !== 0
+              ? [response.errorCode, response.errorMessage]
+              : [own?.errorCode ?? 0, own?.errorMessage ?? null]
+          return [feature, errorCode === 0 ? done(null) : failed(errorOf(errorCode, message))]
+        }),
+      )
+    },
+  )
 }

@@ -2,7 +2,7 @@
 import { deleteGroups as deleteGroupsApi } from '../../protocol/apis/delete-groups.ts'
 import { offsetCommit } from '../../protocol/apis/offset-commit.ts'
 import { offsetDelete } from '../../protocol/apis/offset-delete.ts'
-import { errorName, KafkaError } from '../../protocol/errors.ts'
+import { errorName, isErrorIn, KafkaError } from '../../protocol/errors.ts'
 import type { Connection } from '../../wire/connection.ts'
 import type { Cluster } from '../cluster.ts'
 import {
@@ -34,7 +34,7 @@ export async function groupOffsets(
     callName: 'listConsumerGroupOffsets',
     api: 'OFFSET_FETCH',
     timeoutMs,
-    retriable: ['UNSTABLE_OFFSET_COMMIT'] as const,
+    retriable: ['pendingTransaction'] as const,
   }
   return requestAtCoordinators(cluster, call, groups.keys(), ({ connection, groupIds }) =>
     fetchCommitted(
@@ -101,7 +101,7 @@ function perPartition<P extends TopicPartition>(
   for (const topic of topics) {
     for (const { partitionIndex, errorCode } of topic.partitions) {
       const error = errorOf(errorCode)
-      if (error.error !== 'NONE' && coordinatorErrors.includes(error.error)) return failed(error)
+      if (isErrorIn(error.error, 'coordinatorChange')) return failed(error)
       codes.set(partitionKey(topic.name, partitionIndex), errorCode)
     }
   }
@@ -115,12 +115,6 @@ function perPartition<P extends TopicPartition>(
   )
 }
 
-const coordinatorErrors: readonly string[] = [
-  'COORDINATOR_LOAD_IN_PROGRESS',
-  'COORDINATOR_NOT_AVAILABLE',
-  'NOT_COORDINATOR',
-]
-
 /**
  * While a follower is dead, the coordinator times out, but the deletion takes effect later. The
  * retry then finds no group, which only counts as success if the coordinator has listed it before.
@@ -131,7 +125,7 @@ export async function deleteGroups(
   { timeoutMs }: TimeoutOption = {},
 ): Promise<Map<string, Result<null>>> {
   const call = { callName: 'deleteConsumerGroups', api: 'DELETE_GROUPS', timeoutMs }
-  const verifies = !cluster.settings.hasJavaTimeouts
+  const verifies = !cluster.settings.imitatesKafka
   const existed = new Set<string>()
   const timedOut = new Set<string>()
 

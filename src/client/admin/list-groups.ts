@@ -48,7 +48,7 @@ export async function listGroups(
   const call = { callName: 'listConsumerGroups', timeoutMs }
   const list = async (connection: Connection, brokerId: number) => {
     const [isConfirmed, listings] = await Promise.all([
-      cluster.settings.hasJavaTimeouts || probeCoordinator(cluster, connection, brokerId),
+      cluster.settings.imitatesKafka || probeCoordinator(cluster, connection, brokerId),
       sendListGroups(connection, { states, types }),
     ])
     return { isConfirmed, listings }

@@ -5,7 +5,7 @@
  */
 import { describeGroups } from '../../protocol/apis/describe-groups.ts'
 import { findCoordinator } from '../../protocol/apis/find-coordinator.ts'
-import { errorName } from '../../protocol/errors.ts'
+import { errorName, isErrorIn } from '../../protocol/errors.ts'
 import { coordinatorPartition, offsetsTopic } from '../../protocol/names.ts'
 import type { Connection } from '../../wire/connection.ts'
 import type { Cluster } from '../cluster.ts'
@@ -34,7 +34,9 @@ export async function probeCoordinator(
     return false
   const response = await connection.call(describeGroups, { groups }, { highest })
   const failed = response.groups.filter(({ errorCode }) => errorCode !== 0)
-  const unready = failed.filter(({ errorCode }) => errorName(errorCode).includes('COORDINATOR'))
+  const unready = failed.filter(({ errorCode }) =>
+    isErrorIn(errorName(errorCode), 'coordinatorChange'),
+  )
   const names = unready.map(({ groupId }) => groupId)
   const coordinators = await findCoordinators(cluster, connection, 'group', names)
   for (const { groupId, errorCode } of unready) {

@@ -35,9 +35,7 @@ export async function describeQuorum(
   { timeoutMs }: TimeoutOption = {},
 ): Promise<Quorum> {
   const call = { callName: 'describeMetadataQuorum', timeoutMs }
-  return cluster.retrying(call, async (attempt) => {
-    const connection = await cluster.any()
-    attempt.begin()
+  return cluster.atAny(call, async (connection) => {
     const response = await connection.call(describeApi, {
       topics: [{ topicName, partitions: [{ partitionIndex: 0 }] }],
     })
@@ -70,9 +68,7 @@ export async function addRaftVoter(
   { id, directoryId, endpoints }: Voter & { readonly endpoints: readonly Endpoint[] },
   { timeoutMs }: TimeoutOption = {},
 ): Promise<void> {
-  await cluster.retrying({ callName: 'addRaftVoter', timeoutMs }, async (attempt) => {
-    const connection = await cluster.any()
-    attempt.begin()
+  await cluster.atAny({ callName: 'addRaftVoter', timeoutMs }, async (connection, attempt) => {
     const response = await connection.call(addApi, {
       clusterId: null,
       timeoutMs: Math.ceil(attempt.leftMs),
@@ -89,9 +85,7 @@ export async function removeRaftVoter(
   { id, directoryId }: Voter,
   { timeoutMs }: TimeoutOption = {},
 ): Promise<void> {
-  await cluster.retrying({ callName: 'removeRaftVoter', timeoutMs }, async (attempt) => {
-    const connection = await cluster.any()
-    attempt.begin()
+  await cluster.atAny({ callName: 'removeRaftVoter', timeoutMs }, async (connection) => {
     const response = await connection.call(removeApi, {
       clusterId: null,
       voterId: id,

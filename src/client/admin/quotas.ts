@@ -26,9 +26,7 @@ export async function describeClientQuotas(
   filter: QuotaFilter,
   { timeoutMs }: TimeoutOption = {},
 ): Promise<EntityQuotas[]> {
-  return cluster.retrying({ callName: 'describeClientQuotas', timeoutMs }, async (attempt) => {
-    const connection = await cluster.any()
-    attempt.begin()
+  return cluster.atAny({ callName: 'describeClientQuotas', timeoutMs }, async (connection) => {
     const response = await connection.call(describeApi, {
       components: [...filter].map(([entityType, match]) => ({
         entityType,
@@ -55,9 +53,7 @@ export async function alterClientQuotas(
   { entity, changes }: { entity: QuotaEntity; changes: readonly QuotaChange[] },
   { timeoutMs, validateOnly = false }: TimeoutOption & { validateOnly?: boolean } = {},
 ): Promise<void> {
-  await cluster.retrying({ callName: 'alterClientQuotas', timeoutMs }, async (attempt) => {
-    const connection = await cluster.controller()
-    attempt.begin()
+  await cluster.atController({ callName: 'alterClientQuotas', timeoutMs }, async (connection) => {
     const response = await connection.call(alterApi, {
       entries: [
         {

@@ -7,12 +7,11 @@ import type { Cluster } from '../cluster.ts'
 import { AbortedTransactions } from '../consumer/aborted-transactions.ts'
 import { fetchRequest, responsesByPartition } from '../consumer/fetch-request.ts'
 import { RecordRun } from '../consumer/record-run.ts'
-import { done, resultOf } from '../result.ts'
+import { done, type Results, resultOf } from '../result.ts'
 import { partitionKey, type TopicPartition, withoutRepeats } from '../topic-partition.ts'
 import { requestAtLeaders } from './at-leaders.ts'
 import type { IsolationLevel } from './offsets.ts'
 import { inPortions } from './portions.ts'
-import type { Results } from './request-each.ts'
 import type { TimeoutOption } from './topics.ts'
 
 export type RecordPosition = TopicPartition & { readonly offset: bigint }

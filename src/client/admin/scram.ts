@@ -21,9 +21,7 @@ export async function describeUserScramCredentials(
   { timeoutMs }: TimeoutOption = {},
 ): Promise<UserCredentials[]> {
   const callName = 'describeUserScramCredentials'
-  return cluster.retrying({ callName, timeoutMs }, async (attempt) => {
-    const connection = await cluster.controller()
-    attempt.begin()
+  return cluster.atController({ callName, timeoutMs }, async (connection) => {
     const response = await connection.call(describeApi, { users: users.map((name) => ({ name })) })
     ensureNone(response.errorCode, response.errorMessage)
     return response.results
@@ -64,9 +62,7 @@ export async function alterUserScramCredentials(
 ): Promise<void> {
   const { random } = cluster.settings.host
   const callName = 'alterUserScramCredentials'
-  await cluster.retrying({ callName, timeoutMs }, async (attempt) => {
-    const connection = await cluster.controller()
-    attempt.begin()
+  await cluster.atController({ callName, timeoutMs }, async (connection) => {
     const response = await connection.call(alterApi, {
       deletions: deletions.map((each) => ({
         name: user,

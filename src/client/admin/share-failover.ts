@@ -2,9 +2,11 @@
  * To describe a share group's offsets, its coordinator asks other brokers. If one of them is dead,
  * the coordinator reports an error for the partition, or waits for 30 s even after the failover.
  */
+
 import { errorName, fateOf, KafkaError } from '../../protocol/errors.ts'
 import type { Connection } from '../../wire/connection.ts'
 import type { Cluster } from '../cluster.ts'
+import type { Call } from '../retry.ts'
 import type { TopicPartition } from '../topic-partition.ts'
 import { within } from '../within.ts'
 import type { AtCoordinator } from './at-coordinators.ts'
@@ -17,8 +19,8 @@ export async function sendUnlessFenced<T>(
   { connection, coordinator }: AtCoordinator,
   send: () => Promise<T>,
 ): Promise<T> {
-  const { hasJavaTimeouts, host } = cluster.settings
-  if (hasJavaTimeouts) return send()
+  const { imitatesKafka, host } = cluster.settings
+  if (imitatesKafka) return send()
   const listBrokers = async (on: Connection) =>
     (await cluster.metadata([], { on })).brokers.map(({ nodeId }) => nodeId)
   const before = listBrokers(connection)
@@ -42,16 +44,17 @@ export async function sendUnlessFenced<T>(
   }
 }
 
-/** Whether a failover may end one of these errors. */
-export async function mayFailOver(
+/** Whether a failover may end one of these errors of the call. */
+export async function awaitsFailover(
   cluster: Cluster,
+  call: Call,
   { connection }: AtCoordinator,
   partitions: readonly (TopicPartition & { readonly errorCode: number })[],
 ): Promise<boolean> {
   const failed = partitions.filter(
     ({ errorCode }) => errorCode !== 0 && fateOf(errorName(errorCode)) !== 'final',
   )
-  if (failed.length === 0 || cluster.settings.hasJavaTimeouts) return false
+  if (failed.length === 0 || !cluster.outages.awaitsFailover(call)) return false
   await cluster.metadata([...new Set(failed.map(({ topic }) => topic))], { on: connection })
   return failed.some((at) => cluster.outages.hasSuccessor(at))
 }

@@ -1,16 +1,17 @@
 /** Describes share groups (KIP-932), and reads, changes and deletes their start offsets. */
+
 import { alterShareGroupOffsets as alterApi } from '../../protocol/apis/alter-share-group-offsets.ts'
 import { deleteShareGroupOffsets as deleteApi } from '../../protocol/apis/delete-share-group-offsets.ts'
 import { describeShareGroupOffsets as describeOffsetsApi } from '../../protocol/apis/describe-share-group-offsets.ts'
 import { shareGroupDescribe } from '../../protocol/apis/share-group-describe.ts'
-import { KafkaError } from '../../protocol/errors.ts'
 import type { ResponseOf } from '../../protocol/schema.ts'
 import type { Cluster } from '../cluster.ts'
 import { type Result, resultOf } from '../result.ts'
 import { byTopic, partitionKey, type TopicPartition } from '../topic-partition.ts'
+import { NotYet } from '../unavailable.ts'
 import { type AtCoordinator, requestAtCoordinators } from './at-coordinators.ts'
 import { type GroupDescription, partitionsOf } from './describe-groups.ts'
-import { mayFailOver, sendUnlessFenced } from './share-failover.ts'
+import { awaitsFailover, sendUnlessFenced } from './share-failover.ts'
 import type { TimeoutOption } from './topics.ts'
 
 export async function describeShareGroups(
@@ -78,17 +79,16 @@ export async function shareGroupOffsets(
   { timeoutMs, needsAll = false, keepsFailed = false }: TimeoutOption & OnErrors = {},
 ): Promise<Map<string, Result<ShareOffset[]>>> {
   const call = { callName: 'listShareGroupOffsets', api: 'DESCRIBE_SHARE_GROUP_OFFSETS', timeoutMs }
-  const { host, failoverMs, retryBackoffMaxMs } = cluster.settings
-  const waitsUntil = host.clock.monotonic() + failoverMs
+  const { host, retryBackoffMaxMs } = cluster.settings
   return requestAtCoordinators(cluster, call, groupIds, async (at) => {
     const groups = at.groupIds.map((groupId) => ({ groupId, topics: null }))
     const deadline = host.clock.monotonic() + at.attempt.leftMs
     const send = () => at.connection.call(describeOffsetsApi, { groups })
     const response = await sendUnlessFenced(cluster, at, send)
     // A part of the answer is better than a timeout.
-    const mayWait = host.clock.monotonic() < Math.min(waitsUntil, deadline - 2 * retryBackoffMaxMs)
-    if (mayWait && (await mayFailOver(cluster, at, listPartitions(response)))) {
-      throw new KafkaError('COORDINATOR_LOAD_IN_PROGRESS')
+    const hasTime = host.clock.monotonic() < deadline - 2 * retryBackoffMaxMs
+    if (hasTime && (await awaitsFailover(cluster, call, at, listPartitions(response)))) {
+      throw new NotYet('a broker that holds share state is failing over')
     }
     return toShareOffsets(response, { needsAll, keepsFailed })
   })

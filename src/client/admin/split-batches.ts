@@ -1,5 +1,4 @@
-import type { Result } from '../result.ts'
-import type { Results } from './request-each.ts'
+import type { Result, Results } from '../result.ts'
 
 const isTooLarge = (result: Result<unknown>): boolean =>
   !result.ok &&

@@ -9,7 +9,6 @@ import { KafkaError } from '../../protocol/errors.ts'
 import { topicNameFault } from '../../protocol/names.ts'
 import type { Cluster } from '../cluster.ts'
 import { type Result, resultOf } from '../result.ts'
-import { controllerErrors, requestEach } from './request-each.ts'
 
 export type TimeoutOption = { timeoutMs?: number | undefined }
 
@@ -26,15 +25,10 @@ export async function listTopics(
   cluster: Cluster,
   { timeoutMs, only = null }: TimeoutOption & { only?: readonly string[] | null } = {},
 ): Promise<TopicListing[]> {
-  const response = await cluster.retrying(
-    { callName: 'listTopics', timeoutMs },
-    async (attempt) => {
-      const on = await cluster.any()
-      attempt.begin()
-      // A broker takes a request for an illegal name, such as a pattern, for a client's mistake.
-      return cluster.metadata(only?.filter((name) => topicNameFault(name) === null) ?? null, { on })
-    },
-  )
+  const response = await cluster.atAny({ callName: 'listTopics', timeoutMs }, async (on) => {
+    // A broker takes a request for an illegal name, such as a pattern, for a client's mistake.
+    return cluster.metadata(only?.filter((name) => topicNameFault(name) === null) ?? null, { on })
+  })
   return response.topics.flatMap(({ name, topicId, isInternal, errorCode }) =>
     name === null || (only !== null && errorCode !== 0)
       ? []
@@ -87,8 +81,8 @@ export async function createTopics(
   { timeoutMs, validateOnly = false }: TimeoutOption & { validateOnly?: boolean } = {},
 ): Promise<Map<string, Result<CreatedTopic>>> {
   const byName = new Map(topics.map((each) => [each.name, each]))
-  const call = { callName: 'createTopics', timeoutMs, retriable: controllerErrors }
-  return requestEach(cluster, call, byName.keys(), async (names, attempt) => {
+  const call = { callName: 'createTopics', timeoutMs, retriable: ['controllerChange'] as const }
+  return cluster.requestEach(call, byName.keys(), async (names, attempt) => {
     const connection = await cluster.controller()
     attempt.begin()
     const response = await connection.call(createTopicsApi, {
@@ -134,8 +128,8 @@ export async function deleteTopics(
   names: readonly string[],
   { timeoutMs }: TimeoutOption = {},
 ): Promise<Map<string, Result<null>>> {
-  const call = { callName: 'deleteTopics', timeoutMs, retriable: controllerErrors }
-  return requestEach(cluster, call, names, async (left, attempt) => {
+  const call = { callName: 'deleteTopics', timeoutMs, retriable: ['controllerChange'] as const }
+  return cluster.requestEach(call, names, async (left, attempt) => {
     const connection = await cluster.controller()
     attempt.begin()
     const byNames = (connection.version(deleteTopicsApi) ?? 0) < 6
@@ -166,8 +160,8 @@ export async function createPartitions(
   topics: ReadonlyMap<string, MorePartitions>,
   { timeoutMs, validateOnly = false }: TimeoutOption & { validateOnly?: boolean } = {},
 ): Promise<Map<string, Result<null>>> {
-  const call = { callName: 'createPartitions', timeoutMs, retriable: controllerErrors }
-  return requestEach(cluster, call, topics.keys(), async (names, attempt) => {
+  const call = { callName: 'createPartitions', timeoutMs, retriable: ['controllerChange'] as const }
+  return cluster.requestEach(call, topics.keys(), async (names, attempt) => {
     const connection = await cluster.controller()
     attempt.begin()
     const response = await connection.call(createPartitionsApi, {

@@ -9,10 +9,10 @@ import type { ResponseOf } from '../../protocol/schema.ts'
 import type { Connection } from '../../wire/connection.ts'
 import type { Cluster } from '../cluster.ts'
 import { coordinatorOf } from '../coordinators.ts'
-import { ensureNone, errorOf } from '../result.ts'
+import { done, ensureNone, orThrow, resultOf } from '../result.ts'
 import { partitionKey, type TopicPartition } from '../topic-partition.ts'
 import { findOfflineCoordinators, requestAtAllCoordinators } from './at-all-coordinators.ts'
-import { missingPartition, topicError } from './at-leaders.ts'
+import { requestAtLeaders } from './at-leaders.ts'
 
 export interface TransactionListing {
   readonly transactionalId: string
@@ -94,7 +94,7 @@ export async function describeTransaction(
   let coordinatorId = -1
   const find = async () => {
     coordinatorId = (await coordinatorOf(cluster, 'transaction', transactionalId)).id
-    if (!cluster.outages.isResponsive(coordinatorId) && !cluster.settings.hasJavaTimeouts) {
+    if (!cluster.outages.isResponsive(coordinatorId) && cluster.settings.skipsOutages) {
       await cluster.metadata([transactionsTopic], { on: await cluster.any() })
     }
     const mayFailOver = cluster.outages.hasCoordinatorSuccessor(transactionsTopic, transactionalId)
@@ -128,21 +128,25 @@ export async function describeProducers(
   { topic, partition }: TopicPartition,
   brokerId: number | null = null,
 ): Promise<ActiveProducer[]> {
-  if (brokerId === null) await awaitLeader(cluster, { topic, partition }, 'describeProducers')
-  const find = () => brokerOf(cluster, { topic, partition }, brokerId)
-  const callName = 'describeProducers(api=DESCRIBE_PRODUCERS)'
-  const found = await cluster.withConnection({ callName }, find, async (connection) => {
+  const at = { topic, partition }
+  async function request(connection: Connection) {
     const request = { topics: [{ name: topic, partitionIndexes: [partition] }] }
     const { topics } = await connection.call(describeProducersApi, request)
     const { errorCode = -1, errorMessage, activeProducers } = topics[0]?.partitions[0] ?? {}
-    const error = errorCode === code('NONE') ? null : errorOf(errorCode, errorMessage)
+    const result = resultOf(errorCode, errorMessage, () => activeProducers!)
     // With a broker id, another attempt would ask the same broker. It may not know the topic yet.
-    const isFinal = brokerId !== null && error?.error !== 'UNKNOWN_TOPIC_OR_PARTITION'
-    if (error !== null && !isFinal) throw error
-    return { error, activeProducers }
-  })
-  if (found.error === null) return found.activeProducers!
-  if (found.error.error !== 'NOT_LEADER_OR_FOLLOWER') throw found.error
+    if (brokerId === null || errorCode === code('UNKNOWN_TOPIC_OR_PARTITION')) orThrow(result)
+    return result
+  }
+  const call = { callName: 'describeProducers', api: 'DESCRIBE_PRODUCERS' }
+  if (brokerId === null) return orThrow(await requestAtLeader(cluster, call, at, request))
+  const find = async () => {
+    await cluster.metadata([topic], { on: await cluster.any() })
+    return cluster.requireBroker(brokerId)
+  }
+  const callName = `${call.callName}(api=${call.api})`
+  const found = await cluster.withConnection({ callName }, find, request)
+  if (found.ok || found.error.error !== 'NOT_LEADER_OR_FOLLOWER') return orThrow(found)
   const where = `partition ${partitionKey(topic, partition)} on brokerId ${brokerId}`
   throw new KafkaError('NOT_LEADER_OR_FOLLOWER', `Failed to describe active producers for ${where}`)
 }
@@ -153,20 +157,15 @@ export async function abortTransaction(
   transaction: HangingTransaction,
 ): Promise<void> {
   const { topic, partition, producerId, producerEpoch, coordinatorEpoch } = transaction
-  await awaitLeader(cluster, { topic, partition }, 'abortTransaction')
-  const find = () => brokerOf(cluster, { topic, partition }, null)
-  return cluster.withConnection(
-    { callName: 'abortTransaction(api=WRITE_TXN_MARKERS)' },
-    find,
-    async (connection) => {
-      const topics = [{ name: topic, partitionIndexes: [partition] }]
-      const identity = { producerId, producerEpoch, coordinatorEpoch }
-      const response = await connection.call(writeTxnMarkers, {
-        markers: [{ ...identity, transactionResult: false, topics }],
-      })
-      ensureNone(response.markers[0]?.topics[0]?.partitions[0]?.errorCode ?? -1)
-    },
-  )
+  const call = { callName: 'abortTransaction', api: 'WRITE_TXN_MARKERS' }
+  return requestAtLeader(cluster, call, { topic, partition }, async (connection) => {
+    const topics = [{ name: topic, partitionIndexes: [partition] }]
+    const identity = { producerId, producerEpoch, coordinatorEpoch }
+    const response = await connection.call(writeTxnMarkers, {
+      markers: [{ ...identity, transactionResult: false, topics }],
+    })
+    ensureNone(response.markers[0]?.topics[0]?.partitions[0]?.errorCode ?? -1)
+  })
 }
 
 /** Fences the producer with this transactional id, which aborts its transaction. */
@@ -179,48 +178,12 @@ export function fenceProducer(cluster: Cluster, transactionalId: string): Promis
   })
 }
 
-/** Waits for a leader. It is a call of its own, because the message of a timeout names it. */
-async function awaitLeader(cluster: Cluster, at: TopicPartition, call: string): Promise<void> {
-  const find = () => cluster.any()
-  const { missingTimeoutMs, host } = cluster.settings
-  const missingDeadline = host.clock.monotonic() + missingTimeoutMs
-  const callName = `${call}(api=METADATA)`
-  const missing = await cluster.withConnection({ callName }, find, async () => {
-    try {
-      await leaderId(cluster, at)
-      return null
-    } catch (error) {
-      const isMissing = error instanceof KafkaError && error.error === 'UNKNOWN_TOPIC_OR_PARTITION'
-      if (!isMissing || host.clock.monotonic() < missingDeadline) throw error
-      return missingPartition(at, cluster.cache.topics.get(at.topic)?.partitions.length ?? 0)
-    }
-  })
-  if (missing !== null) throw missing
-}
-
-async function leaderId(cluster: Cluster, { topic, partition }: TopicPartition): Promise<number> {
-  await cluster.metadata([topic], { on: await cluster.any() })
-  const error = topicError(cluster, { topic, partition })
-  if (error !== null) throw error
-  const leader = cluster.leaderOf(topic, partition)
-  if (leader === null) {
-    throw (
-      cluster.outages.findLeaderless({ topic, partition }) ??
-      new KafkaError('UNKNOWN_TOPIC_OR_PARTITION')
-    )
-  }
-  return leader.id
-}
-
-async function brokerOf(
+async function requestAtLeader<V>(
   cluster: Cluster,
+  call: { readonly callName: string; readonly api: string },
   at: TopicPartition,
-  brokerId: number | null,
-): Promise<Connection> {
-  if (brokerId === null) {
-    const id = await leaderId(cluster, at)
-    return cluster.requireBroker(id, { mayFailOver: cluster.outages.hasSuccessor(at) })
-  }
-  await cluster.metadata([at.topic], { on: await cluster.any() })
-  return cluster.requireBroker(brokerId)
+  request: (connection: Connection) => Promise<V>,
+): Promise<V> {
+  const send = async (connection: Connection) => new Map([[at, done(await request(connection))]])
+  return orThrow((await requestAtLeaders(cluster, call, [at], send)).get(at)!)
 }

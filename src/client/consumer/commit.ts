@@ -1,6 +1,6 @@
 /** Commits offsets for a group, as one of its members or from outside. */
 import { offsetCommit } from '../../protocol/apis/offset-commit.ts'
-import { type ErrorName, KafkaError } from '../../protocol/errors.ts'
+import { KafkaError } from '../../protocol/errors.ts'
 import type { Cluster } from '../cluster.ts'
 import { topicNamesMax, topicsToCommit } from '../committed.ts'
 import { errorOf } from '../result.ts'
@@ -29,16 +29,6 @@ export type ConsumerGroup = {
   readonly protocol: ConsumerSettings['groupProtocol']
 }
 
-const retriable: readonly ErrorName[] = [
-  'COORDINATOR_LOAD_IN_PROGRESS',
-  'COORDINATOR_NOT_AVAILABLE',
-  'NOT_COORDINATOR',
-  'UNKNOWN_TOPIC_OR_PARTITION',
-  'REQUEST_TIMED_OUT',
-  // The member has got another epoch. The next attempt uses it.
-  'STALE_MEMBER_EPOCH',
-]
-
 /**
  * Retries until the timeout, and returns the committed offsets. Throws the first error of a
  * partition. `wanted` is called before every attempt, because partitions may have been revoked and
@@ -51,7 +41,8 @@ export async function commitOffsets(
   { identity, timeoutMs }: { identity: () => CommitIdentity; timeoutMs: number },
 ): Promise<readonly OffsetCommit[]> {
   if (wanted().length === 0) return []
-  return cluster.retrying({ callName: 'commitOffsets', timeoutMs }, async (attempt) => {
+  const call = { callName: 'commitOffsets', timeoutMs, retriable: ['staleMember'] as const }
+  return cluster.retrying(call, async (attempt) => {
     try {
       const connection = await coordinator.connection()
       attempt.begin()
@@ -70,8 +61,7 @@ export async function commitOffsets(
         { highest: topicNamesMax },
       )
       for (const { partitions } of response.topics) {
-        for (const { errorCode } of partitions)
-          if (errorCode !== 0) throw retriableError(errorOf(errorCode))
+        for (const { errorCode } of partitions) if (errorCode !== 0) throw errorOf(errorCode)
       }
       return offsets
     } catch (error) {
@@ -79,10 +69,4 @@ export async function commitOffsets(
       throw error
     }
   })
-}
-
-function retriableError(error: KafkaError): KafkaError {
-  if (!retriable.includes(error.error)) return error
-  if (error.fate !== 'final') return error
-  return new KafkaError('COORDINATOR_NOT_AVAILABLE', error.message, { cause: error })
 }

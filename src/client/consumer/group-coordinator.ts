@@ -1,16 +1,8 @@
 /** Finds the coordinator of a group, and finds it again after it has moved or failed. */
-import type { ErrorName, KafkaError } from '../../protocol/errors.ts'
+import { isErrorIn, type KafkaError } from '../../protocol/errors.ts'
 import type { Connection } from '../../wire/connection.ts'
 import type { Cluster } from '../cluster.ts'
 import { coordinatorOf } from '../coordinators.ts'
-
-/** After these errors another broker may be the coordinator. */
-const coordinatorErrors: readonly ErrorName[] = [
-  'COORDINATOR_NOT_AVAILABLE',
-  'NOT_COORDINATOR',
-  'NETWORK_EXCEPTION',
-  'REQUEST_TIMED_OUT',
-]
 
 export class GroupCoordinator {
   readonly #cluster: Cluster
@@ -32,7 +24,7 @@ export class GroupCoordinator {
 
   /** Returns whether the request may be sent again. */
   handleError(error: KafkaError): boolean {
-    if (coordinatorErrors.includes(error.error)) this.#brokerId = null
-    return coordinatorErrors.includes(error.error) || error.error === 'COORDINATOR_LOAD_IN_PROGRESS'
+    if (isErrorIn(error.error, 'coordinatorMove', 'noResponse')) this.#brokerId = null
+    return isErrorIn(error.error, 'coordinatorChange', 'noResponse')
   }
 }

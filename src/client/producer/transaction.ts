@@ -23,9 +23,7 @@ const noTransactionTimeoutMs = 2 ** 31 - 1
 
 /** Gets a producer id without a transactional id, which any broker gives. */
 export function requestIdentity(cluster: Cluster): Promise<ProducerIdentity> {
-  return cluster.retrying({ callName: 'initProducerId' }, async (attempt) => {
-    const connection = await cluster.any()
-    attempt.begin()
+  return cluster.atAny({ callName: 'initProducerId' }, async (connection) => {
     const { errorCode, producerId, producerEpoch } = await connection.call(initProducerId, {
       transactionalId: null,
       transactionTimeoutMs: noTransactionTimeoutMs,

@@ -1,9 +1,9 @@
 /** Reads the offsets of logs, and asks again only for what may have changed. */
-import { missingPartition, topicError } from '../../client/admin/at-leaders.ts'
+import { topicError } from '../../client/admin/at-leaders.ts'
 import { type IsolationLevel, listOffsets } from '../../client/admin/offsets.ts'
 import { PartitionMap } from '../../client/partition-map.ts'
 import type { TopicPartition } from '../../client/topic-partition.ts'
-import { explainLeaderless } from '../../client/unavailable.ts'
+import { explainLeaderless, MissingPartition } from '../../client/unavailable.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import type { LagSource } from './offsets.ts'
 
@@ -130,7 +130,7 @@ export class Logs {
     const { error, partitions = [] } = cluster.cache.topics.get(at.topic) ?? {}
     const refusal = error === 'UNKNOWN_TOPIC_OR_PARTITION' ? null : error && topicError(cluster, at)
     return (
-      explainLeaderless(cluster.cache, at) ?? refusal ?? missingPartition(at, partitions.length)
+      explainLeaderless(cluster.cache, at) ?? refusal ?? new MissingPartition(at, partitions.length)
     )
   }
 }

@@ -2,9 +2,8 @@
 
 import { partitionForKey } from '../../base/murmur2.ts'
 import type { Cluster } from '../../client/cluster.ts'
-import { silenceMs } from '../../client/health.ts'
 import { TopicReader } from '../../client/topic-reader.ts'
-import { explainLeaderless, toGap, Unavailable } from '../../client/unavailable.ts'
+import { toGap, Unavailable } from '../../client/unavailable.ts'
 import type { RecordDecoder } from '../../record-json/record-view.ts'
 import { AbortedRecords, markOutcome } from './aborted.ts'
 import { findExistingTopic } from './existing-topic.ts'
@@ -102,11 +101,9 @@ export async function searchMatches(
   const guarded = { guard: new PatternGuard(clock), signal: events.signal }
   const compiled = filterFor(filter, { now: clock.now(), since, until, ...guarded }, events.decoder)
   const { partitions, partitionOfKey } = await choosePartitions(cluster, query)
-  // Without gaps, or with a timeout that the user has set, the lookup waits for an election.
-  const { patienceMs } = cluster.settings
-  const isPatient = Number.isFinite(patienceMs) && patienceMs > silenceMs
-  const leaderless = (events.allowsGaps && !isPatient ? partitions : []).flatMap((partition) => {
-    const error = explainLeaderless(cluster.cache, { topic: query.topic, partition })
+  // Without gaps, the lookup waits for an election.
+  const leaderless = (events.allowsGaps ? partitions : []).flatMap((partition) => {
+    const error = cluster.outages.findSkippable({ topic: query.topic, partition })
     return error === null ? [] : [[partition, error] as const]
   })
   const skipped = new Map(leaderless)

@@ -94,13 +94,10 @@ export class Watch {
     // On shared connections, other requests of the console would delay the measurements. An example
     // is a fetch that waits for records.
     const { settings } = cluster
-    const patienceMs = Number.isFinite(settings.patienceMs) ? settings.patienceMs : silenceMs
     this.#cluster = new Cluster({
       ...settings,
-      patienceMs,
-      // A live view shows the outage, and the next round finds the new leaders.
-      failoverMs: 0,
-      requestTimeoutMs: Math.max(requestTimeoutMs, patienceMs),
+      caller: 'live-view',
+      requestTimeoutMs: Math.max(requestTimeoutMs, silenceMs, settings.userTimeoutMs),
       warn: () => {},
     })
     this.#clock = cluster.settings.host.clock

@@ -18,7 +18,7 @@ import {
   isProducerRefusal,
   persistent,
 } from './refusals.ts'
-import { routineErrors } from './stages.ts'
+import { isRoutine } from './stages.ts'
 
 type Explained = {
   readonly why: string
@@ -353,10 +353,7 @@ export function explainUnknown(refusal: Refusal, facts: Facts, clients: Clients)
           : null
     return known ?? { why: `${requests} keep failing with ${error}`, evidence, command }
   }
-  if (
-    routineErrors.test(error) ||
-    (/^(UNKNOWN_TOPIC_|GROUP_ID_NOT)/.test(error) && !isJoinRefusal(refusal))
-  )
+  if (isRoutine(error) || (/^(UNKNOWN_TOPIC_|GROUP_ID_NOT)/.test(error) && !isJoinRefusal(refusal)))
     return null
   const { run, isOngoing } = findRun(refusal, facts.now)
   const isRecurring = isOngoing && run.length >= recurringCount

@@ -2,11 +2,13 @@
  * A group's part of the client timeline, with one lane for each member. `jackdaw why --timeline`
  * prints it, and the web UI draws it.
  */
+
 import { groupBy } from '../../base/group-by.ts'
 import { groupEvents, type HistoryEvent } from '../../client/admin/history.ts'
 import { describeTimelines } from '../../client/admin/timeline.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { keyOf } from '../../client/topic-partition.ts'
+import { isErrorIn } from '../../protocol/errors.ts'
 import { isDeparture } from '../groups/churn.ts'
 import { describeDeparture, nameMembers, noHistoryText, timelineOf } from '../groups/timeline.ts'
 import { secondsText, timesText } from './cause.ts'
@@ -64,8 +66,7 @@ type OpenLane = Omit<Lane, 'to' | 'events'> & {
 }
 
 /** Errors that are part of every rebalance or start. */
-const routineErrors =
-  /^(REBALANCE_IN_PROGRESS|COORDINATOR_(NOT_AVAILABLE|LOAD_IN_PROGRESS)|NOT_COORDINATOR)$/
+const isRoutine = (error: string) => isErrorIn(error, 'rebalance', 'coordinatorChange')
 /** A member's last commit and fetch may be recorded just after it leaves. */
 const slackMs = 500
 
@@ -200,7 +201,7 @@ export function buildLanes(
   } of clients.refusals) {
     const isOfMember =
       refusal.group === '' && clientIds.has(clientId) && topics.has(topic) && api !== 'Produce'
-    if ((refusal.group !== group && !isOfMember) || routineErrors.test(error)) continue
+    if ((refusal.group !== group && !isOfMember) || isRoutine(error)) continue
     // Our own tools ask about the group, too.
     if (/Describe|List/.test(api) && api !== 'ListOffsets') continue
     if (connection === undefined && !clientIds.has(clientId)) continue

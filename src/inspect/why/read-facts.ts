@@ -13,6 +13,7 @@ import { listTopics } from '../../client/admin/topics.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { toGap } from '../../client/unavailable.ts'
 import { everyAcl } from '../../protocol/acls.ts'
+import { isErrorIn } from '../../protocol/errors.ts'
 import { topicNameFault } from '../../protocol/names.ts'
 import { readExpiry } from '../expiry.ts'
 import { readDeadLetterTopic } from '../groups/dead-letters.ts'
@@ -236,7 +237,7 @@ async function readRestrictions(
     refusals.some(({ throttledMs }) => throttledMs > 0),
   )
   const isDenied = timelines?.some(({ refusals }) =>
-    refusals.some(({ error }) => error.endsWith('AUTHORIZATION_FAILED')),
+    refusals.some(({ error }) => isErrorIn(error, 'denied')),
   )
   return {
     quotas: isThrottled ? await readQuotas(cluster) : [],
@@ -257,7 +258,7 @@ async function askByName(cluster: Cluster, name: string, gaps: Gaps): Promise<Gr
     return [{ groupId: name, protocolType, state, type }]
   }
   for (const result of [...topics.values(), group]) {
-    if (!result.ok && result.error.error.endsWith('AUTHORIZATION_FAILED'))
+    if (!result.ok && isErrorIn(result.error.error, 'denied'))
       gaps.add({ subject: 'name', name }, result.error)
   }
   return []

@@ -16,7 +16,7 @@ import type { Facts, TopicFacts } from './facts.ts'
 import type { GroupCase } from './group-case.ts'
 import { describeRewinds, listRewinds, type Move, traceMoves } from './positions.ts'
 import { noticeMs, stallMinMs } from './progress.ts'
-import { routineErrors } from './stages.ts'
+import { isRoutine } from './stages.ts'
 import { namesOf } from './why-lag.ts'
 
 /** A reader that has been disconnected for longer is no longer worth a line. */
@@ -93,8 +93,7 @@ function listReaders(
   ])
   const allFetches = clients.list('fetch').filter((fetch) => fetch.topic === topic.name)
   const errors = clients.refusals.filter(
-    ({ api, error, topic: name }) =>
-      api === 'Fetch' && name === topic.name && !routineErrors.test(error),
+    ({ api, error, topic: name }) => api === 'Fetch' && name === topic.name && !isRoutine(error),
   )
   const connections = [...allFetches, ...errors].flatMap(({ connection }): Connection[] =>
     connection && !isOwnTool(connection) && !ofGroups.has(connection.clientId) ? [connection] : [],

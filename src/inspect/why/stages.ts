@@ -5,6 +5,7 @@
 
 import { groupBy } from '../../base/group-by.ts'
 import { keyOf } from '../../client/topic-partition.ts'
+import { isErrorIn } from '../../protocol/errors.ts'
 import { type Finding, type Kind, type Stage, secondsText, timesText } from './cause.ts'
 import { type Activity, describeClient, findAppendTime, isAppendTimeExact } from './clients.ts'
 import { findLog } from './facts.ts'
@@ -192,8 +193,10 @@ export function describeStage(group: GroupCase, accounts: readonly Account[]): F
 }
 
 /** Clients get these in the normal course of things. */
-export const routineErrors =
-  /^(NONE|REBALANCE_IN_PROGRESS|NOT_COORDINATOR|COORDINATOR_\w+|NOT_LEADER_OR_FOLLOWER|LEADER_NOT_AVAILABLE|\w+_LEADER_EPOCH|CONCURRENT_TRANSACTIONS|UNSTABLE_OFFSET_COMMIT|TOPIC_ALREADY_EXISTS|FETCH_SESSION_\w+|\w+_SESSION_EPOCH|SHARE_SESSION_NOT_FOUND|STALE_MEMBER_EPOCH|OFFSET_NOT_AVAILABLE)$/
+export const isRoutine = (error: string): boolean =>
+  ['NONE', 'TOPIC_ALREADY_EXISTS'].includes(error) ||
+  isErrorIn(error, 'coordinatorChange', 'leaderChange', 'lostSession') ||
+  isErrorIn(error, 'rebalance', 'staleMember', 'pendingTransaction')
 
 const errorsMax = 2
 const errorsMs = 5 * 60_000
@@ -207,7 +210,7 @@ export function describeErrors({ id, clients, facts, events, group }: GroupCase)
   return (clients?.refusals ?? [])
     .filter(
       ({ error, lastAt, api }) =>
-        !routineErrors.test(error) && lastAt > since && !/Describe|List[GT]/.test(api),
+        !isRoutine(error) && lastAt > since && !/Describe|List[GT]/.test(api),
     )
     .filter(({ group: name, clientId, topic, api }) =>
       name === ''

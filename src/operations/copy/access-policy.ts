@@ -1,7 +1,8 @@
 /** Finds out how a cluster authorizes clients. Brokers hide the authorizer's own configs. */
 
-import { createAcls, deleteAcls, describeAcls } from '../../client/admin/acls.ts'
+import { createAcls, deleteAcls } from '../../client/admin/acls.ts'
 import { describeConfigs } from '../../client/admin/configs.ts'
+import { awaitAcls } from '../../client/admin/propagation.ts'
 import { statusOf } from '../../cluster/brokers.ts'
 import type { LocalCluster } from '../../cluster/local-cluster.ts'
 import {
@@ -9,7 +10,6 @@ import {
   aclOperations,
   aclPermissions,
   aclResourceTypes,
-  everyAcl,
   everyUser,
   patternTypes,
   wildcard,
@@ -17,7 +17,7 @@ import {
 import { errorName, KafkaError } from '../../protocol/errors.ts'
 import { aclKey, readAcls } from '../cluster-settings.ts'
 import type { Policy } from './access-rules.ts'
-import { listBrokers, type Side } from './sides.ts'
+import type { Side } from './sides.ts'
 
 export type ClusterPolicy = Policy & {
   /** Whether ACLs don't apply to this client. Null if only `testSuperUser` can tell. */
@@ -44,7 +44,7 @@ export async function readPolicy(
     // ACLs don't apply to clients of a broker's Unix socket.
     return { acls, allowsWithoutAcl: authorizer?.allowsWithoutAcl ?? null, isSuperUser: true }
   }
-  const [broker] = await listBrokers(side)
+  const [broker] = await side.cluster.listBrokers()
   if (!(await mayDescribeProbe(side, broker!))) {
     return { acls, allowsWithoutAcl: false, isSuperUser: false }
   }
@@ -82,22 +82,17 @@ export async function testSuperUser(side: Side): Promise<boolean> {
   }
   await createAcls(side.cluster, [denial])
   try {
-    await awaitAcls(side, [denial])
-    return await mayDescribeProbe(side, (await listBrokers(side))[0]!)
+    await awaitEnforced(side, [denial])
+    return await mayDescribeProbe(side, (await side.cluster.listBrokers())[0]!)
   } finally {
     await deleteAcls(side.cluster, [denial])
   }
 }
 
 /** Resolves when every broker enforces the ACLs. */
-export async function awaitAcls(side: Side, acls: readonly Acl[]): Promise<void> {
-  const { cluster } = side
-  for (const atBroker of await listBrokers(side)) {
-    await cluster.retrying({ callName: 'describeAcls' }, async (attempt) => {
-      attempt.begin()
-      const present = new Set((await describeAcls(cluster, everyAcl, { atBroker })).map(aclKey))
-      if (acls.every((acl) => present.has(aclKey(acl)))) return
-      throw new KafkaError('REQUEST_TIMED_OUT', `broker ${atBroker} doesn't have the new ACLs yet`)
-    })
-  }
+export function awaitEnforced({ cluster }: Side, acls: readonly Acl[]): Promise<void> {
+  return awaitAcls(cluster, (found) => {
+    const present = new Set(found.map(aclKey))
+    return acls.every((acl) => present.has(aclKey(acl)))
+  })
 }

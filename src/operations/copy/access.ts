@@ -8,7 +8,7 @@ import { formatCommand } from '../../inspect/connect-options.ts'
 import type { Acl } from '../../protocol/acls.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import { aclChange, aclCount, aclKey, type SettingChange } from '../cluster-settings.ts'
-import { awaitAcls, type ClusterPolicy, readPolicy, testSuperUser } from './access-policy.ts'
+import { awaitEnforced, type ClusterPolicy, readPolicy, testSuperUser } from './access-policy.ts'
 import {
   anonymous,
   findExposure,
@@ -129,7 +129,7 @@ function planChange(target: Side, added: readonly Acl[]): SettingChange | null {
   if (change === null) return null
   const apply = async () => {
     await change.apply().catch(rejectAcls(target))
-    await awaitAcls(target, added)
+    await awaitEnforced(target, added)
   }
   return { ...change, apply }
 }

@@ -3,13 +3,10 @@
 import { plural } from '../../base/format.ts'
 import { groupBy } from '../../base/group-by.ts'
 import { terminalText } from '../../base/terminal-text.ts'
-import {
-  alterGroupOffsets,
-  type GroupOffset,
-  groupOffsets,
-} from '../../client/admin/group-offsets.ts'
+import { type GroupOffset, groupOffsets } from '../../client/admin/group-offsets.ts'
 import { type GroupListing, listGroups } from '../../client/admin/list-groups.ts'
-import { alterShareGroupOffsets, shareGroupOffsets } from '../../client/admin/share-groups.ts'
+import { commitToNewTopics } from '../../client/admin/propagation.ts'
+import { shareGroupOffsets } from '../../client/admin/share-groups.ts'
 import type { Range } from '../../client/offset-ranges.ts'
 import { findFirstRecord } from '../../client/read-committed.ts'
 import { orThrow, type Result } from '../../client/result.ts'
@@ -276,19 +273,13 @@ const unplannedText = 'they were not in the plan. Copy again.'
 /** Returns why the target has refused, or null. */
 async function commit(
   { cluster }: Side,
-  { id, isShare }: Group,
+  group: Group,
   there: Group | undefined,
   offsets: readonly Offset[],
 ): Promise<string | null> {
   if (there?.isActive) return activeText
-  const alter = isShare ? alterShareGroupOffsets : alterGroupOffsets
   try {
-    // The coordinator may not know a new topic yet.
-    await cluster.retrying({ callName: 'alterGroupOffsets' }, async (attempt) => {
-      attempt.begin()
-      const results: Result<Map<unknown, Result<null>>> = await alter(cluster, id, offsets)
-      for (const result of orThrow(results).values()) orThrow(result)
-    })
+    await commitToNewTopics(cluster, group, offsets)
     return null
   } catch (error) {
     if (error instanceof KafkaError) return reasonOf(error)

@@ -2,9 +2,9 @@
 
 import { terminalText } from '../../base/terminal-text.ts'
 import { UserError } from '../../base/user-error.ts'
-import { describeTopics, type TopicDescription } from '../../client/admin/describe-topics.ts'
+import type { TopicDescription } from '../../client/admin/describe-topics.ts'
+import { awaitTopic } from '../../client/admin/propagation.ts'
 import { createPartitions, createTopics, type NewTopic } from '../../client/admin/topics.ts'
-import { orThrow } from '../../client/result.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import { isHarmful, pinDifferences } from '../effective-settings.ts'
 import { journalConfigs, journalTopic } from '../journal-topic.ts'
@@ -41,7 +41,7 @@ export async function prepareTarget(
   const added = (await createPartitions(target.cluster, counts)).get(name)!
   // Another copy may have added them.
   if (!added.ok && added.error.error !== 'INVALID_PARTITIONS') throw added.error
-  return { copy: await awaitTopic(target, name, partitions), pinned: {} }
+  return { copy: await awaitTopic(target.cluster, name, partitions), pinned: {} }
 }
 
 export async function createJournal(target: Side): Promise<void> {
@@ -78,21 +78,5 @@ async function ensureTopic(
   if (!created.ok && created.error.error !== 'TOPIC_ALREADY_EXISTS') {
     throw creationError(target, topic.name, created.error)
   }
-  return awaitTopic(target, topic.name, topic.partitions)
-}
-
-/** Brokers learn of a change after the controller has answered. */
-function awaitTopic({ cluster }: Side, name: string, count: number): Promise<TopicDescription> {
-  return cluster.retrying({ callName: 'describeTopics' }, async (attempt) => {
-    attempt.begin()
-    const topic = orThrow((await describeTopics(cluster, [name])).get(name)!)
-    // The producer takes the partitions from the cache.
-    await cluster.metadata([name])
-    const cached = cluster.cache.topics.get(name)?.partitions.length ?? 0
-    if (Math.min(topic.partitions.length, cached) >= count) return topic
-    throw new KafkaError(
-      'UNKNOWN_TOPIC_OR_PARTITION',
-      `not all partitions of ${name} are available yet`,
-    )
-  })
+  return awaitTopic(target.cluster, topic.name, topic.partitions)
 }

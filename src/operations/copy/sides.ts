@@ -17,11 +17,6 @@ export type Side = {
 
 export type Sides = { readonly source: Side; readonly target: Side }
 
-export async function listBrokers({ cluster }: Side): Promise<number[]> {
-  await cluster.retrying({ callName: 'metadata' }, () => cluster.ensureFresh())
-  return [...cluster.cache.brokers.keys()].sort((a, b) => a - b)
-}
-
 /** Compose files and tutorials give unrelated clusters the same ID, but topic IDs are random. */
 export async function isSameCluster({ source, target }: Sides): Promise<boolean> {
   if (source.clusterId !== target.clusterId) return false

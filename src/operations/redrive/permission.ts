@@ -24,21 +24,17 @@ const operationsSince = 8
 
 /** True only if the broker says so. The topic needn't exist. */
 export function isWriteDenied(cluster: Cluster, name: string): Promise<boolean> {
-  return cluster.withConnection(
-    { callName: 'describeTopics' },
-    () => cluster.any(),
-    async (connection) => {
-      if ((connection.version(metadata) ?? 0) < operationsSince) return false
-      const { topics } = await connection.call(metadata, {
-        topics: [{ name }],
-        allowAutoTopicCreation: false,
-        includeTopicAuthorizedOperations: true,
-      })
-      const { errorCode, topicAuthorizedOperations: granted } = topics[0]!
-      if (errorCode === code('TOPIC_AUTHORIZATION_FAILED')) return true
-      const has = (operation: number) => (granted & (1 << operation)) !== 0
-      // The topic was just described, so a list without DESCRIBE hasn't been filled in.
-      return has(aclOperations.DESCRIBE) && !has(aclOperations.WRITE)
-    },
-  )
+  return cluster.atAny({ callName: 'describeTopics' }, async (connection) => {
+    if ((connection.version(metadata) ?? 0) < operationsSince) return false
+    const { topics } = await connection.call(metadata, {
+      topics: [{ name }],
+      allowAutoTopicCreation: false,
+      includeTopicAuthorizedOperations: true,
+    })
+    const { errorCode, topicAuthorizedOperations: granted } = topics[0]!
+    if (errorCode === code('TOPIC_AUTHORIZATION_FAILED')) return true
+    const has = (operation: number) => (granted & (1 << operation)) !== 0
+    // The topic was just described, so a list without DESCRIBE hasn't been filled in.
+    return has(aclOperations.DESCRIBE) && !has(aclOperations.WRITE)
+  })
 }

@@ -31,9 +31,13 @@ export type Target = TopicRules & {
 /** It ends a run, but the next one can continue. */
 export class TopicRecreated extends UserError {}
 
-export async function readTopicRules(cluster: Cluster, name: string): Promise<TopicRules> {
+export async function readTopicRules(
+  cluster: Cluster,
+  name: string,
+  { isNew = false } = {},
+): Promise<TopicRules> {
   const resource = { type: 'topic', name } as const
-  const entries = orThrow((await describeConfigs(cluster, [resource])).get(resource)!)
+  const entries = orThrow((await describeConfigs(cluster, [resource], { isNew })).get(resource)!)
   const get = (config: string) => entries.find((entry) => entry.name === config)?.value
   const policy = get('cleanup.policy') ?? 'delete'
   return {

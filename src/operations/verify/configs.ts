@@ -2,7 +2,7 @@
 import { type ConfigEntry, describeConfigs } from '../../client/admin/configs.ts'
 import { orThrow } from '../../client/result.ts'
 import { quotaText, readGroupConfigs, readQuotas } from '../cluster-settings.ts'
-import { listBrokers, type Side, type Sides } from '../copy/sides.ts'
+import type { Side, Sides } from '../copy/sides.ts'
 import type { Findings } from './findings.ts'
 
 /** A topic's configs as one broker resolves them. */
@@ -14,7 +14,7 @@ export async function readTopicConfigs(side: Side, name: string): Promise<TopicC
     const described = await describeConfigs(side.cluster, [resource], { atBroker })
     return new Map(orThrow(described.get(resource)!).map((entry) => [entry.name, entry]))
   }
-  return Promise.all((await listBrokers(side)).map(read))
+  return Promise.all((await side.cluster.listBrokers()).map(read))
 }
 
 export const listPolicies = (configs: TopicConfigs): string[] =>

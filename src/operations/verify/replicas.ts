@@ -60,7 +60,7 @@ export class ReplicaVerifier {
 
   /** Resolves with one line per fault. Throws a KafkaError if a replica cannot be read. */
   async verify(placements: readonly Placement[]): Promise<string[]> {
-    await this.#cluster.retrying({ callName: 'metadata' }, () => this.#cluster.ensureFresh())
+    await this.#cluster.listBrokers()
     const configs = await this.#describeConfigs(placements)
     const faults = new Set<string>()
     const queue = [...placements].reverse()

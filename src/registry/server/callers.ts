@@ -134,9 +134,7 @@ export class Callers implements CallerRights {
       )
     }
     try {
-      return await cluster.retrying({ callName: 'rights' }, async (attempt) => {
-        const connection = await cluster.any()
-        attempt.begin()
+      return await cluster.atAny({ callName: 'rights' }, async (connection) => {
         const ofTopics = await connection.call(metadata, {
           topics: topics.map((name) => ({ name })),
           allowAutoTopicCreation: false,

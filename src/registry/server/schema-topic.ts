@@ -3,9 +3,11 @@
  * end, so that the registry also sees what others have written, and that the topic was deleted or
  * went back in time.
  */
+
 import { describeCluster } from '../../client/admin/cluster.ts'
 import { describeConfigs } from '../../client/admin/configs.ts'
 import { listOffsets } from '../../client/admin/offsets.ts'
+import { awaitTopic } from '../../client/admin/propagation.ts'
 import { createTopics } from '../../client/admin/topics.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { RecordRun } from '../../client/consumer/record-run.ts'
@@ -186,9 +188,7 @@ export class SchemaTopic {
     }
     const created = (await createTopics(this.#cluster, [topic])).get(name)!
     if (!created.ok && created.error.error !== 'TOPIC_ALREADY_EXISTS') throw created.error
-    await this.#cluster.retrying({ callName: 'metadata' }, async () => {
-      if (!(await this.#exists())) throw new KafkaError('UNKNOWN_TOPIC_OR_PARTITION')
-    })
+    await awaitTopic(this.#cluster, name)
     await this.readToEnd()
   }
 

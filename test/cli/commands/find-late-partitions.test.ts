@@ -2,7 +2,6 @@
 import { expect, onTestFinished, test } from 'vitest'
 import { searchEverywhere } from '../../../src/cli/commands/find/search.ts'
 import { Cluster } from '../../../src/client/cluster.ts'
-import { silenceMs } from '../../../src/client/health.ts'
 import { pause } from '../../../src/host/clock.ts'
 import { apiVersions } from '../../../src/protocol/apis/api-versions.ts'
 import { encodeBatch } from '../../../src/protocol/batch/encode.ts'
@@ -37,7 +36,7 @@ test.each([
     await pause(clock, Math.max(0, backAt - clock.monotonic()))
     return greet(...given) as never
   })
-  const cluster = new Cluster({ ...scripted.options(), patienceMs: silenceMs })
+  const cluster = new Cluster({ ...scripted.options(), caller: 'command' })
   onTestFinished(() => cluster.close())
 
   const partitions: number[] = []
@@ -58,9 +57,9 @@ test.each([
 })
 
 test.each([
-  { patience: 'by default', patienceMs: silenceMs, found: 1, skipped: [1] },
-  { patience: 'unless a longer timeout is set', patienceMs: 30_000, found: 2, skipped: [] },
-])('find skips a partition without a leader $patience', async ({ patienceMs, found, skipped }) => {
+  { when: 'by default', userTimeoutMs: 0, found: 1, skipped: [1] },
+  { when: 'unless a longer timeout is set', userTimeoutMs: 30_000, found: 2, skipped: [] },
+])('find skips a partition without a leader $when', async ({ userTimeoutMs, found, skipped }) => {
   const scripted = await ScriptedCluster.start(2)
   const { clock } = scripted
   const partitions = scripted.addTopic('t', [1, -1])
@@ -68,7 +67,7 @@ test.each([
     batches.push(encodeBatch({ baseTimestamp: 1n }, [{ key: null, value: Buffer.from('a') }]))
   }
   clock.schedule(8000, () => Object.assign(partitions[1]!, { leader: 2 }))
-  const cluster = new Cluster({ ...scripted.options(), patienceMs })
+  const cluster = new Cluster({ ...scripted.options(), caller: 'command', userTimeoutMs })
   onTestFinished(() => cluster.close())
   const search = searchEverywhere(
     cluster,

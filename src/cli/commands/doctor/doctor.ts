@@ -1,7 +1,6 @@
 import { terminalText } from '../../../base/terminal-text.ts'
 import { addressText, parseBootstrap } from '../../../client/bootstrap.ts'
 import { Cluster } from '../../../client/cluster.ts'
-import { silenceMs } from '../../../client/health.ts'
 import type { ClientOptions } from '../../../client/settings.ts'
 import { answeringBrokers, ClusterError } from '../../../cluster/brokers.ts'
 import { findHome } from '../../../cluster/home.ts'
@@ -57,7 +56,13 @@ export async function doctor(
   async function* examineAll(): AsyncGenerator<Finding> {
     const reached = yield* examineAddresses(addresses, settings, { route, flags: profile?.login })
     if (reached !== null) {
-      client = new Cluster({ ...reached, patienceMs: silenceMs, retries: 5, isReadOnly: true })
+      client = new Cluster({
+        ...reached,
+        caller: 'command',
+        userTimeoutMs: 0,
+        retries: 5,
+        isReadOnly: true,
+      })
       const examined = new Set(addresses.map(addressText))
       yield* examineCluster(client, { examined, isPlain: settings === null })
     }

@@ -45,7 +45,7 @@ export async function clusterOptions(
     readOnlyProfile: given?.readOnlyProfile,
     bootstrap,
     ...contact,
-    ...extendPatience(configs, contact),
+    ...addUserTimeouts(configs, contact),
     clientId: configs.get('client.id'),
     requestTimeoutMs: configs.get('request.timeout.ms'),
     retryBackoffMs: Number(configs.get('retry.backoff.ms')),
@@ -67,10 +67,10 @@ const timeoutNames = [
 ]
 
 /** The client never gives up before a timeout that the user has set. */
-function extendPatience({ properties }: ClientConfigs<CommonConfigs>, contact: Contact) {
+function addUserTimeouts({ properties }: ClientConfigs<CommonConfigs>, contact: Contact) {
   const setMs = Math.max(...timeoutNames.map((name) => Number(properties.get(name)) || 0))
   return {
-    patienceMs: Math.max(contact.patienceMs, setMs),
+    userTimeoutMs: Math.max(contact.userTimeoutMs, setMs),
     firstContactTimeoutMs: Math.max(contact.firstContactTimeoutMs, setMs),
   }
 }

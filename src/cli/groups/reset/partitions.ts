@@ -70,7 +70,7 @@ export async function ensurePartitions(
   if (leaderless.length > 0) {
     const text = `The partitions "${leaderless.join(',')}" have no leader`
     const brokers = new Set(leaderless.flatMap((name) => known.get(name)!.replicas))
-    const place = cluster.settings.hasJavaTimeouts
+    const place = cluster.settings.imitatesKafka
       ? ''
       : `; their replicas are on broker ${[...brokers].join(', ')}`
     throw new KafkaError('LEADER_NOT_AVAILABLE', text + place)

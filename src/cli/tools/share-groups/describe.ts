@@ -112,7 +112,7 @@ async function readOffsets(
           .map(({ topic, partition }) => ({ group, topic, partition }))
       : [],
   )
-  if (failed.length > 0 && !cluster.settings.hasJavaTimeouts) await knowTopics({ cluster }, failed)
+  if (failed.length > 0 && !cluster.settings.imitatesKafka) await knowTopics({ cluster }, failed)
   for (const at of failed) {
     const unread = new KafkaError('NETWORK_EXCEPTION', "the group's coordinator couldn't read it")
     acceptGap?.(at, explainLeaderless(cluster.cache, at) ?? unread)

@@ -1,5 +1,4 @@
 /** Looks up the offsets that a selection stands for. */
-import { missingPartition } from '../../../../client/admin/at-leaders.ts'
 import {
   type IsolationLevel,
   listOffsets,
@@ -7,7 +6,7 @@ import {
 } from '../../../../client/admin/offsets.ts'
 import type { Cluster } from '../../../../client/cluster.ts'
 import type { TopicPartition } from '../../../../client/topic-partition.ts'
-import { Unavailable } from '../../../../client/unavailable.ts'
+import { MissingPartition, Unavailable } from '../../../../client/unavailable.ts'
 import { getCachedTopic } from '../../../../inspect/messages/existing-topic.ts'
 import { startOfLast } from '../../../../inspect/messages/last-records.ts'
 import { describeHeldBack } from './open-transactions.ts'
@@ -137,9 +136,10 @@ async function listPartitions(
   topic: string,
   wanted: readonly number[] | undefined,
 ): Promise<readonly number[]> {
-  await cluster.retrying({ callName: 'metadata' }, () => cluster.locateLeaders([topic]))
+  await cluster.knowLeaders([topic])
   const existing = getCachedTopic(cluster, topic).partitions.map(({ partition }) => partition)
   const missing = wanted?.find((partition) => !existing.includes(partition))
-  if (missing !== undefined) throw missingPartition({ topic, partition: missing }, existing.length)
+  if (missing !== undefined)
+    throw new MissingPartition({ topic, partition: missing }, existing.length)
   return wanted ?? existing
 }

@@ -11,7 +11,7 @@ import { type Limits, listExcesses } from '../../../../inspect/lag/limits.ts'
 import { failureOf } from '../../../../inspect/lag/offsets.ts'
 import { LagSampler } from '../../../../inspect/lag/sampler.ts'
 import { type GroupLag, type LagReport, LagTracker } from '../../../../inspect/lag/tracker.ts'
-import { KafkaError } from '../../../../protocol/errors.ts'
+import { isErrorIn, KafkaError } from '../../../../protocol/errors.ts'
 import type { Run } from '../../../groups/requests.ts'
 import type { Options } from '../../../options/options.ts'
 import { shows } from '../../../output/display.ts'
@@ -257,7 +257,7 @@ async function until(request: Run, measure: Measure): Promise<number> {
     if (typeof look === 'string') return exitCodeOf[look]
     // Waiting doesn't help against a denied permission.
     const errors = look.ok ? look.report.groups.flatMap((group) => [group, ...group.rows]) : []
-    const denial = errors.find(({ error }) => error?.error.endsWith('AUTHORIZATION_FAILED'))?.error
+    const denial = errors.find(({ error }) => error && isErrorIn(error.error, 'denied'))?.error
     if (denial) throw failureOf(admin, denial, 'offsets')
     const left = deadline - clock.monotonic()
     const found = look.ok
