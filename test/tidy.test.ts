@@ -475,6 +475,14 @@ test('every API has vectors for its request and its response', () => {
   expect(missing).toEqual([])
 })
 
+test('only the client decides to retry a request', () => {
+  const retry = /\.retrying\(|\.requestEach\(|\bretryEach\(|\bNotYet\b/
+  const wrong = filesUnder('src', /\.ts$/).filter(
+    (path) => !path.startsWith('src/client/') && retry.test(readFileSync(join(root, path), 'utf8')),
+  )
+  expect(wrong).toEqual([])
+})
+
 test('no test is skipped or runs alone', () => {
   const aside = /\b(?:test|it|describe)\.(?:only|skip|todo)\b/
   const wrong = filesUnder('test', /\.test\.ts$/).filter((path) =>
