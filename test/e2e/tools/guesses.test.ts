@@ -57,7 +57,7 @@ function prepare(command: string, index: number): string {
   if (!/^jackdaw (console-)?consume(r| )(?!-groups)/.test(line) || line.includes('--to '))
     return line
   if (!line.includes('--follow')) return `${line} --to end`
-  return `${line} -n 1${line.includes('--tail') ? '' : ' --from-beginning'}`
+  return `${line} -n 1${/--tail|--from/.test(line) ? '' : ' --from-beginning'}`
 }
 
 const isEndless = (command: string) => /^jackdaw ui|--watch/.test(command)

@@ -112,7 +112,7 @@ test.each([
 })
 
 test.each([
-  ['-K:', 'print.key=true'],
+  ['-K:', "--format '%k:%s\\n'"],
   ['-e -J', '--json'],
 ])("consume names the form that works for kcat's %s", async (flags, hint) => {
   const { code, stderr } = await session.sh(`jackdaw consume letters ${flags}`)

@@ -77,10 +77,7 @@ test('the short form of delete takes a name, not a pattern', async () => {
 test.each([
   ['jackdaw topics create', 'jackdaw topics: the topic name is missing'],
   ['jackdaw topics create t -r 3', '"jackdaw broker add"'],
-  [
-    'jackdaw topics alter t -c retention.ms=1000',
-    'Try: jackdaw configs --alter --topic t --add-config retention.ms=1000',
-  ],
+  ['jackdaw topics alter t -c retention.ms', '"retention.ms" is not name=value'],
   ['jackdaw kafka-topics create t', 'Command must include exactly one action'],
   [
     'JACKDAW_COMMAND=kafka-topics.sh jackdaw topics create t',

@@ -299,7 +299,11 @@ const cluster: readonly Phrase[] = [
   ['schema describe, registry schema describe', 'schemas show NAME'],
   ['schema create|register, registry schema create', 'schemas register SCHEMA --subject NAME'],
   ['acl, acl list', 'acls --list'],
-  ['acl create', 'acls --help'],
+  [
+    'acl create',
+    null,
+    'Use "jackdaw acls --add" with a principal, an operation and a resource. "jackdaw help acls" has examples.',
+  ],
   ['user, user list, acl|security user list', 'user list'],
   ['user create, acl|security user create', 'user add NAME'],
   ['test|exec', 'run --help'],
