@@ -464,7 +464,7 @@ describe('a client that lacks one right is refused, and one that has all is serv
         ] as const
       ).map(([resourceType, resourceName, need, error]) => ({
         name,
-        request: { resources: [{ resourceType, resourceName }] },
+        request: { resources: [{ resourceType, resourceName, configs: [] }] },
         needs: [[need, error]],
       })),
     ),
@@ -560,7 +560,13 @@ test.each<
   ],
   ['SyncGroup', 'no protocol', 'INCONSISTENT_GROUP_PROTOCOL', noProtocol],
   ['ShareFetch', 'no group', invalid, { groupId: null }],
-  ['ShareAcknowledge', 'an empty group ID', invalid, { groupId: '' }],
+  ['ShareAcknowledge', 'no group', invalid, { groupId: null }],
+  [
+    'AlterConfigs',
+    'a null value',
+    invalid,
+    { resources: [{ ...topicConfigs, configs: [{ name: 'a', value: null }] }] },
+  ],
   [
     'StreamsGroupHeartbeat',
     'an internal topic',
@@ -697,8 +703,8 @@ test.each([
     const { answer, handled } = ask(api('DescribeGroups'), request, ['READ GROUP g'], { response })
     expect(handled?.groups).toEqual(['g'])
     expect(answer.groups).toMatchObject([
-      { groupId: 'g', errorCode: 0, authorizedOperations: expected },
       { groupId: 'hidden', errorCode: 30 },
+      { groupId: 'g', errorCode: 0, authorizedOperations: expected },
     ])
   },
 )

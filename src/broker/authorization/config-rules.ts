@@ -1,13 +1,15 @@
 /** Who may see and change configurations, by the type of their resource. */
+
 import { repeated } from '../../base/repeated.ts'
-import { configReasons } from '../../metadata/alter-configs.ts'
+import { checkChanges, configReasons } from '../../metadata/alter-configs.ts'
 import type { Access } from '../../metadata/authorizer.ts'
-import { fault } from '../../metadata/faults.ts'
+import { attempt, fault } from '../../metadata/faults.ts'
 import { type AclOperation, type AclResourceType, clusterResource } from '../../protocol/acls.ts'
 import { describeConfigs } from '../../protocol/apis/describe-configs.ts'
 import { incrementalAlterConfigs } from '../../protocol/apis/incremental-alter-configs.ts'
 import { resourceTypes } from '../../protocol/configs/resource-types.ts'
 import type { ErrorName } from '../../protocol/errors.ts'
+import type { RequestOf } from '../../protocol/schema.ts'
 import { errorFor, forEach, type Rule } from './rule.ts'
 
 interface Resource {
@@ -50,23 +52,32 @@ export const mayDescribeConfigs: Rule<typeof describeConfigs> = forEach(
   },
 )
 
+type AlteredResource = RequestOf<typeof incrementalAlterConfigs>['resources'][number]
+
 const toKey = ({ resourceType, resourceName }: Resource): string =>
   `${resourceType} ${resourceName}`
 
 /** AlterConfigs has the same fields for its resources and results. */
 export const mayAlterConfigs: Rule<typeof incrementalAlterConfigs> = (asked) => {
   const repeatedKeys = repeated(asked.request.resources.map(toKey))
-  const isRepeated = (resource: Resource) => repeatedKeys.has(toKey(resource))
-  const explainInvalid = (resource: Resource) =>
-    isRepeated(resource) ? configReasons.repeated : configReasons.unknownType(resource.resourceType)
+  /** Why the resource is malformed, which takes precedence over a refusal. */
+  const explainInvalid = (resource: AlteredResource): string | null => {
+    if (repeatedKeys.has(toKey(resource))) return configReasons.repeated
+    const { resourceType, configs } = resource
+    const { errorMessage } = attempt(() => checkChanges(configs))
+    return (
+      errorMessage ?? (aclTypes.has(resourceType) ? null : configReasons.unknownType(resourceType))
+    )
+  }
   return forEach(
     incrementalAlterConfigs,
     { list: 'resources', results: 'responses', position: 'in-place' },
     {
       errorOf: (resource, { access }) =>
-        isRepeated(resource) ? 'INVALID_REQUEST' : findError(access, 'ALTER_CONFIGS', resource),
-      refused: (resource, error) =>
-        refuse(resource, error, error === 'INVALID_REQUEST' ? explainInvalid(resource) : undefined),
+        explainInvalid(resource) === null
+          ? findError(access, 'ALTER_CONFIGS', resource)
+          : 'INVALID_REQUEST',
+      refused: (resource, error) => refuse(resource, error, explainInvalid(resource) ?? undefined),
     },
   )(asked)
 }

@@ -175,7 +175,7 @@ export const mayDescribeGroups = (
     forEach(
       // The response for share groups has a subset of the fields.
       api as typeof consumerGroupDescribe,
-      { list: 'groupIds', results: 'groups' },
+      { list: 'groupIds', results: 'groups', position: 'first' },
       {
         errorOf: unlessAllowed('DESCRIBE', 'GROUP', (groupId) => groupId),
         refused: (groupId, error) => ({ ...emptyGroup, groupId, errorCode: code(error) }),

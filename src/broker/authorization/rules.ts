@@ -339,10 +339,14 @@ export const rules: ReadonlyMap<number, AnyRule> = new Map([
     offsetDelete,
     inOrder<typeof offsetDelete>(
       needs('DELETE', 'GROUP', ({ groupId }) => groupId, atTop(offsetDelete)),
-      forEach(offsetDelete, topicsIn, {
-        errorOf: unlessAllowed('READ', 'TOPIC', nameOf),
-        refused: onEachPartition({}),
-      }),
+      forEach(
+        offsetDelete,
+        { ...topicsIn, position: 'first' },
+        {
+          errorOf: unlessAllowed('READ', 'TOPIC', nameOf),
+          refused: onEachPartition({}),
+        },
+      ),
     ),
   ),
   entry(listGroups, filtered(visibleGroups)),
@@ -352,7 +356,7 @@ export const rules: ReadonlyMap<number, AnyRule> = new Map([
       withGroupOperations,
       forEach(
         describeGroups,
-        { list: 'groups', results: 'groups' },
+        { list: 'groups', results: 'groups', position: 'first' },
         {
           errorOf: unlessAllowed('DESCRIBE', 'GROUP', itself),
           refused: (groupId, error) => ({

@@ -16,7 +16,7 @@ const noLeader = { leaderId: 0, leaderEpoch: 0 }
 const mayUseGroup = (api: ShareApi): Rule<ShareApi> =>
   inOrder<ShareApi>(
     ({ request, image }) => {
-      if (request.groupId) return null
+      if (request.groupId !== null) return null
       const { error, message } = findGroupRefusal(image, request.groupId)!
       return { refused: { ...atTop(api)(request, code(error)), errorMessage: message } }
     },

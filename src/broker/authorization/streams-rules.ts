@@ -53,7 +53,7 @@ export const mayDescribeStreamsGroups: Rule<typeof streamsGroupDescribe> = filte
   }),
   forEach(
     streamsGroupDescribe,
-    { list: 'groupIds', results: 'groups' },
+    { list: 'groupIds', results: 'groups', position: 'first' },
     { errorOf: unlessAllowed('DESCRIBE', 'GROUP', (groupId) => groupId), refused },
   ),
 )
