@@ -1,3 +1,4 @@
+# What every change must pass. The comparisons with Apache Kafka are in nightly.yml.
 name: Linux
 
 on:
@@ -11,9 +12,9 @@ permissions:
   contents: read
 
 jobs:
-  test:
+  quick:
     runs-on: ${{ matrix.runner }}
-    timeout-minutes: 90
+    timeout-minutes: 20
     strategy:
       fail-fast: false
       matrix:
@@ -25,8 +26,19 @@ jobs:
         with:
           node-version: ${{ matrix.node-version }}
       - run: npm ci && npm run build && npm run demo
+      - run: npm test
+
+  thorough:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+      - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
+        with:
+          node-version: 24
+      - run: npm ci && npm run build
       - run: npm run typecheck && npm run lint
-      - run: npm run test:ci
+      - run: npm run test:ci -- --project thorough
 
   packages:
     runs-on: ubuntu-24.04

@@ -14,6 +14,9 @@ jobs:
   test:
     uses: ./.github/workflows/linux.yml
 
+  compare:
+    uses: ./.github/workflows/nightly.yml
+
   build:
     runs-on: ubuntu-24.04
     timeout-minutes: 60
@@ -43,7 +46,7 @@ jobs:
           compression-level: 0
 
   publish:
-    needs: [test, build]
+    needs: [test, compare, build]
     runs-on: ubuntu-24.04
     timeout-minutes: 150
     environment: release

@@ -138,9 +138,12 @@ test('the workflow publishes after the tests, and without an npm token', () => {
   const read = (path: string) => readFileSync(join(projectRoot, path), 'utf8')
   const workflow = read('.github/workflows/release.yml')
   const { jobs } = parse(workflow)
-  expect(jobs.publish.needs).toContain('test')
+  expect(jobs.publish.needs).toEqual(expect.arrayContaining(['test', 'compare']))
   expect(workflow).not.toMatch(/NPM_TOKEN|NODE_AUTH_TOKEN/)
   for (const check of ['test:ci', 'java/check.sh', 'go/check.sh', 'python/try.sh']) {
     expect(read(jobs.test.uses)).toContain(check)
+  }
+  for (const check of ['JACKDAW_FETCH', '--broker apache', 'run kafka-tests', 'run compare']) {
+    expect(read(jobs.compare.uses)).toContain(check)
   }
 })

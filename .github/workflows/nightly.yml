@@ -1,0 +1,40 @@
+# Compares Jackdaw with Apache Kafka, and runs the real client libraries. It also gates a release.
+name: Nightly
+
+on:
+  schedule:
+    - cron: '17 3 * * *'
+  workflow_dispatch:
+  workflow_call:
+
+permissions:
+  contents: read
+
+env:
+  # Lets the tests download Apache Kafka and the clients, instead of skipping them.
+  JACKDAW_FETCH: '1'
+
+jobs:
+  compare:
+    # The runner's image has JDK 17, Maven, Python, Go and Rust.
+    runs-on: ubuntu-24.04
+    timeout-minutes: 180
+    strategy:
+      fail-fast: false
+      matrix:
+        check:
+          - npm run test:ci -- --project thorough
+          - npm run transcripts -- --tools jackdaw --broker apache --jobs 3
+          - npm run transcripts -- --tools apache --broker jackdaw --jobs 3
+          - npm run kafka-tests
+          - npm run compare -- --minutes 5
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+      - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
+        with:
+          node-version: 24
+      - run: sudo apt-get update && sudo apt-get install -y jq kcat libnss-wrapper openssh-server
+      - run: npm ci && npm run build
+      - name: Download Apache Kafka
+        run: npm run transcripts -- --prepare
+      - run: ${{ matrix.check }}
