@@ -23,7 +23,13 @@ const docPages = readdirSync(join(root, 'docs'), { recursive: true, encoding: 'u
   .filter((name) => name.endsWith('.md'))
   .map((name) => `docs/${name}`)
 
-const allPages = ['README.md', 'python/README.md', ...docPages]
+const allPages = [
+  'README.md',
+  'CHANGELOG.md',
+  '.github/CONTRIBUTING.md',
+  'python/README.md',
+  ...docPages,
+]
 
 const isCommandPage = (page: string) => /^docs\/reference\/cli\/(?!README)/.test(page)
 
