@@ -133,7 +133,7 @@ export class Explainer {
 
   async #findUnseen(): Promise<Unseen> {
     const { consumer, ledger, tally } = this.#parts
-    const { findUnseen } = await import('./unseen.ts')
+    const { findUnseen } = await import('./empty-read-lookup.ts')
     const newTopics = (await this.#newTopics) ?? new Set<string>()
     const hasRecords = (tally?.tested ?? 0) > 0
     try {

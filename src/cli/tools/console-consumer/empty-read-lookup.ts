@@ -5,7 +5,7 @@ import { orThrow } from '../../../client/result.ts'
 import type { Unseen } from './empty-read.ts'
 import type { Ledger, Span } from './ledger.ts'
 import type { ConsumePlan } from './plan.ts'
-import { keepWithRecords, listPartitions, timeoutMs } from './unread.ts'
+import { keepWithRecords, listPartitions, timeoutMs } from './remaining-records.ts'
 
 interface Given {
   readonly plan: ConsumePlan
