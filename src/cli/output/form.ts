@@ -1,6 +1,7 @@
 import { refused } from '../../compat/tool-error.ts'
 import type { Options } from '../options/options.ts'
 import type { Machine } from '../run/machine.ts'
+import { applies } from '../run/terminal-rules.ts'
 
 /**
  * The output format: the text of Kafka's tool for scripts, a table for people, or JSON for
@@ -14,9 +15,9 @@ const forms: readonly string[] = ['plain', 'table', 'json'] satisfies Form[]
  * The format that --output names. Without it, a terminal gets a table, and everything else gets
  * Kafka's text.
  */
-export function chosenForm(options: Options, { stdout }: Machine): Form {
+export function chosenForm(options: Options, machine: Machine): Form {
   const text = options.text('output')
-  if (text === undefined) return stdout.isTerminal ? 'table' : 'plain'
+  if (text === undefined) return applies('printTables', machine) ? 'table' : 'plain'
   if (!forms.includes(text)) {
     throw refused(`--output must be ${forms.join(', ')}, not "${text}"`)
   }

@@ -61,7 +61,11 @@ export const terminalRules = {
   ],
   printPretty: [
     'stdout',
-    '`consume` defaults to `--output pretty`, which without a group also shows aborted records',
+    '`consume` and `find` default to `--output pretty`, which also shows aborted records, except to a group',
+  ],
+  printTables: [
+    'stdout',
+    'The tools default to `--output table`, in which `consumer-groups --describe` shows Jackdaw’s lag instead of Kafka’s',
   ],
   readTypedLines: ['stdin', '`produce` sends each typed line at once, as plain text by default'],
   giveUpEarly: ['stderr', 'Waits five seconds for the first broker and for the last commit'],
