@@ -1,11 +1,10 @@
-import type { OptionName } from './options/declare.ts'
 import type { AclsOption } from './tools/acls/declaration.ts'
 import type { BrokerApiVersionsOption } from './tools/broker-api-versions/declaration.ts'
 import type { ClientMetricsOption } from './tools/client-metrics/declaration.ts'
 import type { ClusterOption } from './tools/cluster/declaration.ts'
 import type { ConfigsOption } from './tools/configs/declaration.ts'
 import type { ConsoleConsumerOption } from './tools/console-consumer/declaration.ts'
-import type { consoleProducerDeclaration } from './tools/console-producer/declaration.ts'
+import type { ConsoleProducerOption } from './tools/console-producer/declaration.ts'
 import type { ConsoleShareConsumerOption } from './tools/console-share-consumer/declaration.ts'
 import type { ConsumerGroupsOption } from './tools/consumer-groups/declaration.ts'
 import type { ConsumerPerfTestOption } from './tools/consumer-perf-test/declaration.ts'
@@ -41,7 +40,7 @@ export type ToolOption =
   | ClusterOption
   | ConfigsOption
   | ConsoleConsumerOption
-  | OptionName<typeof consoleProducerDeclaration>
+  | ConsoleProducerOption
   | ConsoleShareConsumerOption
   | ConsumerGroupsOption
   | ConsumerPerfTestOption

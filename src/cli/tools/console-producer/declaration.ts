@@ -5,7 +5,7 @@ import {
   helpAndVersion,
   ownOptions,
 } from '../../options/common.ts'
-import type { ToolDeclaration } from '../../options/declare.ts'
+import type { OptionName, ToolDeclaration } from '../../options/declare.ts'
 
 export const lineReader = 'org.apache.kafka.tools.LineMessageReader'
 
@@ -316,3 +316,5 @@ export const consoleProducerDeclaration = {
     },
   ],
 } as const satisfies ToolDeclaration
+
+export type ConsoleProducerOption = OptionName<typeof consoleProducerDeclaration>

@@ -3,18 +3,19 @@ import type { Doubt, OnDoubt } from '../../../record-input/doubt.ts'
 import { AdvisedInputError } from '../../../record-input/input-error.ts'
 import type { Invocation } from '../../run/invocation.ts'
 import { applies } from '../../run/terminal-rules.ts'
+import type { ConsoleProducerOption } from './declaration.ts'
 
 /**
  * Reports evidence that the input is misread. A terminal refuses some input while nothing has been
  * sent. Otherwise it's a warning, because a script may rely on the records that it gets.
  */
 export class Doubts {
-  readonly #invocation: Invocation
+  readonly #invocation: Invocation<ConsoleProducerOption>
   readonly #raised = new Map<string, Doubt>()
   readonly #listeners = new Map<string, () => void>()
   #isSettled = false
 
-  constructor(invocation: Invocation) {
+  constructor(invocation: Invocation<ConsoleProducerOption>) {
     this.#invocation = invocation
   }
 

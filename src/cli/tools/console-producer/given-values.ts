@@ -6,6 +6,7 @@ import { rejectLongInput } from '../../../record-input/limits.ts'
 import type { Options } from '../../options/options.ts'
 import type { Invocation } from '../../run/invocation.ts'
 import { applies } from '../../run/terminal-rules.ts'
+import type { ConsoleProducerOption } from './declaration.ts'
 import { namesStdin, readerOptions } from './plan.ts'
 
 export interface GivenValue {
@@ -16,7 +17,7 @@ export interface GivenValue {
 
 /** Null for `--file -`, whose value is standard input. */
 export function listGivenValues(
-  call: Omit<Invocation, 'tool' | 'target'>,
+  call: Omit<Invocation<ConsoleProducerOption>, 'tool' | 'target'>,
   findFileBytesMax: () => number,
 ): GivenValue[] | null {
   const { options, machine, behaviour, presentation } = call
@@ -70,7 +71,7 @@ export function listGivenValues(
 }
 
 /** An argument is always one bare value, so `--input` mustn't promise anything else. */
-function ensureInputFits(options: Options, values: readonly string[]): void {
+function ensureInputFits(options: Options<ConsoleProducerOption>, values: readonly string[]): void {
   const format = options.text('input') ?? 'auto'
   const isSplit =
     format === 'plain' &&

@@ -9,6 +9,7 @@ import { limitJsonBytes, rejectLongInput } from '../../../record-input/limits.ts
 import { RecordPacker } from '../../../record-input/packed-records.ts'
 import { chooseReading, type Reading } from '../../../record-input/reading.ts'
 import type { Invocation } from '../../run/invocation.ts'
+import type { ConsoleProducerOption } from './declaration.ts'
 import { type Doubts, rejectInput } from './doubts.ts'
 import type { GivenValue } from './given-values.ts'
 import type { ProducePlan } from './plan.ts'
@@ -29,7 +30,7 @@ const noSample = { bytes: Buffer.alloc(0), isComplete: false, isFile: false }
 
 interface Setup {
   readonly plan: ProducePlan
-  readonly invocation: Invocation
+  readonly invocation: Invocation<ConsoleProducerOption>
   readonly doubts: Doubts
 }
 

@@ -11,6 +11,7 @@ import { typeOfClass } from '../../connect/schema-classes.ts'
 import type { Invocation } from '../../run/invocation.ts'
 import type { Machine } from '../../run/machine.ts'
 import { applies } from '../../run/terminal-rules.ts'
+import type { ConsoleProducerOption } from './declaration.ts'
 import { lineReader } from './declaration.ts'
 import { readerOptions, wrappingOptions } from './plan.ts'
 import { readerProperties } from './settings.ts'
@@ -23,7 +24,9 @@ export interface LineReader {
 }
 
 /** Checks the options of Kafka's line reader. */
-export async function prepareLineReader(invocation: Invocation): Promise<LineReader> {
+export async function prepareLineReader(
+  invocation: Invocation<ConsoleProducerOption>,
+): Promise<LineReader> {
   const { options, machine } = invocation
   const name = options.text('line-reader')!
   const type = typeOfClass(name, 'Reader')
@@ -55,7 +58,7 @@ export async function prepareLineReader(invocation: Invocation): Promise<LineRea
 
 async function prepareSchemaReader(
   type: SchemaType,
-  { options, machine, presentation, target }: Invocation,
+  { options, machine, presentation, target }: Invocation<ConsoleProducerOption>,
 ): Promise<LineReader> {
   const [{ schemaParts }, { registryOf }, { ensurePaired }] = await Promise.all([
     import('./reader/schema-parts.ts'),

@@ -9,6 +9,7 @@ import { ensureNoTransactions, openProducer } from '../../connect/producer.ts'
 import { userOf } from '../../connect/write-refusal.ts'
 import { shows } from '../../output/display.ts'
 import { type Invocation, suggest } from '../../run/invocation.ts'
+import type { ConsoleProducerOption } from './declaration.ts'
 import { Doubts } from './doubts.ts'
 import { Failures } from './failures.ts'
 import { listGivenValues } from './given-values.ts'
@@ -22,7 +23,7 @@ import { readTopicRules, type TopicRules } from './topic-rules.ts'
 
 export interface Job {
   readonly plan: ProducePlan
-  readonly invocation: Invocation
+  readonly invocation: Invocation<ConsoleProducerOption>
   readonly producer: Producer
   readonly failures: Failures
   readonly doubts: Doubts
@@ -35,7 +36,10 @@ export interface Job {
 }
 
 /** Reports errors in the order of Kafka's tool: those of the reader, then those of the client. */
-export async function open(plan: ProducePlan, invocation: Invocation): Promise<Job> {
+export async function open(
+  plan: ProducePlan,
+  invocation: Invocation<ConsoleProducerOption>,
+): Promise<Job> {
   const { tool, options, machine, presentation } = invocation
   const { server } = invocation.target
   const { topic, input: request } = plan
@@ -90,7 +94,10 @@ export async function open(plan: ProducePlan, invocation: Invocation): Promise<J
   return { ...job, producer, failures, readRules, doubts, reading, source, register }
 }
 
-function explainTyping({ isTyped, input }: ProducePlan, invocation: Invocation): void {
+function explainTyping(
+  { isTyped, input }: ProducePlan,
+  invocation: Invocation<ConsoleProducerOption>,
+): void {
   const { behaviour, machine } = invocation
   if (!behaviour.isOwnCommand || !isTyped || !shows('remarks', machine)) return
   const unit = input.format === 'file' ? 'the whole input is one record' : 'each line is a record'

@@ -1,5 +1,6 @@
 import { describeExpired } from '../../../operations/expired-records.ts'
 import { type Invocation, suggest } from '../../run/invocation.ts'
+import type { ConsoleProducerOption } from './declaration.ts'
 import type { Doubts } from './doubts.ts'
 
 interface Written {
@@ -7,7 +8,7 @@ interface Written {
   readonly readRetentionMs: () => Promise<number>
   readonly doubts: Doubts
   readonly topic: string
-  readonly invocation: Invocation
+  readonly invocation: Invocation<ConsoleProducerOption>
 }
 
 /** Prints the warning once. */

@@ -9,6 +9,7 @@ import { createParser, type ParserSetup } from '../../../record-input/parser.ts'
 import { planTargets, type Targets } from '../../../registry/client/targets.ts'
 import { findRegistryForWrites } from '../../connect/registry-owner.ts'
 import type { Invocation } from '../../run/invocation.ts'
+import type { ConsoleProducerOption } from './declaration.ts'
 import { holdRecords } from './held-records.ts'
 import type { ProducePlan } from './plan.ts'
 import { createSchemaSteps } from './schema-steps.ts'
@@ -28,7 +29,12 @@ export interface Encoding {
 export async function encodeSource(
   given: Input,
   setup: ParserSetup,
-  job: { plan: ProducePlan; invocation: Invocation; cluster: Cluster; recordBytesMax: number },
+  job: {
+    plan: ProducePlan
+    invocation: Invocation<ConsoleProducerOption>
+    cluster: Cluster
+    recordBytesMax: number
+  },
 ): Promise<Encoding> {
   const { options, machine, target } = job.invocation
   const { cluster, recordBytesMax } = job

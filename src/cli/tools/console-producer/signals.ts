@@ -9,6 +9,7 @@ import { InterruptibleInput } from '../../run/interruptible-input.ts'
 import type { Invocation } from '../../run/invocation.ts'
 import { exitCodeOf } from '../../run/machine.ts'
 import { applies } from '../../run/terminal-rules.ts'
+import type { ConsoleProducerOption } from './declaration.ts'
 import type { Feed } from './feed.ts'
 import type { ProducePlan } from './plan.ts'
 
@@ -22,11 +23,11 @@ class Abandoned extends Error {}
 export class Signals {
   readonly stdin: InterruptibleInput
   /** The steps use this one: a signal ends its input, and answers its open question with no. */
-  readonly invocation: Invocation
+  readonly invocation: Invocation<ConsoleProducerOption>
   /** Set once sending has begun. */
   feed: Feed | undefined
 
-  constructor(plan: ProducePlan, invocation: Invocation) {
+  constructor(plan: ProducePlan, invocation: Invocation<ConsoleProducerOption>) {
     const { machine } = invocation
     const stdin = new InterruptibleInput(guardTypedLines(invocation), machine.clock, plan)
     const { readAnswer: read } = machine
@@ -80,7 +81,7 @@ export class Signals {
   }
 }
 
-function guardTypedLines({ machine, presentation }: Invocation): Input {
+function guardTypedLines({ machine, presentation }: Invocation<ConsoleProducerOption>): Input {
   if (!applies('readTypedLines', machine)) return machine.stdin
   return rejectTruncatedLines(machine.stdin, (reason) =>
     presentation.warn(

@@ -7,8 +7,12 @@ import {
   type TableOptions,
 } from '../../../record-input/options.ts'
 import type { Options } from '../../options/options.ts'
+import type { ConsoleProducerOption } from './declaration.ts'
 
-export function parseTableOptions(options: Options, format: InputFormat): TableOptions {
+export function parseTableOptions(
+  options: Options<ConsoleProducerOption>,
+  format: InputFormat,
+): TableOptions {
   const names = ['delimiter', 'columns', 'skip-lines'] as const
   const [delimiter, columns, skipLines] = names.map((name) => options.text(name))
   const given = names.find((name) => options.has(name))
