@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
@@ -47,4 +47,16 @@ test('stdin returns bytes that fill a pipe exactly without waiting for more', as
   await running.outputs((said) => said.endsWith('\n') && sum(said) === 2 * pipeBytes, 20_000)
   running.child.stdin!.end()
   expect((await running.finished).code).toBe(0)
+})
+
+const watcher = join(projectRoot, 'test', 'support', 'reader-watcher.mjs')
+
+test.skipIf(!existsSync('/proc/self/fdinfo')).each([
+  { what: 'a pipe', script: '"$0" "$1" | head -n 1' },
+  { what: 'a socket', script: 'exec "$0" "$1"' },
+])('a process notices that $what is closed, and leaves its flags alone', async ({ script }) => {
+  const running = start({ command: 'sh', args: ['-c', script, process.execPath, watcher] })
+  await running.outputs((said) => said.includes('checked'), 60_000)
+  running.child.stdout!.destroy()
+  expect((await running.finished).stderr.toString()).toBe('gone, with 1 set of flags')
 })
