@@ -90,6 +90,11 @@ export interface SchemaCodec {
    * first one. Throws a DataError if the JSON does not fit.
    */
   encode(json: string, form: JsonForm, message?: string): Uint8Array | null
+  /**
+   * Avro only: whether encoding the JSON is certain to give this data again. Call it after a plain
+   * `decode`. False means that only encoding can tell.
+   */
+  isCanonical?(data: Uint8Array): boolean
   /** Whether the schema describes this member of a value, rather than merely allowing it. */
   declares(member: string, message?: string): boolean
   /** JSON Schema only: whether it describes nothing but objects, whatever else it allows. */

@@ -28,13 +28,9 @@ export function decodeText(codec: SchemaCodec, data: Uint8Array): string {
 /** `text` is what `decodeText` returned for the data. */
 type Decoded = { readonly data: Uint8Array; readonly text: string }
 
-export function describeOrigin(
-  origin: Origin,
-  codec: SchemaCodec,
-  { data, text }: Decoded,
-): string {
-  const again = tryEncode(text, codec, origin.message)
-  if (again !== null && Buffer.compare(again, data) === 0) return JSON.stringify(origin)
+export function describeOrigin(origin: Origin, codec: SchemaCodec, decoded: Decoded): string {
+  if (isRestored(decoded, codec, origin.message)) return JSON.stringify(origin)
+  const { data } = decoded
   return JSON.stringify({ ...origin, base64: Buffer.from(data).toString('base64') })
 }
 
@@ -48,9 +44,14 @@ export function isOriginImplied(
   { data, text }: Decoded,
 ): boolean {
   // Text in a string would also be what jsonl prints for a record without a schema.
-  const again = /^[[{]/.test(text) ? tryEncode(text, codec) : null
-  if (again === null || Buffer.compare(again, data) !== 0) return false
+  if (!/^[[{]/.test(text) || !isRestored({ data, text }, codec)) return false
   return !newer.some((other) => fitsExactly(text, other))
+}
+
+function isRestored({ data, text }: Decoded, codec: SchemaCodec, message?: string): boolean {
+  if (codec.isCanonical?.(data)) return true
+  const again = tryEncode(text, codec, message)
+  return again !== null && Buffer.compare(again, data) === 0
 }
 
 /** Whether the schema stores the text without adding, dropping or converting anything. */

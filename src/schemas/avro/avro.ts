@@ -83,9 +83,14 @@ class AvroSchema implements Schema {
   }
 }
 
+/** Larger data could exceed the encoder's limit on the number of values. */
+const usualBytesMax = 64 * 1024
+
 class AvroCodec implements SchemaCodec {
   readonly #root: AvroType
   readonly #readers = new Map<JsonForm, ReadJson>()
+  /** The data that was decoded last, if it's known to be canonical. */
+  #canonical: Uint8Array | null = null
 
   constructor(root: AvroType) {
     this.#root = root
@@ -97,8 +102,15 @@ class AvroCodec implements SchemaCodec {
       const json = this.#reader(form)(source)
       const left = source.end - source.position
       if (left > 0 && form === 'plain') throw new DataError(`${left} bytes are left at the end`)
+      const isUsual =
+        form === 'plain' && this.#root.kind === 'record' && data.length < usualBytesMax
+      this.#canonical = isUsual && source.isCanonical ? data : null
       return json
     })
+  }
+
+  isCanonical(data: Uint8Array): boolean {
+    return data === this.#canonical
   }
 
   encode(json: string, form: JsonForm): Uint8Array | null {

@@ -24,6 +24,11 @@ export interface Source extends Place {
   depth: number
   /** Values that took no bytes. */
   emptyValues: number
+  /**
+   * Whether encoding the plain JSON is certain to give the same bytes. Anything unusual clears it,
+   * such as a padded number, several blocks, or a union whose branch has to be worked out.
+   */
+  isCanonical: boolean
 }
 
 export type ReadJson = (source: Source) => string
@@ -43,11 +48,13 @@ export function sourceOf(data: Uint8Array): Source {
   const bytes = Buffer.isBuffer(data)
     ? data
     : Buffer.from(data.buffer, data.byteOffset, data.length)
-  return { bytes, position: 0, end: bytes.length, depth: 0, emptyValues: 0 }
+  return { bytes, position: 0, end: bytes.length, depth: 0, emptyValues: 0, isCanonical: true }
 }
 
 /** So deep can records be nested in their own kind, as in a linked list. */
 export const recordDepthMax = 1000
+/** The parser of JSON has a limit of its own. */
+const canonicalDepthMax = 16
 // Arrays of nulls need no bytes, so a few bytes can name billions of them.
 const emptyValuesMax = 100_000
 
@@ -96,6 +103,7 @@ class Compiler {
     return (source) => {
       const members: [string, string][] = []
       readBlocks(source, () => members.push([readString(source, isPlain), value(source)]))
+      if (new Set(members.map(([key]) => key)).size < members.length) source.isCanonical = false
       const ordered = isPlain ? members : javaMapOrder(members)
       return `{${ordered.map(([key, text]) => `${json(key)}:${text}`).join()}}`
     }
@@ -107,11 +115,14 @@ class Compiler {
     if (branch.kind === 'null') return read
     const start = `{${quoted(typeName(branch))}:`
     if (!this.#isPlain) return (source) => `${start}${read(source)}}`
+    const hasRivals = type.branches.some((other) => other !== branch && other.kind !== 'null')
     let isAmbiguous: ((json: string) => boolean) | undefined
     return (source) => {
       const json = read(source)
       isAmbiguous ??= compileAmbiguityTest(type, at)
-      return isAmbiguous(json) ? `${start}${json}}` : json
+      const isNamed = isAmbiguous(json)
+      if (isNamed || hasRivals) source.isCanonical = false
+      return isNamed ? `${start}${json}}` : json
     }
   }
 
@@ -122,6 +133,7 @@ class Compiler {
     let fields: ReadJson | undefined
     const read: ReadJson = (source) => {
       if (++source.depth > recordDepthMax) fail(`records are nested deeper than ${recordDepthMax}`)
+      if (source.depth > canonicalDepthMax) source.isCanonical = false
       fields ??= this.#fields(type)
       const json = fields(source)
       source.depth--
@@ -143,6 +155,7 @@ class Compiler {
     if (!this.#isPlain || readableType(type) === undefined) return read
     return (source) => {
       const { position } = source
+      source.isCanonical = false
       const scale = readVarint(source)
       const decimal = unscaledText(readBytes(source, readLength(source)), scale)
       if (decimal !== undefined) return decimal
@@ -158,7 +171,7 @@ class Compiler {
 
   #integer(type: AvroType): ReadJson {
     const readable = this.#isPlain ? readableType(type) : undefined
-    const read: (source: Source) => number | bigint = type.kind === 'int' ? readVarint : readLong
+    const read: (source: Source) => number | bigint = type.kind === 'int' ? readInt : readLong
     if (readable === undefined) return (source) => String(read(source))
     return (source) => readableText(readable, read(source))
   }
@@ -167,7 +180,12 @@ class Compiler {
     const readable = this.#isPlain ? readableType(type) : undefined
     const size = type.kind === 'fixed' ? type.size : undefined
     const read = (source: Source) => readBytes(source, size ?? readLength(source))
-    if (readable !== undefined) return (source) => readableText(readable, read(source))
+    if (readable !== undefined) {
+      return (source) => {
+        source.isCanonical = false
+        return readableText(readable, read(source))
+      }
+    }
     return (source) => {
       if (size === 0) countEmpty(source)
       return this.#quoted(read(source).toString('latin1'))
@@ -178,8 +196,11 @@ class Compiler {
   #float(kind: 'float' | 'double'): ReadJson {
     const read = kind === 'float' ? readFloat : readDouble
     if (!this.#isPlain) return (source) => doubleText(read(source))
+    const exactMax = kind === 'float' ? 2 ** 24 : 2 ** 53
     return (source) => {
       const value = read(source)
+      // NaN has many encodings, and the encoder refuses an integer that it would have to round.
+      if (!(Math.abs(value) < exactMax)) source.isCanonical = false
       if (!Number.isFinite(value)) return `"${value}"`
       if (Object.is(value, -0)) return '-0.0'
       return kind === 'float' ? shortestFloat(value) : String(value)
@@ -218,7 +239,7 @@ function compileAmbiguityTest(type: UnionType, at: number): (json: string) => bo
 function compileEnum({ symbols }: EnumType): ReadJson {
   const texts = symbols.map(quoted)
   return (source) => {
-    const at = readVarint(source)
+    const at = readInt(source)
     return texts[at] ?? fail(`the enum has no symbol ${at}`)
   }
 }
@@ -250,14 +271,17 @@ function readField(field: FieldStep, source: Source): string {
 const union =
   (branches: readonly ReadJson[]): ReadJson =>
   (source) => {
-    const at = readVarint(source)
+    const at = readInt(source)
     const branch = branches[at]
     return branch === undefined ? fail(`the union has no type ${at}`) : branch(source)
   }
 
 /** An array or a map: blocks, each with the number of its items. A negative number has a size. */
 function readBlocks(source: Source, readItem: () => void): void {
+  let isFirst = true
   for (let count = readLong(source); count !== 0; count = readLong(source)) {
+    if (count < 0 || !isFirst) source.isCanonical = false
+    isFirst = false
     if (count < 0) readLong(source)
     for (let left = Math.abs(Number(count)); left > 0; left--) readItem()
   }
@@ -280,6 +304,21 @@ const fail = (reason: string): never => {
   throw new DataError(reason)
 }
 
+function readInt(source: Source): number {
+  const { position } = source
+  const value = readVarint(source)
+  notePadding(source, position, 5)
+  return value
+}
+
+/** A number may have more bytes than it needs, and the last possible one has spare bits. */
+function notePadding(source: Source, start: number, sizeMax: 5 | 10): void {
+  const size = source.position - start
+  const last = source.bytes[source.position - 1]!
+  const hasSpareBits = size === sizeMax && last > (sizeMax === 5 ? 0x0f : 0x01)
+  if ((size > 1 && last === 0) || hasSpareBits) source.isCanonical = false
+}
+
 function readLong(source: Source): number | bigint {
   const { bytes, position } = source
   // Most numbers have one byte.
@@ -289,6 +328,7 @@ function readLong(source: Source): number | bigint {
     return (first >>> 1) ^ -(first & 1)
   }
   const value = readVarlong(source)
+  notePadding(source, position, 10)
   if (Number.isSafeInteger(value)) return value
   source.position = position
   return readVarlongExactly(source)
