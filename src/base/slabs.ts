@@ -1,4 +1,4 @@
-const slabBytesMax = 8 * 1024 * 1024
+const slabBytesMax = 32 * 1024 * 1024
 
 /** Keeps copies of many chunks. An allocation for each would keep the garbage collector busy. */
 export class Slabs {

@@ -50,6 +50,7 @@ export async function openProducer(
   )
   const producer = new Producer(new Cluster(connecting), {
     ...producerOptions(configs, { sized }),
+    isLocal: server.kind === 'local',
     awaitsFailover: hasDefaultRetries,
     transactionalId: configs.get('transactional.id'),
     transactionTimeoutMs: configs.get('transaction.timeout.ms'),

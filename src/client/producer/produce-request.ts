@@ -108,12 +108,12 @@ type RecordError = Pick<FailedRecord, 'error' | 'isBystander'>
 
 /** The records of a failed batch, each with its own error. */
 export function* failedRecords(
-  { bytes, ranges }: PartitionBatch,
+  { bytes, numbers }: PartitionBatch,
   errorOf: (batchIndex: number) => RecordError,
 ): Generator<FailedRecord> {
   let batchIndex = 0
   const cursor = new RecordCursor().open(bytes)
-  for (const { first, count } of ranges) {
+  for (const { first, count } of numbers.listRanges()) {
     for (let number = first; number < first + count && cursor.next(); number++) {
       yield {
         number,

@@ -13,6 +13,8 @@ export type ProducerSettings = {
   smallInputBytes: number
   /** With idempotence, `batchSizeMax` and `bufferMemory` are multiplied by this on a long link. */
   longLinkScale: number
+  /** Whether the brokers are those of a local cluster. Batches then grow as on a long link. */
+  isLocal: boolean
   /** The sticky partition changes after so many bytes (KIP-794). In Kafka this is `batch.size`. */
   stickyBytes: number
   lingerMs: number
@@ -52,6 +54,8 @@ export type Delivery = {
   readonly topic: string
   readonly partition: number
   readonly baseOffset: bigint
+  readonly count: number
+  /** Listing these takes an object for each keyed record. */
   readonly ranges: readonly RecordRange[]
 }
 
@@ -94,6 +98,7 @@ export function producerSettings(
     batchSizeMax: batchSize,
     smallInputBytes: 0,
     longLinkScale: 1,
+    isLocal: false,
     stickyBytes: Math.max(batchSize, 1),
     lingerMs: 5,
     bufferMemory: 32 * 1024 * 1024,

@@ -67,7 +67,7 @@ async function checkSource(job: Job): Promise<{ source: Source; highestPartition
   // An empty input needs no broker.
   if (!input.hasBytes) return unchecked
   const check = await createCheck()
-  const head = new CheckedHead(cutter, parts, (taken) => check.take(taken))
+  const head = new CheckedHead({ cutter, parts }, (taken) => check.take(taken))
   try {
     const end = await input.handOver(plan.isSync ? 0 : heldBytesMax, (chunk) => head.push(chunk))
     ensureReadable(end)

@@ -71,8 +71,8 @@ export class Failures {
     return this.count === 0 || this.#style.isKafkaScript ? 0 : 1
   }
 
-  noteDelivery({ ranges }: Delivery): void {
-    for (const { count } of ranges) this.deliveredCount += count
+  noteDelivery({ count }: Delivery): void {
+    this.deliveredCount += count
   }
 
   take({ topic, records, mayBeAppended = false }: DeliveryFailure): void {

@@ -19,13 +19,19 @@ export class CheckedHead {
   readonly #cutter: Cutter
   readonly #parts: Parts
   readonly #check: (taken: Taken) => void
+  readonly #bytesMax: number
   readonly #slabs = new Slabs()
   #inputBytes = 0
   /** The cutter for `chunks`, once there are any. */
   #fork: Cutter | null = null
   #isFinished = false
 
-  constructor(cutter: Cutter, parts: Parts, check: (taken: Taken) => void) {
+  constructor(
+    { cutter, parts }: { cutter: Cutter; parts: Parts },
+    check: (taken: Taken) => void,
+    bytesMax = memoryBytesMax,
+  ) {
+    this.#bytesMax = bytesMax
     this.#cutter = cutter
     this.#parts = parts
     this.#check = check
@@ -39,7 +45,7 @@ export class CheckedHead {
   /** Throws the first fault. It may overwrite the chunk. */
   push(chunk: Uint8Array): void {
     const restBytes = Math.max(heldBytesMax - this.#inputBytes, 0)
-    if (this.#slabs.size + restBytes > memoryBytesMax) this.#fork ??= this.#cutter.clone()
+    if (this.#slabs.size + restBytes > this.#bytesMax) this.#fork ??= this.#cutter.clone()
     if (this.#fork !== null) this.chunks.push(this.#slabs.copy(chunk))
     this.#inputBytes += chunk.length
     for (const lines of this.#cutter.push(chunk)) this.#take(lines)
