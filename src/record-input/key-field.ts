@@ -2,6 +2,7 @@
 import { nearest } from '../base/nearest.ts'
 import { plainWord } from '../base/shell-word.ts'
 import { refused, type ToolError } from '../compat/tool-error.ts'
+import { FieldPath, findKeys, type Range } from '../protocol/batch/engine/engine.ts'
 import { spanWidth } from '../protocol/batch/spans.ts'
 import { fieldPaths, pathSteps } from '../record-json/json-path.ts'
 import {
@@ -47,6 +48,7 @@ export function takeKeyField(field: string): Stage {
   const paths = listFieldPaths(field).map((names) =>
     names.map((name) => ({ name, json: Buffer.from(JSON.stringify(name)) })),
   )
+  const enginePaths = listFieldPaths(field).map((names) => new FieldPath(names))
   const packer = new RecordPacker()
   const found = { start: 0, end: 0 }
   return (taken, lines) => {
@@ -55,7 +57,10 @@ export function takeKeyField(field: string): Stage {
     let { fault } = taken
     /** The keys that aren't a range of their value. */
     const rewritten = new Map<number, Part>()
-    for (let i = 0, at = 0; i < count; i++, at += spanWidth) {
+    for (let i = 0; i < count; i++) {
+      i = findKeys(taken.slices, i, enginePaths)
+      if (i === count) break
+      const at = i * spanWidth
       const [start, end] = [spans[at + 2]!, spans[at + 3]!]
       try {
         if (!paths.some((steps) => findField(source, start, end, steps, found)))
@@ -73,11 +78,6 @@ export function takeKeyField(field: string): Stage {
       packer.addFrom(taken, i, lines[i]!, rewritten.get(i)),
     )
   }
-}
-
-interface Range {
-  start: number
-  end: number
 }
 
 function findField(

@@ -12,9 +12,11 @@
 
 import { memoizeLast } from '../base/memoize-last.ts'
 import { momentForms, parseMoment } from '../base/moment.ts'
+import { FieldPath, findField } from '../protocol/batch/engine/engine.ts'
 import { recordHeaders, recordKey, recordValue } from '../protocol/batch/reader.ts'
 import { type Matcher, matchesText } from './json-escapes.ts'
 import { pathSteps, sourceAt, valueAt } from './json-path.ts'
+import { openBrace, openBracket, skipBlanks } from './json-syntax.ts'
 import { withoutBlanks } from './json-text.ts'
 import type { RecordView } from './record-view.ts'
 import { refuseMistakes } from './where-mistakes.ts'
@@ -39,6 +41,7 @@ type Field = (record: RecordView) => readonly Candidate[]
 
 /** The values of a field that is missing from a JSON object. They equal a bare `null`. */
 const missing: readonly Candidate[] = []
+const none: readonly Candidate[] = []
 
 export type Given = {
   readonly now: number
@@ -125,7 +128,7 @@ export function compileComparison(
   return {
     read,
     isComparable: hasOrder,
-    isMetBy: meet((value) => hasOrder(value) && isInOrder(orderOf(value, wanted))),
+    isMetBy: meet((value) => hasOrder(value) && isInOrder(orderOf(value, wanted, number))),
   }
 }
 
@@ -156,9 +159,9 @@ function timestampOf(text: string, { now, name }: Given): string {
   throw new ConditionError(`${name} timestamp takes ${momentForms}; not "${text}"`)
 }
 
-/** Negative if the candidate comes before the wanted text, 0 if both are equal. */
-function orderOf(candidate: Candidate, wanted: string): number {
-  const [one, other] = [numberOf(candidate), numberOf(wanted)]
+/** Negative if the candidate comes before the wanted text, whose number is `other`. */
+function orderOf(candidate: Candidate, wanted: string, other: number | null): number {
+  const one = numberOf(candidate)
   if (one === null || other === null) return compare(textOf(candidate), wanted)
   if (one !== other || Number.isSafeInteger(one)) return one - other
   // Both may have been rounded to the same number.
@@ -191,6 +194,35 @@ function compileField(name: string): Field {
 
 /** Returns nothing if the path does not exist or the value is not JSON. */
 function jsonField(steps: readonly string[]): Field {
+  const path = new FieldPath(steps)
+  const parseField = compileParsedField(steps)
+  const range = { start: 0, end: 0 }
+  return (record) => {
+    const { bytes, valueStart, valueEnd } = record.cursor
+    if (valueStart < 0) return none
+    const first = bytes[skipBlanks(bytes, valueStart, valueEnd)]
+    if (first !== openBrace && first !== openBracket)
+      return steps.length === 0 ? parseField(record) : none
+    range.start = valueStart
+    range.end = valueEnd
+    const search = findField(bytes, range, path)
+    if (search === 'unusual') return parseField(record)
+    if (search === 'absent')
+      return canHaveField(first === openBrace ? {} : [], steps[0]) ? missing : none
+    const json = (Buffer.isBuffer(bytes) ? bytes : bufferOf(bytes)).toString(
+      'utf8',
+      range.start,
+      range.end,
+    )
+    const value: unknown = JSON.parse(json)
+    const whole =
+      typeof value === 'object' && value !== null ? partText(recordValue(record.cursor))! : json
+    return [toCandidate(value, whole, () => json)]
+  }
+}
+
+/** The same for any value, by parsing all of it. */
+export function compileParsedField(steps: readonly string[]): Field {
   return ({ cursor }) => {
     const value = recordValue(cursor)
     if (value === null) return []
@@ -198,10 +230,15 @@ function jsonField(steps: readonly string[]): Field {
     const root = parseJson(json)
     const at = valueAt(root, steps)
     if (at === undefined) return canHaveField(root, steps[0]) ? missing : []
-    if (mayBeRounded(at, json)) return [exactly(sourceAt(json, steps))]
-    if (typeof at !== 'object' || at === null) return [at as Candidate]
-    return [{ text: () => stringify(at) ?? withoutBlanks(sourceAt(json, steps)) }]
+    return [toCandidate(at, json, () => sourceAt(json, steps))]
   }
+}
+
+/** `json` is the JSON around the value, and `readSource` returns that of the value itself. */
+function toCandidate(value: unknown, json: string, readSource: () => string): Candidate {
+  if (mayBeRounded(value, json)) return exactly(readSource())
+  if (typeof value !== 'object' || value === null) return value as Candidate
+  return { text: () => stringify(value) ?? withoutBlanks(readSource()) }
 }
 
 const canHaveField = (root: unknown, name = ''): boolean =>

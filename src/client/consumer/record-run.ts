@@ -74,6 +74,10 @@ export class RecordRun {
     return this.#fetched.bytes.subarray(this.#batchStart, this.#batchEnd)
   }
 
+  get lastOffsetOfBatch(): bigint {
+    return this.#lastOffset
+  }
+
   /** Whether the current record was written in a transaction. */
   get isTransactional(): boolean {
     const { bytes } = this.#fetched

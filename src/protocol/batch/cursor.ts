@@ -175,7 +175,7 @@ export class RecordCursor implements Place {
 
   /**
    * Reads a record like almost all others: lengths and offset of at most three bytes, a time of at
-   * most two, no headers, and no malformed part. Using only local variables halves the time.
+   * most two, only short headers, and no malformed part. Using only local variables halves the time.
    * `#nextRecord` reads any other record, and reports errors.
    */
   #nextSimple(): boolean {
@@ -204,11 +204,22 @@ export class RecordCursor implements Place {
     if (rawValue > 0x3fff) rawValue = (rawValue & 0x3fff) | (bytes[at++]! << 14)
     const valueStart = at
     if ((rawValue & 1) === 0) at += rawValue >>> 1
-    if (rawValue > 0x1fffff || at + 1 !== recordEnd || bytes[at] !== 0) return false
+    const rawCount = bytes[at]!
+    if (rawValue > 0x1fffff || (rawCount & 0x81) !== 0) return false
+    let next = at + 1
+    for (let left = rawCount; left > 0; left -= 2) {
+      const rawName = bytes[next]!
+      next += 1 + (rawName >>> 1)
+      const rawSize = bytes[next]!
+      if (((rawName & 1) | ((rawName | rawSize) & 0x80)) !== 0 || next >= recordEnd) return false
+      next += 1 + ((rawSize & 1) === 0 ? rawSize >>> 1 : 0)
+    }
+    if (next !== recordEnd) return false
     const keyed = (rawKey & 1) === 0
     const valued = (rawValue & 1) === 0
-    this.position = this.headersStart = this.headersEnd = recordEnd
-    this.headerCount = 0
+    this.position = this.headersEnd = recordEnd
+    this.headersStart = at + 1
+    this.headerCount = rawCount >>> 1
     this.timestampDelta = (rawTimestamp >>> 1) ^ -(rawTimestamp & 1)
     this.offsetDelta = (rawOffset >>> 1) ^ -(rawOffset & 1)
     this.keyStart = keyed ? keyStart : -1

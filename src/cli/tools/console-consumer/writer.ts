@@ -3,7 +3,7 @@ import type { Output } from '../../../host/stdio.ts'
 import { flushRecords } from '../../../protocol/batch/engine/printer.ts'
 
 /** The size of one write. The next records are formatted while it is in progress. */
-const pieceBytes = 128 * 1024
+export const pieceBytes = 256 * 1024
 
 /** Writes formatted records to standard output, with one write in progress at a time. */
 export class RecordWriter {

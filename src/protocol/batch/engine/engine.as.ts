@@ -8,6 +8,7 @@
 import { copy, spanBytes, varint, width, zigzag } from './bytes.as'
 
 export { checkRecords } from './check.as'
+export { findField, findKeys } from './fields.as'
 export { scanRecords } from './json.as'
 export { packRows } from './rows.as'
 export { findOddQuotes, findUnbalancedLine } from './whole.as'

@@ -24,6 +24,7 @@
  * Some unused bytes follow each area. There is one such memory: a result is valid until the next
  * call.
  */
+import { copyInto } from '../../../base/bytes.ts'
 import { HeaderBytes } from '../header-bytes.ts'
 import { type Choice, type Slices, spanWidth, type Times } from '../spans.ts'
 import { engineBytes } from './engine-bytes.ts'
@@ -120,9 +121,32 @@ export type PackedRows = {
   readonly lastCell: Uint8Array
 }
 
+/** The names and indexes on the way to a JSON field, in the engine's form. */
+export class FieldPath {
+  readonly bytes: Uint8Array
+
+  constructor(steps: readonly string[]) {
+    this.bytes = Buffer.concat(
+      steps.flatMap((step) => {
+        const name = Buffer.from(step)
+        const index = /^(0|[1-9]\d{0,8})$/.test(step) ? Number(step) : step === 'length' ? -2 : -1
+        return [new Uint8Array(Int32Array.of(name.length, index).buffer), name]
+      }),
+    )
+  }
+}
+
+/** `unusual` JSON may be invalid, and needs a parser. */
+const fieldSearches = ['unusual', 'absent', 'found'] as const
+export type FieldSearch = (typeof fieldSearches)[number]
+
+export type Range = { start: number; end: number }
+
 type Calls = {
   checkRecords(...places: number[]): number
   cutLines(...places: number[]): number
+  findField(...places: number[]): number
+  findKeys(...places: number[]): number
   findOddQuotes(...places: number[]): number
   findUnbalancedLine(...places: number[]): number
   packRows(...places: number[]): number
@@ -282,6 +306,38 @@ class Engine {
     )
     headers.length = this.#result.getInt32(0, true)
     return next
+  }
+
+  findField(bytes: Uint8Array, range: Range, { bytes: path }: FieldPath): FieldSearch {
+    const { start, end } = range
+    if (end - start > windowSize || !isShort(path)) return 'unusual'
+    const source = this.#source
+    const pattern = this.#patterns[0]!
+    const result = this.#result
+    copyInto(source, 0, bytes, start, end)
+    copyInto(pattern, 0, path, 0, path.length)
+    const outcome = this.#calls.findField(
+      source.byteOffset,
+      end - start,
+      pattern.byteOffset,
+      path.length,
+      this.#patterns[2]!.byteOffset,
+      patternMax,
+      result.byteOffset,
+    )
+    range.start = start + result.getInt32(0, true)
+    range.end = start + result.getInt32(4, true)
+    return fieldSearches[outcome]!
+  }
+
+  findKeys({ source, spans, count }: Slices, from: number, paths: readonly FieldPath[]): number {
+    const [first, second] = [paths[0]!.bytes, paths[1]?.bytes ?? nothing]
+    if (!this.#has(source) || !this.#has(spans) || !isShort(first) || !isShort(second)) return from
+    return this.#calls.findKeys(
+      ...[source.byteOffset, spans.byteOffset, from, count],
+      ...[...this.#pattern(0, first), ...this.#pattern(1, second)],
+      ...[this.#patterns[2]!.byteOffset, patternMax],
+    )
   }
 
   loadRows(bytes: Uint8Array): boolean {
@@ -547,6 +603,20 @@ export function prependToLines(source: Uint8Array, bytes: Uint8Array): Uint8Arra
  */
 export function scanRecords(lines: Lines, from: number, headers: HeaderBytes): number {
   return started().scanRecords(lines, from, headers)
+}
+
+/** Looks for a field in the JSON at this range. If it's found, the range becomes the field's. */
+export function findField(bytes: Uint8Array, range: Range, path: FieldPath): FieldSearch {
+  return started().findField(bytes, range, path)
+}
+
+/**
+ * Sets the keys of records from number `from` on to a field of their values, by the first of one or
+ * two paths that exists. Returns the number of the first record whose key isn't null or a range of
+ * its value. That is `from` for records in other memory.
+ */
+export function findKeys(slices: Slices, from: number, paths: readonly FieldPath[]): number {
+  return started().findKeys(slices, from, paths)
 }
 
 /** Copies whole lines of CSV for `packRows`, unless they are too large. */

@@ -158,7 +158,26 @@ export function printRecords(
   return out
 }
 
+/** Splits a number below 10⁸ into halves three times, which leaves a digit in each byte. */
+function writeSmallInteger(out: usize, value: u32): usize {
+  const high = value / 10000
+  const fours = <u64>high | ((<u64>(value - high * 10000)) << 32)
+  // Multiplying by 10486 / 2²⁰ divides by 100, and by 103 / 2¹⁰ divides by 10.
+  const hundreds = ((fours * 10486) >> 20) & everyLane(0x7f)
+  const twos = hundreds | ((fours - hundreds * 100) << 16)
+  const tens = ((twos * 103) >> 10) & everyLane(0x000f000f)
+  const digits = tens | ((twos - tens * 10) << 8)
+  const zeroBits = ctz(digits | ((<u64>1) << 56)) & 56
+  store<u64>(out, (digits | everyLane(0x30303030)) >> zeroBits)
+  return out + 8 - <usize>(zeroBits >> 3)
+}
+
+function everyLane(half: u64): u64 {
+  return half | (half << 32)
+}
+
 function writeInteger(start: usize, value: i64): usize {
+  if (<u64>value < 100000000) return writeSmallInteger(start, <u32>value)
   let out = start
   if (value < 0) store<u8>(out++, 0x2d)
   let rest = <u64>(value < 0 ? -value : value)

@@ -87,6 +87,9 @@ const stepGrowthMax = 3
 /** More than the numbers and brackets of a record, or of a header, take. */
 const signsMax = 96
 
+/** The largest count of the tally, and the size of the output at which to stop. */
+type RestLimits = { readonly countMax: number; readonly bytesMax: number }
+
 type PrintRecords = (...places: (number | bigint)[]) => number
 
 class Printer {
@@ -149,6 +152,21 @@ class Printer {
     }
     this.#addRow(cursor, cursor.offsetDelta, cursor.appendTime === null ? cursor.timestampDelta : 0)
     if (this.#count === rowsMax) this.flush()
+  }
+
+  queueRest(cursor: RecordCursor, tally: { count: number }, limits: RestLimits): void {
+    if (this.#batch === null || cursor.batch !== this.#batch) return
+    const [layout, out] = [this.#layout, this.#out!]
+    const { countMax, bytesMax } = limits
+    const hasTimes = cursor.appendTime === null
+    while (tally.count < countMax && out.length < bytesMax && cursor.next()) {
+      tally.count++
+      const { timestampDelta } = cursor
+      const hasRoom = cursor.headersEnd <= this.#windowEnd && this.#count < rowsMax - 1
+      if (hasRoom && this.#batch !== null && Number.isSafeInteger(timestampDelta))
+        this.#addRow(cursor, cursor.offsetDelta, hasTimes ? timestampDelta : 0)
+      else this.queue(layout, cursor, out)
+    }
   }
 
   flush(): void {
@@ -236,6 +254,18 @@ export const printRecord: Print = (layout, record, out) => {
 export const queueRecord: Print = (layout, record, out) => {
   printer ??= new Printer()
   printer.queue(layout, record, out)
+}
+
+/**
+ * If the cursor's record has just been queued, queues the next ones of its batch with the same
+ * layout. `tally` counts them, also if a malformed record throws.
+ */
+export function queueRest(
+  cursor: RecordCursor,
+  tally: { count: number },
+  limits: RestLimits,
+): void {
+  printer?.queueRest(cursor, tally, limits)
 }
 
 export const flushRecords = (): void => printer?.flush()
