@@ -4,7 +4,7 @@
  *
  *   npm run bench -- pipes      ROUNDS=3 LINES=1000000 JOBS=main|sweep|REGEX as the environment
  */
-import { appendFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createTopics, deleteTopics } from '../src/client/admin/topics.ts'
@@ -30,15 +30,14 @@ import {
   mainJobs,
   schema,
   sweptJobs,
+  tunedKcat,
+  writeContent,
 } from './support/pipe-jobs.ts'
 import { each, print, row } from './support/table.ts'
 
 const rounds = Number(process.env.ROUNDS ?? 3)
 const lineCount = Number(process.env.LINES ?? 1_000_000)
 const wanted = process.env.JOBS ?? ''
-/** Without a queue for the whole topic, kcat pauses for a second whenever its queue is full. */
-const tunedKcat =
-  '-X queued.min.messages=10000000 -X queued.max.messages.kbytes=2097151 -X fetch.wait.max.ms=10'
 
 type ContentName = keyof typeof contents
 
@@ -115,7 +114,7 @@ async function run(job: Job, rival: Rival): Promise<Measured> {
     const command = commandOf(job, rival, topic, target)
     if (!isWriting(job))
       return await measure(line.startsWith('find') ? allowNoMatch(command) : command)
-    const file = writeContent(content)
+    const file = findFile(content)
     return await (line.endsWith('< FILE')
       ? measure(redirect(command, file))
       : measure(command, file))
@@ -170,7 +169,7 @@ async function fillTopic(content: ContentName): Promise<string> {
   if (known !== undefined) return known
   const topic = await createTopic()
   const { options = '' }: Content = contents[content]
-  await measure(commandOf([`produce ${options}`], 'jackdaw', topic, topic), writeContent(content))
+  await measure(commandOf([`produce ${options}`], 'jackdaw', topic, topic), findFile(content))
   filledTopics.set(content, topic)
   return topic
 }
@@ -180,17 +179,10 @@ function countLines(content: ContentName): number {
   return Math.ceil(lineCount * share)
 }
 
-function writeContent(name: ContentName): string {
+function findFile(name: ContentName): string {
   const known = files.get(name)
   if (known !== undefined) return known
-  const { line, header, encoding = 'utf8' }: Content = contents[name]
-  const path = join(folder, `${files.size}.txt`)
-  const count = countLines(name)
-  writeFileSync(path, header === undefined ? '' : `${header}\n`, encoding)
-  for (let from = 0; from < count; from += 500) {
-    const length = Math.min(500, count - from)
-    appendFileSync(path, Array.from({ length }, (_, i) => `${line(from + i)}\n`).join(''), encoding)
-  }
+  const path = writeContent(contents[name], countLines(name), join(folder, `${files.size}.txt`))
   files.set(name, path)
   return path
 }

@@ -12,8 +12,8 @@ const all = readdirSync(join(root, 'bench'))
   .filter((file) => file.endsWith('.ts'))
   .map((file) => file.replace('.ts', ''))
 const onThePage = [
-  ...['brokers', 'throughput', 'start', 'backlog', 'pipes', 'log', 'tls', 'many-topics'],
-  ...['copies', 'failover', 'idle', 'private-clusters', 'schemas'],
+  ...['brokers', 'throughput', 'start', 'backlog', 'pipes', 'pipelines', 'log', 'tls'],
+  ...['many-topics', 'copies', 'failover', 'idle', 'private-clusters', 'schemas'],
 ]
 
 const { values, positionals } = parseArgs({

@@ -2,6 +2,11 @@
  * The commands of `npm run bench -- pipes`, as people type them. `test/bench/pipe-jobs.test.ts`
  * requires a job or an exemption for every option that the two tools declare.
  */
+import { appendFileSync, writeFileSync } from 'node:fs'
+
+/** Without a queue for the whole topic, kcat pauses for a second whenever its queue is full. */
+export const tunedKcat =
+  '-X queued.min.messages=10000000 -X queued.max.messages.kbytes=2097151 -X fetch.wait.max.ms=10'
 
 const filler =
   'the quick brown jackdaw jumps over the lazy dog and reads every line that it finds in a'
@@ -9,6 +14,19 @@ const text = (i: number, size: number) => `${i} ${filler}`.padEnd(size, '.').sli
 const object = (i: number) => `{"id":${i},"status":${200 + (i % 301)},"text":"${text(i, 64)}"}`
 const keyed = (i: number) => `key-${i % 1000}:${text(i, 92)}`
 const record = (i: number) => `{"key":"key-${i % 1000}","value":"${text(i, 92)}"}`
+
+/** Eight columns that take about 85 bytes as CSV. */
+const order = (i: number) => ({
+  id: `o-${1_000_000 + i}`,
+  customer: `customer-${i % 5000}`,
+  day: `2026-03-${10 + (i % 19)}`,
+  city: ['Berlin', 'São Paulo', 'Nairobi', 'Osaka'][i % 4]!,
+  amount: ((i % 99_991) / 100).toFixed(2),
+  currency: 'EUR',
+  status: ['paid', 'open', 'refunded'][i % 3]!,
+  note: i % 10 === 0 ? 'Ring twice, then say "parcel"' : 'Leave it at the door',
+})
+const quote = (cell: string) => (/[",]/.test(cell) ? `"${cell.replaceAll('"', '""')}"` : cell)
 
 export interface Content {
   readonly line: (index: number) => string
@@ -44,8 +62,24 @@ export const contents = {
     line: (i) => `{"topic":"t","partition":${i % 3},"offset":${i},"payload":"${text(i, 100)}"}`,
   },
   CSV: { line: (i) => `${i},${200 + (i % 301)},"${text(i, 85)}"`, header: 'id,status,text' },
+  'orders as CSV': {
+    line: (i) => Object.values(order(i)).map(quote).join(),
+    header: Object.keys(order(0)).join(),
+  },
+  'orders as JSON': { line: (i) => JSON.stringify(order(i)) },
   Avro: { line: object, options: '--schema SCHEMA' },
 } as const satisfies Record<string, Content>
+
+/** Returns the path. */
+export function writeContent(content: Content, count: number, path: string): string {
+  const { line, header, encoding = 'utf8' } = content
+  writeFileSync(path, header === undefined ? '' : `${header}\n`, encoding)
+  for (let from = 0; from < count; from += 500) {
+    const length = Math.min(500, count - from)
+    appendFileSync(path, Array.from({ length }, (_, i) => `${line(from + i)}\n`).join(''), encoding)
+  }
+  return path
+}
 
 export const schema = {
   type: 'record',

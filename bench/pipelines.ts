@@ -1,0 +1,207 @@
+/**
+ * Everyday pipelines, each beside what you would run instead, on three partitions. A peer that
+ * isn't installed is left out: they need kcat, jq, duckdb, and python3 with `confluent-kafka[avro]`.
+ *
+ *   npm run bench -- pipelines      ROUNDS=3 LINES=1000000 JOBS=REGEX as the environment
+ */
+import { spawnSync } from 'node:child_process'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { shellWord } from '../src/base/shell-word.ts'
+import { createTopics, deleteTopics } from '../src/client/admin/topics.ts'
+import { parseBootstrap } from '../src/client/bootstrap.ts'
+import { Cluster } from '../src/client/cluster.ts'
+import { orThrow } from '../src/client/result.ts'
+import { startKafka } from '../src/library/kafka.ts'
+import { jackdawCommand } from '../test/support/jackdaw-cluster.ts'
+import { waitForCalm } from './support/machine.ts'
+import { type Measured, measure, median, peakMbOf, secondsOf } from './support/measure.ts'
+import { type Content, contents, schema, tunedKcat, writeContent } from './support/pipe-jobs.ts'
+
+type ContentName = keyof typeof contents
+
+interface Job {
+  readonly content: ContentName
+  /** The words after `jackdaw VERB TOPIC`. A read ends with the program that gets its output. */
+  readonly ours: string
+  /** Shell commands. Those that take longer than `slowSeconds` run only once. */
+  readonly peers: Record<string, string>
+  /** The share of the usual number of lines. */
+  readonly share?: number
+}
+
+const rounds = Number(process.env.ROUNDS ?? 3)
+const lineCount = Number(process.env.LINES ?? 1_000_000)
+const slowSeconds = 5
+
+const write = 'kcat -b "$BROKER" -t "$TOPIC" -P -X acks=all'
+const read = `kcat -b "$BROKER" -t "$TOPIC" -C -o beginning -e -q ${tunedKcat}`
+const readyJson = { 'kcat with ready JSON and no keys': `cat "$JSON" | ${write}` }
+const toJson = `COPY (FROM read_csv('$FILE', all_varchar = true)) TO '/dev/stdout' (FORMAT json)`
+const python = (verb: string) => `python3 "$AVRO_PIPE" ${verb} "$BROKER" "$REGISTRY" "$TOPIC"`
+const readInto = (reader: string, content: ContentName, options = ''): Job => ({
+  content,
+  ours: `consume --to end${options} | ${reader}`,
+  peers: { 'kcat, values only': `${read} | ${reader}` },
+})
+
+const jobs: readonly Job[] = [
+  {
+    content: 'orders as CSV',
+    ours: 'produce --input csv --key-field id',
+    peers: { ...readyJson, 'DuckDB into kcat, no keys': `duckdb -c "${toJson}" | ${write}` },
+  },
+  {
+    content: 'orders as JSON',
+    ours: 'produce --key-field id',
+    peers: {
+      ...readyJson,
+      'jq into kcat': `jq -r '.id + "\\t" + tojson' "$FILE" | ${write} -K '\\t'`,
+    },
+  },
+  { content: 'lines', ours: 'produce', peers: { kcat: `cat "$FILE" | ${write}` } },
+  { content: 'keyed lines', ours: 'produce -K:', peers: { kcat: `cat "$FILE" | ${write} -K:` } },
+  readInto('md5sum', 'lines'),
+  readInto('wc -l', 'lines'),
+  readInto('wc -l', 'keys, headers and accents'),
+  readInto('wc -l', 'lines', ' --output plain'),
+  {
+    content: 'JSON Lines',
+    ours: "consume --to end --where '$.status>=350' | wc -l",
+    peers: { 'kcat into jq': `${read} | jq -c 'select(.status >= 350)' | wc -l` },
+  },
+  {
+    content: 'Avro',
+    share: 0.1,
+    ours: 'produce --schema "$SCHEMA"',
+    peers: { 'confluent-kafka in Python': `${python('produce')} "$SCHEMA" < "$FILE"` },
+  },
+  {
+    content: 'Avro',
+    share: 0.1,
+    ours: 'consume --to end --registry "$REGISTRY" | wc -l',
+    peers: { 'confluent-kafka in Python': `${python('consume')} "$COUNT" | wc -l` },
+  },
+]
+
+const probes = {
+  kcat: 'kcat -V',
+  jq: 'jq --version',
+  duckdb: 'duckdb --version',
+  python3: 'python3 -c "import confluent_kafka.schema_registry.avro"',
+}
+const missing = Object.entries(probes)
+  .filter(([, probe]) => spawnSync('sh', ['-c', probe]).status !== 0)
+  .map(([program]) => program)
+
+const folder = mkdtempSync(join(tmpdir(), 'bench-'))
+const schemaFile = join(folder, 'request.avsc')
+writeFileSync(schemaFile, JSON.stringify(schema))
+const files = new Map<ContentName, string>()
+const filledTopics = new Map<ContentName, string>()
+let topicCount = 0
+const kafka = await startKafka()
+const admin = new Cluster({ bootstrap: parseBootstrap(kafka.bootstrapServers) })
+try {
+  console.log(
+    '| Job | Records | Jackdaw | Peer | Its time | Jackdaw ÷ peer |\n|---|--:|---|---|--:|--:|',
+  )
+  const wanted = new RegExp(process.env.JOBS ?? '')
+  for (const job of jobs.filter(({ ours, content }) => wanted.test(`${ours} ${content}`)))
+    await compare(job)
+  if (missing.length > 0) console.log(`not installed: ${missing.join(', ')}`)
+} finally {
+  admin.close()
+  await kafka.stop()
+  rmSync(folder, { recursive: true, force: true })
+}
+
+async function compare(job: Job): Promise<void> {
+  const peers = Object.entries(job.peers).filter(
+    ([, script]) => !missing.some((program) => script.includes(`${program} `)),
+  )
+  const ours = { name: '', script: formatOurs(job.ours), runs: [] as Measured[] }
+  const all = [ours, ...peers.map(([name, script]) => ({ name, script, runs: [] as Measured[] }))]
+  for (let round = 0; round < rounds; round++) {
+    for (const rival of round % 2 === 0 ? all : all.toReversed()) {
+      if (rival !== ours && (rival.runs[0]?.seconds ?? 0) > slowSeconds) continue
+      rival.runs.push(await run(job, rival.script))
+    }
+  }
+  const seconds = median(ours.runs.map(secondsOf))
+  const title = `\`${job.ours.replace('|', '\\|')}\`, ${job.content}`
+  const result = `${seconds.toFixed(2)} s, ${median(ours.runs.map(peakMbOf)).toFixed(0)} MB`
+  const cells = [title, countLines(job).toLocaleString('en'), result]
+  if (peers.length === 0) console.log(`| ${cells.join(' | ')} | | | |`)
+  for (const [index, { name, runs }] of all.slice(1).entries()) {
+    const theirs = median(runs.map(secondsOf))
+    const peer = [name, `${theirs.toFixed(2)} s`, (seconds / theirs).toFixed(2)]
+    console.log(`| ${[...(index === 0 ? cells : ['', '', '']), ...peer].join(' | ')} |`)
+  }
+}
+
+/** The shell becomes Jackdaw's process, so that its memory is the one that is measured. */
+function formatOurs(line: string): string {
+  const [, verb, options, reader] = /^(\w+)(.*?)(?: \| (.*))?$/.exec(line)!
+  const { command, args } = jackdawCommand('jackdaw', [verb!], {})!
+  const pipe = reader === undefined ? '< <(cat "$FILE")' : `> >(${reader})`
+  return `exec ${[command, ...args].map(shellWord).join(' ')} "$TOPIC"${options} ${pipe}`
+}
+
+async function run(job: Job, script: string): Promise<Measured> {
+  if (job.ours.startsWith('consume')) return runScript(job, script, await fillTopic(job))
+  const topic = await createTopic()
+  try {
+    return await runScript(job, script, topic)
+  } finally {
+    for (const result of (await deleteTopics(admin, [topic])).values()) orThrow(result)
+  }
+}
+
+async function runScript(job: Job, script: string, topic: string): Promise<Measured> {
+  const env = {
+    ...jackdawCommand('jackdaw', [], { JACKDAW_HOME: kafka.home })!.env,
+    AVRO_PIPE: fileURLToPath(new URL('support/avro-pipe.py', import.meta.url)),
+    BROKER: kafka.bootstrapServers,
+    COUNT: String(countLines(job)),
+    FILE: findFile(job.content, job),
+    JSON: script.includes('$JSON') ? findFile('orders as JSON', job) : '',
+    REGISTRY: kafka.schemaRegistryUrl,
+    SCHEMA: schemaFile,
+    TOPIC: topic,
+  }
+  await waitForCalm()
+  return measure({ command: 'bash', args: ['-o', 'pipefail', '-c', script], env })
+}
+
+async function createTopic(): Promise<string> {
+  const name = `pipelines-${++topicCount}`
+  for (const result of (await createTopics(admin, [{ name, partitions: 3 }])).values())
+    orThrow(result)
+  return name
+}
+
+async function fillTopic(job: Job): Promise<string> {
+  const known = filledTopics.get(job.content)
+  if (known !== undefined) return known
+  const topic = await createTopic()
+  const { options = '' }: Content = contents[job.content]
+  await runScript(job, formatOurs(`produce ${options.replace('SCHEMA', '"$SCHEMA"')}`), topic)
+  filledTopics.set(job.content, topic)
+  return topic
+}
+
+function countLines({ share = 1 }: Job): number {
+  return Math.ceil(lineCount * share)
+}
+
+function findFile(name: ContentName, job: Job): string {
+  if (!files.has(name))
+    files.set(
+      name,
+      writeContent(contents[name], countLines(job), join(folder, `${files.size}.txt`)),
+    )
+  return files.get(name)!
+}
