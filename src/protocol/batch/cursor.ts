@@ -175,8 +175,8 @@ export class RecordCursor implements Place {
 
   /**
    * Reads a record like almost all others: lengths and offset of at most three bytes, a time of at
-   * most two, only short headers, and no malformed part. Using only local variables halves the time.
-   * `#nextRecord` reads any other record, and reports errors.
+   * most two, only short headers, and no malformed part. Using only local variables halves the
+   * time. `#nextRecord` reads any other record, and reports errors.
    */
   #nextSimple(): boolean {
     const { bytes, end } = this

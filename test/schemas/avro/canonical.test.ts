@@ -1,4 +1,4 @@
-/** The decoder's claim that data is canonical spares encoding it again, so encoding is the judge. */
+/** Canonical data isn't encoded again after decoding, so the encoder judges that claim. */
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { parseAvro } from '../../../src/schemas/avro/avro.ts'
