@@ -11,7 +11,7 @@ export interface LeaderWatchOptions {
 }
 
 /** An ordinary election ends sooner, so it never causes a survey of the log. */
-const patienceMs = 1000
+const surveyDelayMs = 1000
 const recheckMs = 200
 
 export class LeaderWatch {
@@ -29,7 +29,7 @@ export class LeaderWatch {
   /** Call this when the node begins to wait for a leader, and whenever the leader changes. */
   begin(): void {
     this.#isOutdated = true
-    if (this.#cancel === null) this.#schedule(patienceMs)
+    if (this.#cancel === null) this.#schedule(surveyDelayMs)
   }
 
   close(): void {

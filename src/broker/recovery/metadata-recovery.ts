@@ -4,6 +4,8 @@
  * Neither shows by itself whether a bad end is damage or an unfinished write. So, as in
  * Protocol-Aware Recovery (FAST '18), a separate file records what was flushed. It's written after
  * each flush and may lag behind, but never claims too much.
+ *
+ * `metadata-state.ts` draws the states and makes the decisions. This class writes the files.
  */
 import { dirname } from 'node:path'
 import { smaller } from '../../base/bigint.ts'
@@ -21,6 +23,17 @@ import { otherVoters, type RaftNode } from '../../raft/node.ts'
 import type { Voter } from '../../raft/voters.ts'
 import type { MetadataLog } from '../quorum/metadata-log.ts'
 import type { IncidentLog } from './incident-log.ts'
+import {
+  canRejoin,
+  canReplaceLog,
+  decideStart,
+  findStanding,
+  findState,
+  type KnownNodes,
+  type MetadataFiles,
+  type MetadataState,
+  mustRejoin,
+} from './metadata-state.ts'
 import {
   comparePositions,
   type QuorumOrder,
@@ -40,16 +53,10 @@ export interface MetadataRecoveryOptions {
   readonly others?: OtherNodes | undefined
 }
 
-export interface OtherNodes {
-  readonly count: number
-  /** Whether they belong to a local cluster, which can go on without a majority. */
-  readonly isLocal: boolean
+export interface OtherNodes extends KnownNodes {
   /** Resolves with false if there is no leader in time. */
   readonly awaitLeader: () => Promise<boolean>
 }
-
-/** With fewer, every majority includes the other voter, who remembers all that this one did. */
-const othersToRejoinMin = 2
 
 const noWitness: Witness = {
   flushedTo: '0',
@@ -82,14 +89,23 @@ export class MetadataRecovery {
     this.#order = orderPath === undefined ? null : readOrder(disk, orderPath)
   }
 
+  get #files(): MetadataFiles {
+    return { witness: this.#witness, order: this.#order }
+  }
+
+  get #state(): MetadataState {
+    return findState(this.#files)
+  }
+
   /** Whether this node has been ordered to go on from its log. `takeOver` must come first then. */
   get isTakingOver(): boolean {
-    return this.#order?.kind === 'lead'
+    return this.#state.name === 'taking-over'
   }
 
   /** Whether it goes on from a log that may lack committed records. */
   get mayHaveLost(): boolean {
-    return this.#order?.kind === 'lead' && this.#order.mayHaveLost
+    const state = this.#state
+    return state.name === 'taking-over' && state.order.mayHaveLost
   }
 
   /** Whether it was a voter before another node took over, and isn't one again yet. */
@@ -103,11 +119,11 @@ export class MetadataRecovery {
 
   /** Each step can be repeated, and the order stays until this node has registered. */
   async takeOver(own: Omit<Voter, 'directoryId'>, clock: Clock): Promise<void> {
-    const order = this.#order
-    if (order?.kind !== 'lead') return
+    const state = this.#state
+    if (state.name !== 'taking-over') return
     const { disk, logs, incidents } = this.#options
     const [survey, { takeOver }] = await Promise.all([this.#survey(), import('./take-over.ts')])
-    const { epoch, log, cause, mayHaveLost } = order
+    const { epoch, log, cause, mayHaveLost } = state.order
     if (survey.position.lastEpoch < epoch) {
       this.#replace({ ...noWitness, ...this.#witness, isRejoining: true })
       // The files have changed since they were compared, so the nodes have to be compared again.
@@ -133,20 +149,20 @@ export class MetadataRecovery {
    */
   async withLog<T>(open: (log: PartitionLog) => Promise<T> | T): Promise<T> {
     const { logs, others } = this.#options
-    const order = this.#order
-    if (order?.kind === 'rejoin' && order.log !== null) {
-      if (order.log === 'replace') await this.#replaceLog(order.cause)
-      else {
-        this.#keepLog(order.cause)
-        this.#removeQuorumState()
-      }
-      this.#setOrder({ ...order, log: null })
+    const state = this.#state
+    if (state.name === 'replacing-log') {
+      await this.#replaceLog(state.order.cause)
+      this.#setOrder({ ...state.order, log: null })
+    } else if (state.name === 'keeping-log') {
+      this.#keepLog(state.order.cause)
+      this.#removeQuorumState()
+      this.#setOrder({ ...state.order, log: null })
     }
     try {
       return await open(logs.metadataLog(BigInt(this.#witness?.flushedTo ?? 0)))
     } catch (error) {
       if (!(error instanceof DamagedMetadata)) throw error
-      if (others !== undefined && (this.#witness?.otherVoters || this.#witness?.isRejoining)) {
+      if (others !== undefined && canReplaceLog(this.#files)) {
         await this.#replaceLog(error.message)
         return open(logs.metadataLog())
       }
@@ -171,12 +187,7 @@ export class MetadataRecovery {
   async #replaceLog(cause: string): Promise<void> {
     const { logs, incidents, others } = this.#options
     const witness = this.#witness ?? noWitness
-    // Without `jackdaw start`, two voters only get a leader if this one votes.
-    const isRejoining =
-      witness.isRejoining ||
-      this.#order !== null ||
-      others?.isLocal === true ||
-      witness.otherVoters >= othersToRejoinMin
+    const isRejoining = mustRejoin(this.#files, others)
     this.#node = null
     if (isRejoining && !(await others?.awaitLeader())) {
       logs.restoreCleanMarks()
@@ -203,24 +214,14 @@ export class MetadataRecovery {
 
   /** Only valid while there is no leader. */
   async describeStanding(): Promise<Standing> {
-    const { position: log, isWhole, voters } = await this.#survey()
-    const [node, witness, order] = [this.#node, this.#witness, this.#order]
-    const isCondemned = order?.kind === 'rejoin' && order.log === 'replace'
-    const flushed = witness && { lastEpoch: witness.lastEpoch, endOffset: witness.flushedTo }
-    const acknowledged = flushed && comparePositions(flushed, log) > 0 ? flushed : log
-    const isDamaged = acknowledged !== log || !isWhole || log.endOffset === '0'
-    // The witness is never synced, so a power failure may take it back.
-    const isWitnessed = flushed !== null && (this.#options.logs.previousBrokerEpoch ?? -1n) >= 0n
-    const isUnknown = isCondemned || witness?.isRejoining || (isDamaged && !isWitnessed)
-    return {
-      directoryId: this.#directoryId ?? zeroUuid,
-      canVote: node !== null && !node.isRejoining,
-      epoch: Math.max(node?.epoch ?? 0, witness?.epoch ?? 0, log.lastEpoch),
-      log,
-      isWhole: isWhole && !isCondemned,
-      acknowledged: isUnknown ? null : acknowledged,
-      voters: (voters ?? node?.voters ?? []).map(({ id, directoryId }) => ({ id, directoryId })),
-    }
+    const survey = await this.#survey()
+    return findStanding({
+      ...this.#files,
+      survey,
+      directoryId: this.#directoryId,
+      node: this.#node,
+      hasStoppedCleanly: (this.#options.logs.previousBrokerEpoch ?? -1n) >= 0n,
+    })
   }
 
   #setOrder(order: QuorumOrder | null): void {
@@ -261,26 +262,22 @@ export class MetadataRecovery {
     const { logs, incidents } = this.#options
     const witness = this.#witness
     if (witness !== null) checkLog(node.log, witness, logs.metadataLog().directory)
-    const others = Math.max(witness?.otherVoters ?? 0, otherVoters(node).length)
-    const isOutdated = witness !== null && contradicts(witness, node)
-    if (isOutdated) {
-      node.epoch = Math.max(node.epoch, witness.epoch)
-      node.leaderId = -1
-    }
-    const isLost = hasLostState || isOutdated
-    if (witness === null && this.#hasLostEverything(node)) {
-      this.#keepLog(`${metadataTopic}-0 was missing or empty`)
-    }
-    node.isRejoining =
-      this.#witness?.isRejoining === true || (isLost && others >= othersToRejoinMin)
+    const { epoch, leaderId } = node
+    const loaded = { epoch, leaderId, otherVoters: otherVoters(node).length, hasLostState }
+    const decision = decideStart(witness, loaded)
+    const isEmpty = witness === null && this.#hasLostEverything(node)
+    if (isEmpty) this.#keepLog(`${metadataTopic}-0 was missing or empty`)
+    node.epoch = decision.epoch
+    node.leaderId = decision.leaderId
+    node.isRejoining = decision.isRejoining || isEmpty
     this.#node = node
-    if (isLost && this.#findRefills().length === 0) {
+    if (decision.mayHaveForgottenVote && this.#findRefills().length === 0) {
       incidents.add({ kind: 'refill', text: 'quorum-state was missing, damaged or out of date' })
     }
     const { missing, keptCopy } = logs.metadataLog().damage
     if (witness === null && missing.length > 0) {
       const text = `the metadata log was cut at offset ${missing[0]!.from}: ${missing[0]!.reason}${keptCopy === null ? '' : `; ${keptCopy}`}`
-      incidents.add({ kind: others === 0 ? 'loss' : 'refill', text })
+      incidents.add({ kind: decision.otherVoters === 0 ? 'loss' : 'refill', text })
     }
     incidents.save()
   }
@@ -291,8 +288,7 @@ export class MetadataRecovery {
     if (log.endOffset > 0n || others === undefined) return false
     const isPartition = (name: string) =>
       (parseFolder(name)?.topic ?? metadataTopic) !== metadataTopic
-    const mayRejoin = others.isLocal || others.count >= othersToRejoinMin
-    return mayRejoin && disk.names(logs.metadataPath).some(isPartition)
+    return canRejoin(others) && disk.names(logs.metadataPath).some(isPartition)
   }
 
   /** Call this when the node has caught up with a record that the others have just committed. */
@@ -405,11 +401,6 @@ export class MetadataRecovery {
     this.#options.disk.replaceFile(this.#path, formatWitness(witness))
     this.#witness = witness
   }
-}
-
-function contradicts(witness: Witness, { epoch, leaderId }: RaftNode): boolean {
-  if (epoch !== witness.epoch) return epoch < witness.epoch
-  return leaderId >= 0 && witness.leaderId >= 0 && leaderId !== witness.leaderId
 }
 
 function checkEnd(endOffset: bigint, { flushedTo }: Witness, folder: string): void {
