@@ -394,8 +394,7 @@ export class LogManager {
     this.#deletion.add(name, () => {
       if (!directory.online) return
       attempt(directory, () => {
-        const path = this.#folders.renameTo(directory, name, 'delete')
-        directory.trash.removeLater([path], delayMs ?? log.config.fileDeleteDelayMs)
+        this.#folders.discard(directory, name, delayMs ?? log.config.fileDeleteDelayMs)
       })
     })
   }

@@ -14,6 +14,7 @@ import { KafkaError } from '../../protocol/errors.ts'
 import type { Logger } from '../context.ts'
 import type { PartitionLog } from '../partition-log.ts'
 import type { LogDirectory } from './log-directory.ts'
+import { moveFolder } from './move-folder.ts'
 import { attempt, type PartitionFolders } from './partition-folders.ts'
 
 export interface FutureLogsOptions {
@@ -84,8 +85,11 @@ export class FutureLogs {
     if (found === undefined) return
     const { directory, log } = found
     attempt(directory, () => {
-      const path = this.#options.folders.renameTo(directory, basename(log.directory), 'delete')
-      directory.trash.removeLater([path], log.config.fileDeleteDelayMs)
+      this.#options.folders.discard(
+        directory,
+        basename(log.directory),
+        log.config.fileDeleteDelayMs,
+      )
     })
   }
 
@@ -197,7 +201,7 @@ export class FutureLogs {
   #promote({ directory, log: future }: Place, like: Offsets, cleanedUpTo: bigint | null) {
     const { disk, folders } = this.#options
     const { name, topic, partition, topicId } = future
-    disk.rename(future.directory, `${directory.path}/${name}`)
+    moveFolder(disk, directory.path, { from: basename(future.directory), to: name })
     disk.syncDirectory(directory.path)
     directory.futures.delete(name)
     const { config, highWatermark, logStartOffset } = like
@@ -217,7 +221,7 @@ export class FutureLogs {
     const { disk, folders } = this.#options
     const { name, topic, partition, topicId, config, highWatermark, logStartOffset } = log
     try {
-      disk.rename(aside, log.directory)
+      moveFolder(disk, source.path, { from: basename(aside), to: name })
       disk.syncDirectory(source.path)
       const known = { config, highWatermark, logStartOffset, cleanedUpTo }
       const { recoveryPoint } = log

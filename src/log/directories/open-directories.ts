@@ -9,6 +9,7 @@ import {
   checkUnclaimed,
 } from './directory-owner.ts'
 import type { LogDirectory } from './log-directory.ts'
+import { finishInterruptedMove } from './move-folder.ts'
 import { attempt } from './partition-folders.ts'
 
 /** Locks the directories, checks their owner and claims the new ones. Returns the cluster id. */
@@ -31,6 +32,7 @@ export function openDirectories(
   for (const directory of online) {
     attempt(directory, () => {
       directory.claim({ clusterId: ours, nodeId })
+      finishInterruptedMove(directory.context.disk, directory.path)
       directory.readStopState()
     })
   }

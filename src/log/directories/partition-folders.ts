@@ -8,6 +8,7 @@ import type { PartitionLog } from '../partition-log.ts'
 import { type LoadOptions as Loading, loadPartition } from '../recovery/load.ts'
 import { writeTopicId } from './directory-files.ts'
 import type { LogDirectory } from './log-directory.ts'
+import { type FolderMove, moveFolder } from './move-folder.ts'
 import { type FolderState, markedFolder, metadataTopic, parseFolder } from './names.ts'
 
 export interface LoadOptions {
@@ -89,8 +90,7 @@ export class PartitionFolders {
     { config, findFuture }: PlaceOptions,
   ): void {
     if (findFuture(at.topic, at.partition) !== undefined) {
-      const path = this.renameTo(directory, folder, 'delete')
-      directory.trash.removeLater([path], config(at.topic).fileDeleteDelayMs)
+      this.discard(directory, folder, config(at.topic).fileDeleteDelayMs)
       return
     }
     const log = this.load(directory, folder, at, config(at.topic))
@@ -198,10 +198,19 @@ export class PartitionFolders {
 
   /** Renames the folder for its new state and returns the new path. */
   renameTo(directory: LogDirectory, folder: string, state: Exclude<FolderState, 'live'>): string {
-    const path = `${directory.path}/${this.#marked(folder, state)}`
-    this.#host.disk.rename(`${directory.path}/${folder}`, path)
+    return this.#move(directory, { from: folder, to: this.#marked(folder, state) })
+  }
+
+  /** Frees the folder's name now, and its files after the delay at the latest. */
+  discard(directory: LogDirectory, folder: string, delayMs: number): void {
+    const move = { from: folder, to: this.#marked(folder, 'delete'), isDiscarded: true }
+    directory.trash.removeLater([this.#move(directory, move)], delayMs)
+  }
+
+  #move(directory: LogDirectory, move: FolderMove): string {
+    moveFolder(this.#host.disk, directory.path, move)
     this.#renamed.add(directory)
-    return path
+    return `${directory.path}/${move.to}`
   }
 
   /**
