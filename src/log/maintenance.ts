@@ -134,7 +134,7 @@ export class Maintenance {
 
   /**
    * Advances the log start offsets, checkpoints them, and only then removes segments. Removal
-   * continues if a full disk prevents the checkpoint, because it frees space.
+   * continues on a full disk, because it frees space. The checkpoint is then marked as outdated.
    */
   *#retentionSteps(now: number, isSelected: (log: PartitionLog) => boolean): Generator<void> {
     for (const directory of this.#options.directories) {

@@ -1,5 +1,6 @@
 /** The checkpoint files of one log directory, with a copy of their content in memory. */
-import type { Disk } from '../../host/disk.ts'
+import { DirectorySyncError, type Disk } from '../../host/disk.ts'
+import { isDiskFull } from '../../host/full-disk.ts'
 import type { FlushRounds } from '../flushing/flush-rounds.ts'
 import {
   type Checkpoint,
@@ -9,6 +10,12 @@ import {
   formatCheckpoint,
   parseCheckpoint,
 } from './checkpoints.ts'
+
+/**
+ * Exists while `log-start-offset-checkpoint` may name segments that retention has removed. It's
+ * empty, so a full disk has room for it.
+ */
+const outdatedStartsFile = '.jackdaw_outdated_starts'
 
 export class CheckpointFiles {
   readonly #disk: Disk
@@ -21,6 +28,8 @@ export class CheckpointFiles {
   readonly #starts: Checkpoint = new Map()
   /** The latest background write of each file. */
   readonly #replacing = new Map<CheckpointName, { entries: readonly CheckpointEntry[] }>()
+
+  #hasOutdatedStarts: boolean | undefined
 
   constructor(
     { disk, rounds }: { readonly disk: Disk; readonly rounds: FlushRounds },
@@ -101,6 +110,44 @@ export class CheckpointFiles {
       }
       if (checkpoint.size < size) this.write(name, entriesOf(checkpoint))
     }
+  }
+
+  /** Whether a log that starts later than its checkpoint says may be intact. */
+  get hasOutdatedStarts(): boolean {
+    this.#hasOutdatedStarts ??= this.#disk.stat(`${this.#directory}/${outdatedStartsFile}`) !== null
+    return this.#hasOutdatedStarts
+  }
+
+  /**
+   * Writes the start offsets of all logs. If the disk is full, it marks the file as outdated
+   * instead, so segments below the new offsets can be removed either way.
+   */
+  writeStarts(entries: readonly CheckpointEntry[]): void {
+    try {
+      this.write('logStart', entries)
+    } catch (error) {
+      if (isDiskFull(error) && !(error instanceof DirectorySyncError)) this.#markStartsOutdated()
+      throw error
+    }
+    if (!this.hasOutdatedStarts) return
+    this.#disk.remove(`${this.#directory}/${outdatedStartsFile}`)
+    this.#hasOutdatedStarts = false
+    this.#disk.syncDirectory(this.#directory)
+  }
+
+  #markStartsOutdated(): void {
+    if (this.hasOutdatedStarts) return
+    try {
+      this.#disk.open(`${this.#directory}/${outdatedStartsFile}`, 'create').close()
+      this.#hasOutdatedStarts = true
+    } catch (error) {
+      if (!isDiskFull(error)) throw error
+      // Without room even for a name, the checkpoint goes. Deleted records may then reappear.
+      this.#disk.remove(this.#path('logStart'))
+      this.#texts.delete('logStart')
+      this.#starts.clear()
+    }
+    this.#disk.syncDirectory(this.#directory)
   }
 
   hasStart(logName: string): boolean {

@@ -148,6 +148,11 @@ export class LogDirectory {
     return this.#failure === null
   }
 
+  /** Whether a full disk has kept `log-start-offset-checkpoint` from following retention. */
+  get hasOutdatedStarts(): boolean {
+    return this.#files.hasOutdatedStarts
+  }
+
   /** Creates the folder if necessary, locks it and reads `meta.properties`. */
   open(): void {
     const { disk } = this.context
@@ -214,7 +219,9 @@ export class LogDirectory {
 
   #replaceCheckpoint(name: CheckpointName, offsetOf: (log: PartitionLog) => bigint | null): void {
     if (name === 'recoveryPoint') this.abortedChecksums.write(this.logs.values())
-    this.#files.write(name, this.#checkpointEntries(offsetOf))
+    const entries = this.#checkpointEntries(offsetOf)
+    if (name === 'logStart') this.#files.writeStarts(entries)
+    else this.#files.write(name, entries)
   }
 
   #checkpointEntries(offsetOf: (log: PartitionLog) => bigint | null): CheckpointEntry[] {

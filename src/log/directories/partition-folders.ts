@@ -137,6 +137,7 @@ export class PartitionFolders {
       recoveryPoint: checkpoints.recoveryPoint.get(name) ?? null,
       logStartOffset:
         start === undefined ? (checkpoints.logStart.get(name) ?? null) : BigInt(start),
+      isStartOutdated: directory.hasOutdatedStarts,
       highWatermark: checkpoints.highWatermark.get(name) ?? null,
       cleanedUpTo: checkpoints.cleaner.get(name) ?? null,
       closed: directory.closedLogs?.unchanged(folder) ?? null,

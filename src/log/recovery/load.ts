@@ -55,6 +55,8 @@ export interface LoadOptions {
   readonly recoveryPoint: bigint | null
   readonly logStartOffset: bigint | null
   readonly highWatermark: bigint | null
+  /** Retention may have removed segments after `logStartOffset` without recording it. */
+  readonly isStartOutdated?: boolean
   /**
    * The cleaner's checkpoint. If it is not null, the log was compacted, and a segment may end
    * before the next one starts.
@@ -108,7 +110,9 @@ function readFolder(options: LoadOptions, present: readonly string[]): Found {
   if (options.topic !== names.metadataTopic) {
     damage.missing.unshift(...findMissingSegments({ segments, present, lastStop, logStartOffset }))
     const missingStart =
-      lastStop === null && findMissingStart(options.logStartOffset, segments.first)
+      lastStop === null &&
+      !options.isStartOutdated &&
+      findMissingStart(options.logStartOffset, segments.first)
     if (missingStart && !damage.missing.some(({ from }) => from === missingStart.from)) {
       damage.missing.unshift(missingStart)
     }
