@@ -35,7 +35,7 @@ export type ControllerEvent =
   | { kind: 'sweep' }
   | { kind: 'idle' }
   /** The quorum has gone on from a log that may lack committed records. */
-  | { kind: 'metadata-lost' }
+  | { kind: 'metadata-lost'; quorumEpoch: number }
   /** A broker's process has ended, so its session need not expire first. */
   | { kind: 'broker-gone'; id: number }
 
@@ -106,7 +106,7 @@ export function step(
       addRecord(step, record('noOp', 0, {}))
       break
     case 'metadata-lost':
-      distrustMetadata(step)
+      distrustMetadata(step, event.quorumEpoch)
       break
     case 'broker-gone':
       sweep(step, event.id)

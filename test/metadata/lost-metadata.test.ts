@@ -24,7 +24,18 @@ test.each([
   cluster.image.features.set('eligible.leader.replicas.version', level)
   cluster.create('replicated', { replicas: [[1, 2, 3]] })
   cluster.create('sole', { replicas: [[1]] })
-  cluster.event({ kind: 'metadata-lost' })
+  cluster.event({ kind: 'metadata-lost', quorumEpoch: 1002 })
   const partitions = ['replicated', 'sole'].map((name) => cluster.partition(name))
   expect(partitions.map(({ leader, isr }) => [leader, isr])).toEqual(expected)
+})
+
+test('two takeovers from the same metadata share no epoch and no producer ID', () => {
+  const [first, second] = [1002, 2002].map((quorumEpoch) => {
+    const cluster = new Cluster().brokers(3)
+    cluster.create('t', { replicas: [[1, 2, 3]] })
+    cluster.event({ kind: 'metadata-lost', quorumEpoch })
+    const { leaderEpoch, partitionEpoch } = cluster.partition('t')
+    return [leaderEpoch, partitionEpoch, Number(cluster.image.nextProducerId)]
+  })
+  expect(second!.map((value, index) => value - first![index]!)).toEqual([1e5, 1e5, 1e8])
 })

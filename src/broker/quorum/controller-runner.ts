@@ -71,7 +71,7 @@ export class ControllerRunner {
   }
 
   distrustMetadata(): void {
-    this.#step({ kind: 'metadata-lost' })
+    this.#step({ kind: 'metadata-lost', quorumEpoch: this.#options.epoch })
   }
 
   submit<A extends AnyApi>(

@@ -123,7 +123,7 @@ export interface StandingFacts extends MetadataFiles {
 }
 
 export function findStanding(facts: StandingFacts): Standing {
-  const { witness, node, directoryId = zeroUuid } = facts
+  const { witness, order, node, directoryId = zeroUuid } = facts
   const { position: log, isWhole, voters } = facts.survey
   const isReplacing = findState(facts).name === 'replacing-log'
   const flushed = witness && { lastEpoch: witness.lastEpoch, endOffset: witness.flushedTo }
@@ -135,7 +135,7 @@ export function findStanding(facts: StandingFacts): Standing {
   return {
     directoryId,
     canVote: node !== null && !node.isRejoining,
-    epoch: Math.max(node?.epoch ?? 0, witness?.epoch ?? 0, log.lastEpoch),
+    epoch: Math.max(node?.epoch ?? 0, witness?.epoch ?? 0, order?.epoch ?? 0, log.lastEpoch),
     log,
     isWhole: isWhole && !isReplacing,
     acknowledged: isUnknown ? null : acknowledged,

@@ -18,7 +18,7 @@ export interface Standing {
   readonly directoryId: string
   /** False if the node may have forgotten a vote or a record. */
   readonly canVote: boolean
-  /** The highest epoch in any of its files. */
+  /** The highest epoch in any of its files, including its order. */
   readonly epoch: number
   /** The end of the intact prefix of its log. */
   readonly log: LogPosition
@@ -45,6 +45,11 @@ export interface RejoinOrder {
   /** `keep` the log, or `replace` it once there is a leader. Null after that is done. */
   readonly log: 'keep' | 'replace' | null
   readonly isVoter: boolean
+  /**
+   * The epoch in which another node takes over. If this node takes over later, it must skip that
+   * one's epochs. Absent if no takeover caused the order, or if an earlier release wrote it.
+   */
+  readonly epoch?: number
   readonly cause: string
 }
 

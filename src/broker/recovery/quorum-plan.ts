@@ -61,13 +61,14 @@ export function planQuorum(nodes: readonly QuorumNode[], votersWanted: number): 
   const votersCount = Math.max(votersWanted, known?.length ?? 0)
   // If an observer takes over, it replaces a voter, so that their number stays odd.
   const returning = voterIds.filter((id) => id !== best.id).slice(0, votersCount - 1)
+  const epoch = Math.max(...present.map((node) => node.epoch)) + skippedEpochs
   const rejoin = (id: number): QuorumOrder => ({
     kind: 'rejoin',
     log: find(id)?.isWhole ? 'keep' : 'replace',
     isVoter: returning.includes(id),
+    epoch,
     cause: `the cluster went on from the metadata log of broker ${best.id}`,
   })
-  const epoch = Math.max(...present.map((node) => node.epoch)) + skippedEpochs
   return {
     leaderId: best.id,
     endOffset: best.log.endOffset,

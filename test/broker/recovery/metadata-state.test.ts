@@ -3,6 +3,7 @@ import { expect, test } from 'vitest'
 import {
   canReplaceLog,
   decideStart,
+  findStanding,
   findState,
   mustRejoin,
 } from '../../../src/broker/recovery/metadata-state.ts'
@@ -65,4 +66,16 @@ test.each<[string, Witness | null, object, [epoch: number, leaderId: number, boo
   const loaded = { epoch: 5, leaderId: 2, otherVoters: 2, hasLostState: false, ...fields }
   const { epoch, leaderId, isRejoining } = decideStart(witness, loaded)
   expect([epoch, leaderId, isRejoining]).toEqual(to)
+})
+
+test('a node that was absent from a takeover knows its epoch from the order', () => {
+  const standing = findStanding({
+    witness: voter,
+    order: { ...rejoin, log: 'replace', epoch: 1005 },
+    directoryId: undefined,
+    survey: { position: log, isWhole: true, voters: null },
+    node: null,
+    hasStoppedCleanly: true,
+  })
+  expect(standing).toMatchObject({ epoch: 1005, canVote: false, acknowledged: null })
 })

@@ -88,7 +88,7 @@ test('the leader gets its order last, with an epoch far above any that is known'
   ])!
   expect(orders).toMatchObject([
     [1, { kind: 'rejoin', log: 'replace', isVoter: true }],
-    [3, { kind: 'rejoin', log: 'replace', isVoter: true }],
+    [3, { kind: 'rejoin', log: 'replace', isVoter: true, epoch: 1009 }],
     [4, { kind: 'rejoin', log: 'keep', isVoter: false }],
     [2, { kind: 'lead', epoch: 1009, log: at(5, 11) }],
   ])
