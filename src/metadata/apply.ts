@@ -9,6 +9,7 @@ import {
   type BrokerImage,
   type MetadataImage,
   type PartitionImage,
+  type PartitionRollback,
   type QuotaEntity,
   scramKey,
   type TopicImage,
@@ -192,8 +193,16 @@ export function changedPartition(
     lastInSync: value.lastInSync ?? (value.isr === null ? old.lastInSync : undefined),
     cleanSinceEpoch: mayBeUnclean ? old.leaderEpoch + 1 : old.cleanSinceEpoch,
     lossyElection: value.lossyElection ?? old.lossyElection,
-    rollbacks: value.rollbacks ?? old.rollbacks,
+    rollbacks: (value.rollbacks ?? old.rollbacks)?.map((rollback) =>
+      noteInSync(rollback, value.isr),
+    ),
   }
+}
+
+function noteInSync(rollback: PartitionRollback, isr: readonly number[] | null): PartitionRollback {
+  if (isr === null || rollback.missedBy === null) return rollback
+  const missedBy = rollback.missedBy.filter((id) => !isr.includes(id))
+  return { ...rollback, missedBy: missedBy.length > 0 ? missedBy : null }
 }
 
 /** An empty name means all topics. */

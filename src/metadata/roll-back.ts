@@ -163,10 +163,12 @@ function changeLeaderEpochs(
     const range = replicas.length > 1 ? rangesByPartition.get(partitionId) : undefined
     const hasNewEpoch = leaderEpoch > before.leaderEpoch
     if (hasNewEpoch && range === undefined) continue
+    const absent = replicas.filter((id) => !brokerIds.includes(id))
     const rollback = range && {
       leaderEpoch: before.leaderEpoch + 1,
       startOffset: range.logStartOffset,
       endOffset: range.logEndOffset,
+      missedBy: absent.length > 0 ? absent : null,
     }
     const change = {
       topicId: topic.id,

@@ -8,7 +8,7 @@ import type { MissingRecords } from '../../log/recovery/log-damage.ts'
 import type { PartitionImage } from '../../metadata/image.ts'
 import type { ReplicaId } from './incidents.ts'
 import type { LastRun } from './last-run.ts'
-import { findLogEnd, findMissedRollback } from './rollback-epochs.ts'
+import { findLogEnd, findMissedRollback, restoredReason } from './rollback-epochs.ts'
 
 export interface Inspected extends ReplicaId {
   readonly brokerId: number
@@ -88,8 +88,7 @@ function catchUp(
   const deletedTo = smaller(log.logStartOffset, endOffset)
   if (kept.every(({ from }) => from >= endOffset)) log.truncateDamaged(endOffset)
   if (deletedTo <= startOffset) return kept
-  const reason = 'a rollback has restored records that it had deleted'
-  return [{ from: startOffset, to: deletedTo, reason }, ...kept]
+  return [{ from: startOffset, to: deletedTo, reason: restoredReason }, ...kept]
 }
 
 function inspectFiles(logs: LogManager, replica: Inspected): Findings {

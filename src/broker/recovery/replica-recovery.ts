@@ -16,7 +16,13 @@ import type { Incident, MissingRange, ReplicaId } from './incidents.ts'
 import { type Inspected, inspectReplica, mergeMissing } from './inspect-replica.ts'
 import type { LastRun, LogEndsFile } from './last-run.ts'
 import { describeShutdown, isRolledBack, isWhole, parseRange } from './missing-range.ts'
-import { type EarlierRollbacks, findLogEnd, findMissedRollback } from './rollback-epochs.ts'
+import {
+  type EarlierRollbacks,
+  findLogEnd,
+  findMissedRollback,
+  findRollbackWithout,
+  restoredReason,
+} from './rollback-epochs.ts'
 
 export interface ReplicaRecoveryOptions {
   readonly brokerId: number
@@ -43,6 +49,8 @@ export class ReplicaRecovery {
   readonly #leaderless = new Map<string, ReplicaId>()
   /** The latest election of each partition whose possible loss this broker has reported. */
   readonly #reportedEpochs = new Map<string, number>()
+  /** The leader epoch of the latest missed rollback that each log has been compared with. */
+  readonly #comparedRollbacks = new WeakMap<PartitionLog, number>()
   #hasInspected = false
 
   constructor(options: ReplicaRecoveryOptions) {
@@ -207,12 +215,42 @@ export class ReplicaRecovery {
   prepare(log: PartitionLog, assignment: PartitionImage): void {
     const { brokerId } = this.#options
     const { leader, isr, lossyElection } = assignment
+    this.#findRestoredRecords(log, assignment)
     const refill = this.#refills.size === 0 ? undefined : this.#refills.get(formatKey(log))
     if (refill !== undefined && leader >= 0) {
       if (isr.includes(brokerId)) this.#complete(refill, log, assignment)
       else if (refill.missing.hasHole) this.#cutHole(refill, log)
     }
     if (lossyElection?.leader === brokerId) this.#reportElection(log, lossyElection.leaderEpoch)
+  }
+
+  /**
+   * Starts a refill if a missed rollback has restored records before the log's start. A follower
+   * never moves its start back, and would pass it on to the others once it leads.
+   */
+  #findRestoredRecords(log: PartitionLog, assignment: PartitionImage): void {
+    const { brokerId, incidents } = this.#options
+    const rollback = findRollbackWithout(assignment, brokerId)
+    if (rollback === undefined || this.#comparedRollbacks.get(log) === rollback.leaderEpoch) return
+    this.#comparedRollbacks.set(log, rollback.leaderEpoch)
+    const { topic, topicId, partition, logStartOffset } = log
+    const { lastEpoch } = findLogEnd(log)
+    if (lastEpoch >= rollback.leaderEpoch || logStartOffset <= rollback.startOffset) return
+    const earlier = this.#refills.get(formatKey(log))
+    const to = String(smaller(logStartOffset, rollback.endOffset))
+    // A log whose records were all deleted has no last epoch, so `findRollbackEnd` hasn't cut it.
+    if (log.logEndOffset > rollback.endOffset && !earlier?.missing.hasHole) {
+      log.truncateDamaged(rollback.endOffset)
+    }
+    const { leaderEpoch } = assignment
+    const missing = { to, lastEpoch, leaderEpoch, ...earlier?.missing }
+    this.#setRefill({
+      kind: 'refill',
+      replica: { topic, topicId, partition },
+      missing: { ...missing, from: String(rollback.startOffset), hasHole: true, isDoubtful: false },
+      text: earlier?.text ?? restoredReason,
+    })
+    incidents.save()
   }
 
   /** Where a rollback that this log has missed cuts it. One with a hole waits for its refill. */

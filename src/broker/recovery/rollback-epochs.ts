@@ -26,6 +26,20 @@ export function findMissedRollback(
   )
 }
 
+/**
+ * The latest rollback, if this broker took no part in it. A log that hasn't grown can't show that
+ * by itself: it looks the same if its records were deleted after the rollback.
+ */
+export function findRollbackWithout(
+  { rollbacks }: Pick<PartitionImage, 'rollbacks'>,
+  brokerId: number,
+): PartitionRollback | undefined {
+  const latest = rollbacks?.at(-1)
+  return latest?.missedBy?.includes(brokerId) ? latest : undefined
+}
+
+export const restoredReason = 'a rollback has restored records that it had deleted'
+
 type Rollbacks = Record<string, { topicId: string; endOffset: string; leaderEpoch: number }>
 
 /** Earlier releases noted their rollbacks in this file, and not in the metadata. */

@@ -88,7 +88,14 @@ const recoveryFields = {
   rollbacks: tagged(
     firstOwnTag + 2,
     0,
-    nullable(structs({ leaderEpoch: int32, startOffset: int64, endOffset: int64 })),
+    nullable(
+      structs({
+        leaderEpoch: int32,
+        startOffset: int64,
+        endOffset: int64,
+        missedBy: tagged(0, 0, nullable(array(int32)), null),
+      }),
+    ),
     null,
   ),
 }
