@@ -41,6 +41,8 @@ export interface MissingRange {
   readonly lastEpoch?: number
   /** Where the log ended at a clean shutdown. That record had `lastEpoch`. */
   readonly shutdownEnd?: string
+  /** Where the log started when the damage was found, if its first segments were missing. */
+  readonly foundStart?: string
 }
 
 export const incidentsPath = (historyPath: string): string => `${historyPath}.incidents`
@@ -60,7 +62,9 @@ export function readIncidents(disk: Disk, path: string): Incident[] {
 
 function isIncident({ kind, at, text, missing }: Incident): boolean {
   const offsets =
-    missing === undefined ? [] : [missing.from, missing.to ?? '0', missing.shutdownEnd ?? '0']
+    missing === undefined
+      ? []
+      : [missing.from, missing.to ?? '0', missing.shutdownEnd ?? '0', missing.foundStart ?? '0']
   return (
     kinds.includes(kind) &&
     Number.isFinite(at) &&

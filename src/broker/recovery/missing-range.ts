@@ -54,6 +54,21 @@ export function isWhole(
   )
 }
 
+/**
+ * The end of the records that were missing from the start of the log, and that the leader lacks too.
+ * Null if there are none. A leader's later start usually means a deletion. But a leader that was
+ * only elected for having the best log may have lost the same segments without noticing.
+ */
+export function findLostStartEnd(
+  missing: MissingRange,
+  { cleanSinceEpoch }: PartitionImage,
+  logStartOffset: bigint,
+): bigint | null {
+  if (missing.foundStart === undefined || cleanSinceEpoch <= missing.leaderEpoch) return null
+  const end = smaller(logStartOffset, BigInt(missing.foundStart))
+  return end > BigInt(missing.from) ? end : null
+}
+
 /** What the winner of an election must have, to have everything that this replica had. */
 export function describeShutdown(missing: MissingRange | undefined, assignment: PartitionImage) {
   if (missing?.shutdownEnd === undefined) return { shutdownEpoch: -1, shutdownEndOffset: -1n }

@@ -15,7 +15,13 @@ import type { IncidentLog } from './incident-log.ts'
 import type { Incident, MissingRange, ReplicaId } from './incidents.ts'
 import { type Inspected, inspectReplica, mergeMissing } from './inspect-replica.ts'
 import type { LastRun, LogEndsFile } from './last-run.ts'
-import { describeShutdown, isRolledBack, isWhole, parseRange } from './missing-range.ts'
+import {
+  describeShutdown,
+  findLostStartEnd,
+  isRolledBack,
+  isWhole,
+  parseRange,
+} from './missing-range.ts'
 import {
   type EarlierRollbacks,
   findLogEnd,
@@ -136,7 +142,13 @@ export class ReplicaRecovery {
     // A replica that was already damaged in its last run didn't have all records at its end.
     const end = earlier === undefined ? lastRun.findEnd(replica) : undefined
     const shutdownEnd = end === undefined ? earlier?.shutdownEnd : String(end.endOffset)
+    // After a missed rollback, the records may have been deleted again while this broker was away.
+    const lacksStart =
+      log !== undefined &&
+      from < log.logStartOffset &&
+      findRollbackWithout(assignment, inspected.brokerId) === undefined
     const missing = {
+      ...(lacksStart && { foundStart: String(log.logStartOffset) }),
       lastEpoch: earlier?.lastEpoch ?? end?.lastEpoch ?? ownEpoch,
       ...(shutdownEnd !== undefined && { shutdownEnd }),
       from: String(from),
@@ -301,7 +313,13 @@ export class ReplicaRecovery {
       : (next?.startOffset ?? log.logEndOffset)
     const isLeader = assignment.leader === brokerId
     const reached = isLeader ? refilledTo : larger(refilledTo, log.logStartOffset)
+    const lostStartEnd = isLeader ? null : findLostStartEnd(missing, assignment, log.logStartOffset)
+    if (lostStartEnd !== null) {
+      const lost = { ...missing, to: String(lostStartEnd) }
+      this.#reportLoss({ replica, missing: lost, text }, BigInt(missing.from))
+    }
     if (isWhole(missing, assignment, { reached, isLeader })) {
+      if (lostStartEnd !== null) return
       incidents.add({ kind: 'repair', replica, text: `refilled from the other replicas: ${text}` })
       return
     }
