@@ -46,11 +46,13 @@ export interface GroupCoordinatorOptions {
 }
 
 const loadingPollMs = 5
-const loadingPatienceMs = 4000
+const loadingTimeoutMs = 4000
 
 export class GroupCoordinator {
   readonly #options: GroupCoordinatorOptions
   readonly #shards = new Map<number, Shard>()
+  /** The first and the latest of the consecutive epochs in which this broker has led a partition. */
+  readonly #tenures = new Map<number, { first: number; latest: number }>()
   readonly #historyFile: HistoryFile | null
   readonly #history: History
   readonly offsets: OffsetHistory
@@ -65,6 +67,7 @@ export class GroupCoordinator {
       options.endsSessions === true
         ? new MemberConnections({
             clock: options.clock,
+            findTenure: (groupId) => this.#tenures.get(this.partitionOf(groupId))?.first,
             onGone: (groupId, memberId) =>
               this.#shards.get(this.partitionOf(groupId))?.memberGone(groupId, memberId),
           })
@@ -120,7 +123,14 @@ export class GroupCoordinator {
 
   /** Called when this broker becomes the leader of a partition. A second call loads it again. */
   load(partition: number, leaderEpoch: number): void {
+    const tenure = this.#tenures.get(partition)
     this.unload(partition)
+    // A broker that was suspended may never see the epochs in which another one has led.
+    const isContinued = tenure !== undefined && leaderEpoch <= tenure.latest + 1
+    this.#tenures.set(partition, {
+      first: isContinued ? tenure.first : leaderEpoch,
+      latest: leaderEpoch,
+    })
     const { journal, clock, logger, settings } = this.#options
     logger.debug({ partition, leaderEpoch }, 'coordinates groups')
     const shard = new Shard({
@@ -138,6 +148,7 @@ export class GroupCoordinator {
   unload(partition: number): void {
     this.#shards.get(partition)?.close()
     this.#shards.delete(partition)
+    this.#tenures.delete(partition)
   }
 
   /** All groups of this coordinator, or an error while some are loading. */
@@ -166,7 +177,7 @@ export class GroupCoordinator {
 
   /** `jackdaw start` asks for these while the groups may still be loading. */
   async listExpiring(isCounted: Parameters<Shard['listExpiring']>[0]): Promise<string[]> {
-    await this.#waitUntilLoaded(loadingPatienceMs)
+    await this.#waitUntilLoaded(loadingTimeoutMs)
     return [...this.#shards.values()].flatMap((shard) => shard.listExpiring(isCounted))
   }
 

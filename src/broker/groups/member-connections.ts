@@ -7,6 +7,11 @@ import type { Clock } from '../../host/clock.ts'
 
 export interface MemberConnectionsOptions {
   readonly clock: Clock
+  /**
+   * Identifies this broker's uninterrupted time as the group's coordinator. Undefined if it isn't
+   * the coordinator.
+   */
+  readonly findTenure: (groupId: string) => number | undefined
   readonly onGone: (groupId: string, memberId: string) => void
 }
 
@@ -18,6 +23,7 @@ export interface MemberOrigin {
 
 interface Known {
   connection: AbortSignal
+  tenure: number | undefined
   heardAt: number
   /** The time between the last two requests, which is the client's heartbeat interval. */
   intervalMs: number
@@ -40,24 +46,30 @@ export class MemberConnections {
     const now = this.#options.clock.monotonic()
     const key = `${memberId} ${groupId}`
     const known = this.#members.get(key)
-    const intervalMs = known === undefined ? 0 : now - known.heardAt
-    this.#members.set(key, { connection: disconnected, heardAt: now, intervalMs })
+    const tenure = this.#options.findTenure(groupId)
+    const intervalMs = known === undefined || known.tenure !== tenure ? 0 : now - known.heardAt
+    this.#members.set(key, { connection: disconnected, tenure, heardAt: now, intervalMs })
     if (known?.connection === disconnected) return
     const closed = () =>
-      this.#closed(key, disconnected, () => this.#options.onGone(groupId, memberId))
+      this.#closed(key, disconnected, (last) => {
+        // A live client also closes its connection when its group moves to another coordinator.
+        if (last.tenure === this.#options.findTenure(groupId))
+          this.#options.onGone(groupId, memberId)
+      })
     if (disconnected.aborted) closed()
     else disconnected.addEventListener('abort', closed, { once: true })
   }
 
   /** A client that is alive connects again, at the latest for its next heartbeat. */
-  #closed(key: string, connection: AbortSignal, gone: () => void): void {
+  #closed(key: string, connection: AbortSignal, gone: (last: Known) => void): void {
     const isLast = () => this.#members.get(key)?.connection === connection
     if (!isLast()) return
     const delayMs = Math.max(reconnectMsMin, 2 * this.#members.get(key)!.intervalMs)
     this.#options.clock.schedule(delayMs, () => {
       if (!isLast()) return
+      const last = this.#members.get(key)!
       this.#members.delete(key)
-      gone()
+      gone(last)
     })
   }
 }
