@@ -81,6 +81,7 @@ function rulesFor(
       id !== leaving &&
       (id === coming || isActive(image, id)) &&
       isOnline(image, id, moved?.get(id) ?? directoryOf(partition, id)),
+    isStarting: (id) => step.controller.starting.has(id),
     findLog: (id) => findLog(step, topic, partitionId, id),
     stillInSync: leaving === undefined ? undefined : findStillInSync(step, partition),
     recordVersion,

@@ -51,8 +51,11 @@ function alive(step: Step, request: Request): Response {
   const session = touch(step, request)
   const isCaughtUp = currentMetadataOffset >= broker.epoch
   const next = nextState(step, broker, session, request)
+  const { starting } = step.controller
+  if (next === 'fenced' && starting.has(brokerId)) starting.set(brokerId, step.now)
   // Before the broker is unfenced, so that a damaged replica is never elected as an eligible one.
   considerLogs(step, session, request)
+  if (next !== 'fenced') starting.delete(brokerId)
   move(step, broker, session, next)
   changeDirectories(step, brokerId, request)
   const isFenced = next === 'fenced' || next === 'shutdown-now'

@@ -52,6 +52,7 @@ function register(step: Step, request: Request): bigint {
   const epoch = known ? existing.epoch : nextRecordOffset(step)
   let uncleanEpoch = known ? existing.uncleanEpoch : undefined
   if (existing !== undefined && !known) {
+    controller.starting.set(brokerId, step.now)
     const clean = request.previousBrokerEpoch === existing.epoch
     // A sole broker keeps its metadata beside its logs, so they can't show that those are outdated.
     if (!clean && (image.brokers.size > 1 || brokerId !== controller.settings.nodeId)) {

@@ -62,6 +62,7 @@ export function newController(options: {
     settings,
     image,
     sessions,
+    starting: new Map([...image.brokers.keys()].map((id) => [id, now])),
     nextOffset,
     colliding,
     configs: null,

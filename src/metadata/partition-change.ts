@@ -15,8 +15,8 @@ const recovering = 1
 /**
  * Which replicas may lead. `online`: the current leader, or another replica with all acknowledged
  * records. `preferred`: the first replica, if it has them. `unclean`: if there is none, the best
- * live replica, except those that a reassignment is adding, which may be empty. `last-resort`: also
- * these.
+ * live replica, except those that a reassignment is adding, which may be empty. It waits while a
+ * replica with all records is starting. `last-resort`: also those replicas, and without that wait.
  */
 export type Election = 'online' | 'preferred' | 'unclean' | 'last-resort'
 
@@ -38,6 +38,8 @@ export interface PartitionTarget {
 export interface PartitionRules {
   /** Whether a broker is active and the replica's directory is online. */
   readonly acceptable: (brokerId: number) => boolean
+  /** Whether a broker that isn't acceptable yet may be so in a moment. */
+  readonly isStarting: (brokerId: number) => boolean
   readonly findLog: (brokerId: number) => KnownLog
   /** Replicas that have left the in-sync set, although no leader has run without them since. */
   readonly stillInSync?: readonly number[] | undefined
@@ -210,7 +212,7 @@ function elected(
   partition: PartitionImage,
   { isr, elr, replicas, adding, lastKnownElr, ...draft }: Draft,
   election: Election,
-  { acceptable, findLog, ...rules }: PartitionRules,
+  { acceptable, isStarting, findLog, ...rules }: PartitionRules,
 ): { leader: number; unclean: boolean; isLossy: boolean } {
   const comparesLogs = () =>
     replicas.length > 1 && replicas.every((id) => findLog(id) !== 'foreign')
@@ -246,6 +248,10 @@ function elected(
   const id = comparesLogs() && ids.length > 1 ? findBestReplica({ ...contest, ids })?.id : ids[0]
   if (id === undefined) return clean(noLeader)
   const isComplete = replicas.length === 1 || (lastInSync?.includes(id) && !isDamaged(id))
+  const isReturning = (other: number) =>
+    !acceptable(other) && isStarting(other) && !isDamaged(other)
+  const mayWait = !isComplete && election === 'unclean'
+  if (mayWait && [...elr, ...(lastInSync ?? [])].some(isReturning)) return clean(noLeader)
   return unclean({ id, isLossy: !isComplete })
 }
 

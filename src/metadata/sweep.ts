@@ -29,6 +29,7 @@ export function sweep(step: Step, gone: number | null = null): number {
   }
   // The time in which this process was suspended does not count.
   if (gone === null) electAddedReplicas(step, Math.min(elapsedMs, intervalMs))
+  if (gone === null) expireStarts(step, sessionMs)
   electUncleanlyIfDue(step)
   balance(step)
   removeExpiredTokens(step)
@@ -46,6 +47,14 @@ function forgive({ controller, now }: Step, lateMs: number, lateMaxMs: number): 
     const extended = lateMs > lateMaxMs ? now : session.lastContactAt + lateMs
     session.lastContactAt = Math.min(now, extended)
   }
+}
+
+/** Unclean elections wait for a starting broker, but only for as long as a session lasts. */
+function expireStarts(step: Step, sessionMs: number): void {
+  const { starting } = step.controller
+  const silent = [...starting].filter(([, heardAt]) => step.now - heardAt > sessionMs)
+  for (const [id] of silent) starting.delete(id)
+  if (silent.length > 0) electUncleanly(step)
 }
 
 /** A local cluster checks the balance every few seconds, and its users shouldn't wait longer. */

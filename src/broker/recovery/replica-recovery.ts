@@ -249,13 +249,14 @@ export class ReplicaRecovery {
     const { lastEpoch } = findLogEnd(log)
     if (lastEpoch >= rollback.leaderEpoch || logStartOffset <= rollback.startOffset) return
     const earlier = this.#refills.get(formatKey(log))
-    const to = String(smaller(logStartOffset, rollback.endOffset))
     // A log whose records were all deleted has no last epoch, so `findRollbackEnd` hasn't cut it.
     if (log.logEndOffset > rollback.endOffset && !earlier?.missing.hasHole) {
       log.truncateDamaged(rollback.endOffset)
     }
+    const to = smaller(logStartOffset, rollback.endOffset)
+    if (to <= rollback.startOffset) return
     const { leaderEpoch } = assignment
-    const missing = { to, lastEpoch, leaderEpoch, ...earlier?.missing }
+    const missing = { to: String(to), lastEpoch, leaderEpoch, ...earlier?.missing }
     this.#setRefill({
       kind: 'refill',
       replica: { topic, topicId, partition },
