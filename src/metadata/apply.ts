@@ -200,7 +200,7 @@ export function changedPartition(
 }
 
 function noteInSync(rollback: PartitionRollback, isr: readonly number[] | null): PartitionRollback {
-  if (isr === null || rollback.missedBy === null) return rollback
+  if (isr === null || !rollback.missedBy) return rollback
   const missedBy = rollback.missedBy.filter((id) => !isr.includes(id))
   return { ...rollback, missedBy: missedBy.length > 0 ? missedBy : null }
 }

@@ -79,8 +79,8 @@ export interface PartitionRollback {
   readonly leaderEpoch: number
   readonly startOffset: bigint
   readonly endOffset: bigint
-  /** The replicas that took no part in it, and haven't been in sync since. Null if there are none. */
-  readonly missedBy: readonly number[] | null
+  /** The replicas that took no part in it, and haven't been in sync since. */
+  readonly missedBy?: readonly number[] | null
 }
 
 export interface TopicImage {

@@ -21,6 +21,7 @@ const partition: PartitionImage = {
 
 const rules: PartitionRules = {
   acceptable: () => false,
+  isStarting: () => false,
   findLog: () => 'foreign',
   recordVersion: 2,
   minInSync: 1,
