@@ -106,6 +106,11 @@ export class SimDisk implements Disk {
   syncing: (() => Promise<void>) | null = null
   /** Called before each read. */
   reading = () => {}
+  /**
+   * Another program has taken all free space, so no file gets a new block. The metadata log is
+   * exempt, as if the reserve file had made room for it.
+   */
+  isFull = false
   /** The number of operations that changed something, including those that failed. */
   operations = 0
   readonly #locks = new Set<string>()
@@ -290,7 +295,7 @@ export class SimDisk implements Disk {
   }
 
   space(): { totalBytes: bigint; usableBytes: bigint } {
-    return { totalBytes: 1n << 40n, usableBytes: 1n << 39n }
+    return { totalBytes: 1n << 40n, usableBytes: this.isFull ? 0n : 1n << 39n }
   }
 
   lock(directory: string): DirectoryLock {
@@ -356,6 +361,8 @@ export interface SimDiskOptions {
   readonly now?: () => number
 }
 
+const countBlocks = (bytes: number): number => Math.ceil(bytes / 4096)
+
 class SimFile implements File {
   readonly #disk: SimDisk
   readonly #node: FileNode
@@ -379,6 +386,9 @@ class SimFile implements File {
       const there = Uint8Array.from(bytes.subarray(0, kept))
       return { file: this.#node, change: { kind: 'write', position, bytes: there } }
     }
+    const grows = countBlocks(position + bytes.length) > countBlocks(this.size())
+    if (this.#disk.isFull && grows && !this.#path.includes('__cluster_metadata'))
+      throw failure('ENOSPC', this.#path)
     this.#disk.begin('write', this.#path, { size: bytes.length, torn })
     this.#change({ kind: 'write', position, bytes: Uint8Array.from(bytes) })
     this.#node.modifiedMs = this.#disk.now()

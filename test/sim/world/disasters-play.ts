@@ -2,19 +2,28 @@
  * Plays one seed: a history of elections, a full outage, damage to any number of brokers, and a
  * start. A seed without damage has a longer history.
  */
+import { larger } from '../../../src/base/bigint.ts'
+import { surveyMetadata } from '../../../src/broker/recovery/metadata-survey.ts'
+import { comparePositions } from '../../../src/broker/recovery/quorum-order.ts'
 import { readCheckpoint } from '../../../src/log/directories/checkpoints.ts'
 import { describeQuorum } from '../../../src/protocol/apis/describe-quorum.ts'
 import { isIntact } from '../../../src/protocol/batch/integrity.ts'
-import { baseOffsetOf, batches } from '../../../src/protocol/batch/layout.ts'
+import { baseOffsetOf, batches, leaderEpochOf } from '../../../src/protocol/batch/layout.ts'
 import { records } from '../../../src/protocol/batch/reader.ts'
 import type { SimDisk } from '../disk.ts'
 import type { Trace } from '../trace.ts'
 import type { SimBroker } from './broker.ts'
 import { type Disaster, disasters, listSegments } from './disasters.ts'
-import { checkpointMs, ElectionsWorld, historyPath, partitionIds } from './elections-world.ts'
+import {
+  checkpointMs,
+  ElectionsWorld,
+  historyPath,
+  partitionIds,
+  retentionCheckMs,
+} from './elections-world.ts'
 import { ensure } from './history.ts'
 import { faultOf } from './play.ts'
-import { type Ending, endings, findPlot, type Outage, type Plot } from './plots.ts'
+import { type Ending, endings, findPlot, type Outage, type Plot, type Twist } from './plots.ts'
 import { readValues, soonMs } from './restart-world.ts'
 import { topic } from './topics.ts'
 
@@ -29,18 +38,21 @@ class DisastersWorld extends ElectionsWorld {
 
   async tell(plot: Plot): Promise<void> {
     const { random, history } = this
-    const { hasDamage, hasElr = true } = plot
+    const { hasDamage, hasElr = true, twist } = plot
     await this.setUp(plot)
     const isGentle = random.chance(0.25) || !hasElr || plot.ending !== undefined
     const steps = hasDamage || plot.ending ? random.below(5) : 10 + random.below(10)
     for (let step = 0; step < steps; step++)
-      await this.#act({ isGentle, mayLose: !hasDamage && !plot.ending })
+      await this.#act({ isGentle, mayLose: !hasDamage && !plot.ending, twist })
     const ending = plot.ending ?? this.pick([...(Object.keys(endings) as Ending[]), null, null])
     if (ending !== null && (hasElr || plot.ending) && (!hasDamage || ending !== 'stale leader')) {
       await this.startBrokers(this.brokers)
       await this.waitForSync()
       await endings[ending](this)
     }
+    if (twist === 'forced twice') return this.#forceTwice()
+    if (twist === 'full disk') await this.fillDisks()
+    if (twist === 'unclean elections' && !hasDamage) await this.restartAll()
     if (plot.ending || random.chance(0.6)) await this.run(1.2 * checkpointMs)
     this.observe()
     // A stale replica either stays away at first, or competes in the election.
@@ -71,6 +83,7 @@ class DisastersWorld extends ElectionsWorld {
       else await this.#startUndamaged(inSync)
       await this.waitForSync()
       await this.run(600)
+      this.noteElections()
       this.#judge({ hasDamage })
       if (hasDamage) await this.#checkQuorum()
     } catch (error) {
@@ -78,7 +91,15 @@ class DisastersWorld extends ElectionsWorld {
     }
   }
 
-  async #act({ isGentle, mayLose }: { isGentle: boolean; mayLose: boolean }): Promise<void> {
+  async #act({
+    isGentle,
+    mayLose,
+    twist,
+  }: {
+    isGentle: boolean
+    mayLose: boolean
+    twist: Twist | undefined
+  }): Promise<void> {
     const broker = this.pick(this.brokers)
     const startAll = () => this.startBrokers(this.brokers)
     const gentle = {
@@ -108,12 +129,45 @@ class DisastersWorld extends ElectionsWorld {
     const actions = {
       ...gentle,
       ...(!isGentle && rough),
+      ...(twist === 'full disk' && {
+        'fill disks': () => this.fillDisks().then(() => this.freeDisks()),
+      }),
+      ...(twist === 'unclean elections' && { restart: () => this.restartAll() }),
       ...(mayLose && this.random.chance(0.2) && unclean),
     }
     const [name, act] = this.pick(Object.entries(actions))
     this.trace.add('world', name, broker.id)
     await act()
     this.observe()
+  }
+
+  /** Two minorities go on in turn. Records are lost then, but the replicas must not differ. */
+  async #forceTwice(): Promise<void> {
+    await this.startBrokers(this.brokers)
+    await this.waitForSync()
+    await this.stopAll()
+    for (const { id } of this.brokers) this.history.damagedIds.add(id)
+    this.history.remembersEpochs = true
+    const shuffled = this.shuffle()
+    const findSize = () => 1 + this.random.below(Math.floor(shuffled.length / 2))
+    const epochs = new Set<string>()
+    for (const group of [shuffled.slice(0, findSize()), shuffled.slice(-findSize())]) {
+      await this.force(group)
+      for (const used of new Set(group.flatMap(({ disk }) => listForcedEpochs(disk)))) {
+        ensure(!epochs.has(used), `both groups have written ${used}`)
+        epochs.add(used)
+      }
+    }
+    await this.#startDamaged()
+    await this.waitForSync()
+    await this.run(600)
+    ensure(this.#listIncidents('loss').length > 0, 'no loss is reported')
+    const { partitions } = this.brokers[0]!.node!.image.topicsByName.get(topic)!
+    for (const [partition, { replicas }] of partitions.entries()) {
+      const logs = replicas.map((id) => String(readValues(this.brokers[id - 1]!, partition)))
+      ensure(new Set(logs).size === 1, `the replicas of ${partition} differ: ${logs.join(' | ')}`)
+    }
+    await this.#checkQuorum()
   }
 
   async #endAll(): Promise<void> {
@@ -171,10 +225,17 @@ class DisastersWorld extends ElectionsWorld {
       text.startsWith('log directory restored') ||
       (hasOldHiddenFiles && text.startsWith('all but the hidden'))
     const isRestored = this.#disasters.some(isCopy)
-    const count = this.brokers.filter((broker) =>
-      this.#isDamaged(broker, '/data/__cluster_metadata-0'),
-    ).length
-    return isRestored && count > this.brokers.length / 2
+    const isDamaged = (broker: SimBroker) => this.#isDamaged(broker, '/data/__cluster_metadata-0')
+    if (!isRestored || this.brokers.filter(isDamaged).length <= this.brokers.length / 2)
+      return false
+    // An untouched broker shows it, unless its own log is no newer than the copies.
+    const findEnd = (disk: SimDisk) => surveyMetadata(disk, '/data', null).position
+    const copies = this.brokers
+      .filter(isDamaged)
+      .map((broker) => findEnd(this.backups.get(broker)!))
+    const isNewer = (broker: SimBroker) =>
+      copies.every((copy) => comparePositions(findEnd(this.#remains.get(broker)!), copy) > 0)
+    return !this.brokers.some((broker) => !isDamaged(broker) && isNewer(broker))
   }
 
   #isDamaged(broker: SimBroker, folder: string): boolean {
@@ -266,6 +327,7 @@ class DisastersWorld extends ElectionsWorld {
     if (!hasDamage) ensure(missing.length === 0 || (this.hasUncleanElection && isReported), what)
     if (!hasDamage) return this.#judgeCopies(partition, missing)
     if (missing.length === 0) return
+    const lostStart = this.#findLostStart(partition)
     for (const broker of this.#hasOldMajority() ? [] : this.brokers) {
       if (this.#isDamaged(broker, findFolder(partition))) continue
       const disk = this.#remains.get(broker)!
@@ -279,17 +341,14 @@ class DisastersWorld extends ElectionsWorld {
         this.#outage === 'stop' &&
         [...this.expected[partition]!.keys()].every((value) => held.includes(value))
       if (!isComplete && !this.#listInSync(partition).includes(broker)) continue
-      const kept = missing.find(([value]) => held.includes(value))
-      ensure(
-        kept === undefined || this.#hasLostStart(partition),
-        `${what}, which the intact broker ${broker.id} had in sync`,
-      )
+      const kept = missing.find(([value, offset]) => held.includes(value) && offset >= lostStart)
+      ensure(kept === undefined, `${what}, which the intact broker ${broker.id} had in sync`)
     }
     ensure(
       isReported ||
         this.#isInvisible(
           partition,
-          missing.map(([, offset]) => offset),
+          missing.map(([, offset]) => offset).filter((offset) => offset >= lostStart),
         ),
       `${what}, and no loss is reported`,
     )
@@ -307,23 +366,29 @@ class DisastersWorld extends ElectionsWorld {
     ensure(gone === undefined, `no copy of ${gone?.[0]} is kept`)
   }
 
-  /** Whether a broker crashed, and its `log-start-offset-checkpoint` is no evidence. */
-  #hasLostStart(partition: number): boolean {
-    return [...this.#damaged].some(([broker, paths]) => {
+  /**
+   * The latest start of a log whose broker crashed, and whose `log-start-offset-checkpoint` is no
+   * evidence. Only the records before it can go unnoticed for that reason.
+   */
+  #findLostStart(partition: number): bigint {
+    const starts = [...this.#damaged].map(([broker, paths]) => {
       const disk = this.#remains.get(broker)!
-      const first = listSegments(disk, findFolder(partition))[0] ?? '0'
-      const isUnrecorded =
-        Number.parseInt(first, 10) > 0 && readOffset(disk, 'logStart', partition) === undefined
-      return (
-        paths.includes('/data/log-start-offset-checkpoint') ||
-        (isUnrecorded && this.#outage === 'power failure')
-      )
+      if (disk.stat('/data/.jackdaw_cleanshutdown') && disk.stat('/data/.kafka_cleanshutdown'))
+        return 0n
+      const first = BigInt(listSegments(disk, findFolder(partition))[0]?.slice(0, 20) ?? 0)
+      const recorded = readOffset(disk, 'logStart', partition)
+      const isDamaged = paths.includes('/data/log-start-offset-checkpoint')
+      const isUnwritten =
+        (recorded === undefined && this.#outage === 'power failure') ||
+        disk.stat('/data/.jackdaw_outdated_starts') !== null
+      return isDamaged || isUnwritten ? larger(first, recorded ?? 0n) : 0n
     })
+    return starts.reduce(larger, 0n)
   }
 
   /** The losses that docs/concepts/durability.md lists, because no remaining file shows them. */
   #isInvisible(partition: number, offsets: readonly bigint[]): boolean {
-    if (this.#hasOldMajority() || this.#hasLostStart(partition)) return true
+    if (offsets.length === 0 || this.#hasOldMajority()) return true
     if (this.#outage === 'stop' && !this.mayHaveStrays) return false
     const inSync = this.#listInSync(partition)
     const isWiped = (broker: SimBroker) => this.#remains.get(broker)!.stat('/data') === null
@@ -358,6 +423,19 @@ class DisastersWorld extends ElectionsWorld {
     const hasController = () => this.running.some(({ node }) => node!.quorum.isActive)
     await this.until(soonMs, 'the remaining majority has a controller', hasController)
   }
+}
+
+/** The partitions and leader epochs of the batches that were written after a takeover. */
+function listForcedEpochs(disk: SimDisk): string[] {
+  return partitionIds.flatMap((partition) =>
+    listSegments(disk, findFolder(partition)).flatMap((name) => {
+      const bytes = disk.readFile(`${findFolder(partition)}/${name}`)
+      const epochs = [...batches(bytes)].map((at) => leaderEpochOf(bytes, at))
+      return epochs
+        .filter((epoch) => epoch >= 1000)
+        .map((epoch) => `${partition} in epoch ${epoch}`)
+    }),
+  )
 }
 
 function readOffset(disk: SimDisk, name: 'highWatermark' | 'logStart', partition: number) {
@@ -402,7 +480,7 @@ export function playDisastersSeed(seed: number, trace?: Trace): Promise<string |
     'initial.broker.registration.timeout.ms': '600000',
     'controller.quorum.retry.backoff.ms': '100',
     'log.initial.task.delay.ms': '1000',
-    'log.retention.check.interval.ms': '2000',
+    'log.retention.check.interval.ms': String(retentionCheckMs),
     'replica.high.watermark.checkpoint.interval.ms': String(checkpointMs),
   }
   const world = new DisastersWorld({ seed, voters, others: 0, troubleMs: 0, properties, trace })

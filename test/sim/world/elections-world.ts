@@ -26,6 +26,7 @@ import { topic } from './topics.ts'
 export const partitionIds = [0, 1]
 export const historyPath = '/history'
 export const checkpointMs = 1000
+export const retentionCheckMs = 2000
 
 export class ElectionsWorld extends RestartWorld {
   /** The committed values of each partition that nobody has removed, with their offsets. */
@@ -47,6 +48,7 @@ export class ElectionsWorld extends RestartWorld {
   #written = 0
   #minInSync = 1
   #replicas = 3
+  #allowsUncleanElections = false
   readonly #deleted = new Set<string>()
 
   pick<T>(list: readonly T[]): T {
@@ -80,11 +82,12 @@ export class ElectionsWorld extends RestartWorld {
     )
   }
 
-  async setUp({ hasElr = true, minInSync, replicas = 3 }: Plot): Promise<void> {
+  async setUp({ hasElr = true, minInSync, replicas = 3, twist }: Plot): Promise<void> {
     const { brokers, random } = this
     this.history.hasRollbacks = true
     this.#minInSync = minInSync
     this.#replicas = replicas
+    this.#allowsUncleanElections = twist === 'unclean elections'
     const nodes = brokers.map(({ id }) => ({
       id,
       directory: '/data',
@@ -118,6 +121,8 @@ export class ElectionsWorld extends RestartWorld {
       { name: 'min.insync.replicas', value: String(this.#minInSync) },
       { name: 'internal.segment.bytes', value: '300' },
     ]
+    if (this.#allowsUncleanElections)
+      configs.push({ name: 'unclean.leader.election.enable', value: 'true' })
     const size = name === topic ? this.#replicas : 1
     const assignments = (name === topic ? partitionIds : [0]).map((partitionIndex) => {
       const candidates = this.shuffle().filter(({ isUp }) => isUp || name === topic)
@@ -136,6 +141,17 @@ export class ElectionsWorld extends RestartWorld {
     return this.running.find(({ node }) => node!.replicas.get(topic, partition)?.leading)
   }
 
+  /** A topic that allows it elects a stale replica whenever the others are away for too long. */
+  noteElections(): void {
+    if (!this.#allowsUncleanElections) return
+    const partitions = this.running.flatMap(
+      ({ node }) => node!.image.topicsByName.get(topic)?.partitions ?? [],
+    )
+    if (!partitions.some(({ lossyElection }) => lossyElection)) return
+    this.hasUncleanElection = true
+    this.mayHaveStrays = true
+  }
+
   /** Notes what the leaders have committed, and the newest metadata. */
   observe(): void {
     for (const { node } of this.running) {
@@ -144,6 +160,7 @@ export class ElectionsWorld extends RestartWorld {
       this.#metadataOffset = node!.image.offset
       this.assignments = [...partitions]
     }
+    this.noteElections()
     for (const partition of partitionIds) {
       const leader = this.findLeader(partition)
       if (leader === undefined) continue
@@ -213,6 +230,46 @@ export class ElectionsWorld extends RestartWorld {
       }
       await this.#recoverQuorum({ isExpected: onRefusal !== undefined })
     }
+  }
+
+  /** As `jackdaw restart`. Some broker is the last in sync, and may be the last to start. */
+  async restartAll(): Promise<void> {
+    await this.startBrokers(this.brokers)
+    await this.waitForSync()
+    const listElections = () => String(this.assignments.map((at) => at.lossyElection?.leaderEpoch))
+    this.observe()
+    const before = listElections()
+    await this.stopAll()
+    for (const broker of this.shuffle()) {
+      broker.start()
+      await this.run(this.pick([0, 30, 400]))
+    }
+    await this.waitForSync()
+    this.observe()
+    ensure(listElections() === before, 'a restart has elected a replica that was out of sync')
+  }
+
+  /** Retention removes the segments of deleted records meanwhile. A broker's end frees its disk. */
+  async fillDisks(): Promise<void> {
+    await this.write(5)
+    if (!(await this.#settle())) return
+    for (const { disk } of this.running) disk.isFull = this.random.chance(0.8)
+    await this.deleteRecords()
+    await this.run(retentionCheckMs)
+    await this.write()
+  }
+
+  freeDisks(): void {
+    for (const { disk } of this.brokers) disk.isFull = false
+  }
+
+  /** Goes on with these brokers alone, as with `start --force-quorum` and an unclean election. */
+  async force(brokers: readonly SimBroker[]): Promise<void> {
+    await this.startBrokers(brokers, ({ refusal }) => ensure(false, refusal!.message))
+    await this.electUncleanly()
+    await this.run(300)
+    await this.write()
+    for (const broker of brokers) await this.stop(broker)
   }
 
   #awaitProcesses(): Promise<void> {
@@ -331,7 +388,8 @@ export class ElectionsWorld extends RestartWorld {
   }
 
   async electUncleanly(): Promise<void> {
-    if (!this.hasMajority || !this.running.every(({ isReady }) => isReady)) return
+    const hasQuorum = this.hasMajority || this.isForced
+    if (!hasQuorum || !this.running.every(({ isReady }) => isReady)) return
     if (partitionIds.every((partition) => this.findLeader(partition) !== undefined)) return
     const isFenced = ({ id, isUp }: SimBroker) =>
       isUp || this.running[0]!.node!.image.brokers.get(id)!.fenced

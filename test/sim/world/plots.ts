@@ -57,6 +57,9 @@ export const endings = {
 
 export type Ending = keyof typeof endings
 
+/** Something that most clusters never meet. */
+export type Twist = 'unclean elections' | 'full disk' | 'forced twice'
+
 export interface Plot {
   readonly voters: number
   /** Three by default. */
@@ -64,6 +67,7 @@ export interface Plot {
   readonly minInSync: number
   readonly hasDamage: boolean
   readonly hasElr?: boolean
+  readonly twist?: Twist | undefined
   readonly ending?: Ending
   readonly outage?: Outage
   readonly disaster?: Disaster
@@ -100,15 +104,27 @@ const known: readonly Plot[] = [
   { ...undamaged, voters: 5, minInSync: 2, ending: 'old tail', outage: 'stop' },
 ]
 
-/** The first 36 of each 200 seeds are the known ones. Of the others, every fourth has no damage. */
+const twisted: readonly Plot[] = [
+  { ...undamaged, twist: 'unclean elections', ending: 'more records', outage: 'stop' },
+  { ...undamaged, twist: 'full disk', ending: 'more records', outage: 'stop' },
+  { ...undamaged, twist: 'forced twice', ending: 'more records', outage: 'stop' },
+]
+
+const twists: Record<number, Twist> = { 2: 'full disk', 3: 'unclean elections', 4: 'forced twice' }
+
+/** The first 45 of each 200 seeds are the known ones. Of the others, every fourth has no damage. */
 export function findPlot(seed: number): Plot {
   const index = (seed - 1) % 200
   if (index < 3 * known.length) return known[index % known.length]!
+  if (index < 3 * (known.length + twisted.length)) return twisted[index % twisted.length]!
+  const hasDamage = seed % 4 !== 0
+  const twist = twists[seed % 7]
   return {
+    twist: twist === 'forced twice' && hasDamage ? undefined : twist,
     voters: seed % 3 === 0 ? 5 : 3,
     replicas: seed % 9 === 0 ? 5 : 3,
     minInSync: seed % 5 < 2 ? 2 : 1,
-    hasDamage: seed % 4 !== 0,
+    hasDamage,
     hasElr: seed % 11 !== 0,
   }
 }
