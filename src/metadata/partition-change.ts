@@ -16,7 +16,7 @@ const recovering = 1
  * Which replicas may lead. `online`: the current leader, or another replica with all acknowledged
  * records. `preferred`: the first replica, if it has them. `unclean`: if there is none, the best
  * live replica, except those that a reassignment is adding, which may be empty. It waits while a
- * replica with all records is starting. `last-resort`: also those replicas, and without that wait.
+ * replica that may have more records is starting. `last-resort`: also those replicas, and without that wait.
  */
 export type Election = 'online' | 'preferred' | 'unclean' | 'last-resort'
 
@@ -248,10 +248,8 @@ function elected(
   const id = comparesLogs() && ids.length > 1 ? findBestReplica({ ...contest, ids })?.id : ids[0]
   if (id === undefined) return clean(noLeader)
   const isComplete = replicas.length === 1 || (lastInSync?.includes(id) && !isDamaged(id))
-  const isReturning = (other: number) =>
-    !acceptable(other) && isStarting(other) && !isDamaged(other)
-  const mayWait = !isComplete && election === 'unclean'
-  if (mayWait && [...elr, ...(lastInSync ?? [])].some(isReturning)) return clean(noLeader)
+  const isReturning = (other: number) => !acceptable(other) && isStarting(other)
+  if (!isComplete && election === 'unclean' && replicas.some(isReturning)) return clean(noLeader)
   return unclean({ id, isLossy: !isComplete })
 }
 

@@ -356,6 +356,43 @@ test('a topic that allows unclean elections gets an unclean leader automatically
   expect(cluster.partition('t')).toMatchObject({ leader: 2, isr: [2], leaderRecoveryState: 1 })
 })
 
+/** Broker 1 was the last in sync, and has registered again when broker 2 is unfenced. */
+function restartLastInSync(): Cluster {
+  const cluster = new Cluster().brokers(2)
+  cluster.create('t', { replicas: [[1, 2]], configs: { 'unclean.leader.election.enable': 'true' } })
+  cluster.event({ kind: 'broker-gone', id: 2 })
+  const previousBrokerEpoch = cluster.image.brokers.get(1)!.epoch
+  cluster.register(1, { incarnationId: 'bZ0lkNDmTUaVFr7hEmE1Hg', previousBrokerEpoch })
+  cluster.beat(2)
+  return cluster
+}
+
+function passSession(cluster: Cluster, beat: () => void): void {
+  for (let second = 0; second < 10; second++) {
+    cluster.now += 1000
+    beat()
+    cluster.event({ kind: 'sweep' })
+  }
+}
+
+test.each<[string, (cluster: Cluster) => unknown, number]>([
+  ['is unfenced', (cluster) => cluster.beat(1), 1],
+  [
+    'is still loading its logs',
+    (cluster) =>
+      passSession(cluster, () => [cluster.beat(1, { wantFence: true }), cluster.beat(2)]),
+    -1,
+  ],
+  ['is silent for a session', (cluster) => passSession(cluster, () => cluster.beat(2)), 2],
+  ['is passed over on request', (cluster) => elected(cluster, 1, ['t']), 2],
+])('who leads a topic with unclean elections if its starting replica %s', (_, act, leader) => {
+  const cluster = restartLastInSync()
+  expect(cluster.partition('t').leader).toBe(-1)
+  act(cluster)
+  const { leader: found, lossyElection } = cluster.partition('t')
+  expect([found, lossyElection !== undefined]).toEqual([leader, leader === 2])
+})
+
 test.each<Record<string, string>>([
   { 'leader.imbalance.check.interval.seconds': '10' },
   { 'unclean.leader.election.interval.ms': '10000' },
