@@ -88,7 +88,10 @@ function catchUp(
   const deletedTo = smaller(log.logStartOffset, endOffset)
   if (kept.every(({ from }) => from >= endOffset)) log.truncateDamaged(endOffset)
   if (deletedTo <= startOffset) return kept
-  return [{ from: startOffset, to: deletedTo, reason: restoredReason }, ...kept]
+  return [
+    { from: startOffset, to: deletedTo, reason: restoredReason, unless: 'deleted-again' },
+    ...kept,
+  ]
 }
 
 function inspectFiles(logs: LogManager, replica: Inspected): Findings {

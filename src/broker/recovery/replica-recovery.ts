@@ -142,11 +142,9 @@ export class ReplicaRecovery {
     // A replica that was already damaged in its last run didn't have all records at its end.
     const end = earlier === undefined ? lastRun.findEnd(replica) : undefined
     const shutdownEnd = end === undefined ? earlier?.shutdownEnd : String(end.endOffset)
-    // After a missed rollback, the records may have been deleted again while this broker was away.
     const lacksStart =
       log !== undefined &&
-      from < log.logStartOffset &&
-      findRollbackWithout(assignment, inspected.brokerId) === undefined
+      found.some((range) => range.from < log.logStartOffset && range.unless !== 'deleted-again')
     const missing = {
       ...(lacksStart && { foundStart: String(log.logStartOffset) }),
       lastEpoch: earlier?.lastEpoch ?? end?.lastEpoch ?? ownEpoch,

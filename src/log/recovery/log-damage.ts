@@ -18,5 +18,5 @@ export interface MissingRecords {
    * What else would explain it: compaction, a recent copy of a compacted log, or damage to the only
    * checkpoint that says so. Absent if nothing would.
    */
-  readonly unless?: 'compacted' | 'copied' | 'wrong-checkpoint'
+  readonly unless?: 'compacted' | 'copied' | 'wrong-checkpoint' | 'deleted-again'
 }

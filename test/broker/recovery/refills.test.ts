@@ -76,6 +76,19 @@ test.each<[string, (broker: DamagedBroker) => void, Partial<PartitionImage>, str
   },
 )
 
+test.each([
+  ['was elected for its log, and starts as late', 3, 2n, 'offsets 0 to 1 are lost'],
+  ['was elected for its log, and has the segment', 3, 0n, 'refilled from'],
+  ['was in sync all along, so it has deleted the segment', 0, 2n, 'refilled from'],
+])('a follower without its first segment has a leader that %s', async (_, clean, start, text) => {
+  const broker = await startDamaged(removeSegments(0), leaderless, 'crash')
+  broker.assign({ ...outOfSync, leaderEpoch: 3, cleanSinceEpoch: clean })
+  broker.log.restartAt(start)
+  broker.fill(6n)
+  broker.assign(inSync)
+  expect(broker.listTexts()).toEqual([expect.stringContaining(text)])
+})
+
 test('a replica that leads with a hole keeps the records after it, and reports the loss once', async () => {
   const broker = await startDamaged(removeSegments(2), leaderless)
   broker.assign({ ...elected, lossyElection })
