@@ -403,6 +403,35 @@ test.each([
   expect(members).toHaveLength(count)
 })
 
+test.each<[string, (groups: GroupCoordinator) => void, number]>([
+  ['has moved away and back', (to) => [to.unload(0), to.load(0, 3)], 1],
+  ['has done so while this broker was suspended', (to) => to.load(0, 3), 1],
+  ['has only got a new leader epoch', (to) => to.load(0, 2), 0],
+])('whether a closed connection removes a member whose group %s', async (_, move, count) => {
+  await groups.request('g', heartbeatEvent(joinEvent({ memberId: 'm' })))
+  const { connection, call } = origin('127.0.0.1')
+  groups.heard('g', 'm', call)
+  connection.abort()
+  move(groups)
+  await settle()
+  clock.advance(6000)
+  const { members } = await groups.request('g', { kind: 'describe-consumer' })
+  expect(members).toHaveLength(count)
+})
+
+test('a member that is killed after its group has moved back is removed after 6 seconds', async () => {
+  await groups.request('g', heartbeatEvent(joinEvent({ memberId: 'm' })))
+  const { connection, call } = origin('127.0.0.1')
+  groups.heard('g', 'm', call)
+  groups.load(0, 3)
+  await settle()
+  clock.advance(20_000)
+  groups.heard('g', 'm', call)
+  connection.abort()
+  clock.advance(6000)
+  expect((await groups.request('g', { kind: 'describe-consumer' })).members).toEqual([])
+})
+
 test('the coordinator deletes expired offsets at the next check', async () => {
   await commit('g', 7)
   clock.advance(7 * 24 * 3600 * 1000 + 600_000)

@@ -1,5 +1,7 @@
 import { expect, test } from 'vitest'
 import { zeroUuid } from '../../src/base/uuid.ts'
+import { changedPartition } from '../../src/metadata/apply.ts'
+import { record } from '../../src/metadata/records.ts'
 import { restoredTopicId, savedMetadata } from '../../src/metadata/roll-back.ts'
 import { alterClientQuotas } from '../../src/protocol/apis/alter-client-quotas.ts'
 import { alterPartitionReassignments } from '../../src/protocol/apis/alter-partition-reassignments.ts'
@@ -178,6 +180,18 @@ test('a broker without the checkpoint leaves the in-sync set and leads no change
   cluster.create('t', { replicas: [[1, 2, 3]] })
   checkpoint(cluster)({ t: [0] }, { brokerIds: [2, 3] })
   expect(cluster.partition('t')).toMatchObject({ leader: 2, isr: [2, 3], leaderEpoch: 1 })
+})
+
+test('a rollback names the replicas that missed it until they are in sync again', () => {
+  const cluster = new Cluster().brokers(3)
+  cluster.create('t', { replicas: [[1, 2, 3]] })
+  const ranges = [{ topic: 't', partition: 0, logStartOffset: 0n, logEndOffset: 5n }]
+  checkpoint(cluster)({ t: [0] }, { brokerIds: [2], ranges })
+  const listMissing = (isr: number[]) => {
+    const { value } = record('partitionChange', 2, { topicId: zeroUuid, partitionId: 0, isr })
+    return changedPartition(cluster.partition('t'), value).rollbacks![0]!.missedBy
+  }
+  expect([[2], [2, 3], [1, 2, 3]].map(listMissing)).toEqual([[1, 3], [1], null])
 })
 
 test('nothing is rolled back if a partition would have no leader', () => {

@@ -289,6 +289,29 @@ test('a replica refills the deleted records that a missed rollback has restored'
   expect(broker.listIncidents()).toEqual(['refill 0..2'])
 })
 
+test.each<[string, bigint, bigint, number[] | null, string[]]>([
+  ["missed it, and hasn't grown", 2n, 6n, [1], ['refill 0..6']],
+  ['missed it, and has deleted all its records', 6n, 5n, [1], ['refill 0..5']],
+  ['missed it, and had deleted nothing', 0n, 6n, [1], []],
+  ['took part, and has deleted records since', 2n, 6n, null, []],
+  ['took part, while another replica was away', 2n, 6n, [3], []],
+])('what a replica refills after a rollback if it %s', async (_, start, end, missedBy, found) => {
+  for (const restarts of [true, false]) {
+    const broker = await DamagedBroker.create()
+    broker.log.advanceLogStartOffset(start)
+    const rollbacks = [{ leaderEpoch: 3, startOffset: 0n, endOffset: end, missedBy }]
+    const change = { leaderEpoch: 3, isr: [2, 3], rollbacks }
+    if (restarts) await broker.restart(intact, change)
+    broker.assign(change)
+    expect(broker.listIncidents()).toEqual(found)
+    if (found.length === 0) continue
+    expect(broker.log.logEndOffset).toBe(0n)
+    broker.fill(end)
+    broker.assign({ isr: [1, 2, 3] })
+    expect(broker.listIncidents()).toEqual(['repair'])
+  }
+})
+
 test.each([
   ['none', { rollbacks: undefined }, undefined],
   ['one that removed its last records', rollBackTo(4n), 4n],

@@ -17,6 +17,17 @@ test.each(Array.from({ length: seeds }, (_, i) => first + i))(
   },
 )
 
+test.each([
+  ['a restart of a topic with unclean elections', 40],
+  ['retention on a full disk', 38],
+  ['two forced takeovers', 39],
+  ['a first segment that is missing from all replicas', 4254],
+  ['a missed rollback of a deletion', 4264],
+  ['a missing first segment that only a stale replica notices', 4506],
+])('a cluster reports exactly what it has lost after %s', async (_, seed) => {
+  expect(await playDisastersSeed(seed)).toBeNull()
+})
+
 // Every fifth seed, to reach the random plots.
 test.each(Array.from({ length: Math.ceil(seeds * 0.6) }, (_, i) => first + 5 * i))(
   'after any damage the cluster starts, and has all records or reports the loss (seed %i)',

@@ -328,7 +328,8 @@ class DisastersWorld extends ElectionsWorld {
     if (!hasDamage) return this.#judgeCopies(partition, missing)
     if (missing.length === 0) return
     const lostStart = this.#findLostStart(partition)
-    for (const broker of this.#hasOldMajority() ? [] : this.brokers) {
+    const mayLoseIntact = this.#hasOldMajority() || (this.hasLateElection && isReported)
+    for (const broker of mayLoseIntact ? [] : this.brokers) {
       if (this.#isDamaged(broker, findFolder(partition))) continue
       const disk = this.#remains.get(broker)!
       // A power failure may take the topic ID of a new partition.

@@ -27,6 +27,7 @@ export const partitionIds = [0, 1]
 export const historyPath = '/history'
 export const checkpointMs = 1000
 export const retentionCheckMs = 2000
+const sessionMs = 3000
 
 export class ElectionsWorld extends RestartWorld {
   /** The committed values of each partition that nobody has removed, with their offsets. */
@@ -139,6 +140,12 @@ export class ElectionsWorld extends RestartWorld {
 
   findLeader(partition: number): SimBroker | undefined {
     return this.running.find(({ node }) => node!.replicas.get(topic, partition)?.leading)
+  }
+
+  /** Whether the topic lets an election go on without a broker, and one has started too late. */
+  get hasLateElection(): boolean {
+    const times = this.brokers.map(({ startedAt }) => startedAt)
+    return this.#allowsUncleanElections && Math.max(...times) - Math.min(...times) > sessionMs
   }
 
   /** A topic that allows it elects a stale replica whenever the others are away for too long. */
