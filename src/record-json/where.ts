@@ -12,7 +12,7 @@
 
 import { memoizeLast } from '../base/memoize-last.ts'
 import { momentForms, parseMoment } from '../base/moment.ts'
-import { FieldPath, findField } from '../protocol/batch/engine/engine.ts'
+import { FieldPath, findField, type Range } from '../protocol/batch/engine/engine.ts'
 import { recordHeaders, recordKey, recordValue } from '../protocol/batch/reader.ts'
 import { type Matcher, matchesText } from './json-escapes.ts'
 import { pathSteps, sourceAt, valueAt } from './json-path.ts'
@@ -203,12 +203,12 @@ function jsonField(steps: readonly string[]): Field {
     const first = bytes[skipBlanks(bytes, valueStart, valueEnd)]
     if (first !== openBrace && first !== openBracket)
       return steps.length === 0 ? parseField(record) : none
-    range.start = valueStart
-    range.end = valueEnd
-    const search = findField(bytes, range, path)
+    const search = findField(record.cursor, path, range)
     if (search === 'unusual') return parseField(record)
     if (search === 'absent')
       return canHaveField(first === openBrace ? {} : [], steps[0]) ? missing : none
+    const small = readSmallInteger(bytes, range)
+    if (small >= 0) return [small]
     const json = (Buffer.isBuffer(bytes) ? bytes : bufferOf(bytes)).toString(
       'utf8',
       range.start,
@@ -221,7 +221,17 @@ function jsonField(steps: readonly string[]): Field {
   }
 }
 
-/** The same for any value, by parsing all of it. */
+/** Negative unless the JSON is a few digits, which need neither a string nor a parser. */
+function readSmallInteger(bytes: Uint8Array, { start, end }: Range): number {
+  let value = end - start > 9 ? -1 : 0
+  for (let at = start; at < end && value >= 0; at++) {
+    const digit = bytes[at]! - 0x30
+    value = digit >= 0 && digit <= 9 ? value * 10 + digit : -1
+  }
+  return value
+}
+
+/** Like `jsonField`, but parses the whole value, whatever it is. */
 export function compileParsedField(steps: readonly string[]): Field {
   return ({ cursor }) => {
     const value = recordValue(cursor)

@@ -80,17 +80,19 @@ test.each(paths.map((steps) => [steps]))('--where reads the path %j', (steps) =>
     { now: 0, name: '' },
   ).isMetBy
   let scannedCount = 0
+  // The values share a batch, so the engine has loaded most of them with an earlier one.
+  const [bytes, batch] = [Buffer.concat(values), {}]
+  let valueEnd = 0
   for (const value of values) {
-    const bytes = Buffer.concat([Buffer.from('{'), value, Buffer.from('}')])
-    const record = {
-      cursor: { bytes, valueStart: 1, valueEnd: 1 + value.length },
-    } as unknown as RecordView
+    const valueStart = valueEnd
+    valueEnd += value.length
+    const record = { cursor: { bytes, batch, valueStart, valueEnd } } as unknown as RecordView
     const [scanned, parsed] = [read(record), parse(record)]
     expect([show(scanned), isMissing(scanned)], `${value}`).toEqual([
       show(parsed),
       isMissing(parsed),
     ])
-    const search = findField(value, { start: 0, end: value.length }, new FieldPath(steps))
+    const search = findField(record.cursor, new FieldPath(steps), { start: 0, end: 0 })
     if (search !== 'unusual') scannedCount++
   }
   expect(scannedCount).toBeGreaterThan(values.length / 2)

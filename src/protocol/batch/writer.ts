@@ -9,7 +9,7 @@ import { type Choice, extentOf, overheadMax, type Slices, spanWidth, type Times 
 
 const capacityDefault = 16 * 1024
 /** The limit for buffers that wait to be used again. */
-const spareBytesMax = 4 * 1024 * 1024
+const spareBytesMax = 12 * 1024 * 1024
 /** Below this size a loop is faster than TypedArray.set, which needs a view. */
 const viewMin = 24
 /** From this number of records on, copying them into the memory of the WebAssembly is worth it. */

@@ -6,7 +6,7 @@ import { packedCutter } from '../../../record-input/packed-records.ts'
 import type { CutLines, Cutter, Parts, Taken } from '../../../record-input/parts.ts'
 
 /** With Node.js itself and the producer's buffers, the process then stays below 250 MB. */
-const memoryBytesMax = 144 * 1024 * 1024
+const memoryBytesMax = 120 * 1024 * 1024
 
 /**
  * Holds the records that the check has made, so that they aren't parsed twice. Records can be many

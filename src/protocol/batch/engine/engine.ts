@@ -20,6 +20,8 @@
  *   timestamps   linesMax × float64     its timestamps,
  *   order        linesMax × int32       and the order of the records
  *   out          outSize                the records
+ *   values       windowSize             the part of a batch in which `findField` looks
+ *   path         patternMax             and the path of the field
  *
  * Some unused bytes follow each area. There is one such memory: a result is valid until the next
  * call.
@@ -36,6 +38,8 @@ export const windowSize = 256 * 1024
 export const beginningMax = 4096
 /** How many lines are handled together. */
 export const linesMax = 8192
+/** How much of a batch `findField` copies at once. */
+const valuesAheadBytes = 32 * 1024
 const prefixMax = 1024
 const outSize = 3 * windowSize
 const patternMax = 256
@@ -43,7 +47,7 @@ const patternMax = 256
 const recordSizeMin = 7
 const slack = 64
 /** Pages of 64 KiB, enough for all areas. */
-const pages = 44
+const pages = 49
 /** In the order of `Field` in `json.as.ts`. */
 const fieldNames = [
   ...['topic', 'partition', 'offset', 'leaderEpoch', 'timestamp', 'timestampType'],
@@ -140,6 +144,14 @@ export class FieldPath {
 const fieldSearches = ['unusual', 'absent', 'found'] as const
 export type FieldSearch = (typeof fieldSearches)[number]
 
+/** `batch` is the cursor's, and stands for bytes that don't change while its records are read. */
+type ValueOfRecord = {
+  readonly bytes: Uint8Array
+  readonly valueStart: number
+  readonly valueEnd: number
+  readonly batch?: object | null
+}
+
 export type Range = { start: number; end: number }
 
 type Calls = {
@@ -177,6 +189,10 @@ class Engine {
   readonly #timestamps: Float64Array
   readonly #order: Int32Array
   readonly #out: Uint8Array
+  readonly #values: Uint8Array
+  readonly #path: Uint8Array
+  /** What `findField` has in its areas. It runs for each record, so the addresses are kept. */
+  readonly #loaded
 
   constructor() {
     const { memory, exports } = instantiate(engineBytes, pages)
@@ -203,6 +219,19 @@ class Engine {
     this.#timestamps = new Float64Array(this.#buffer, this.#place(linesMax * 8), linesMax)
     this.#order = this.#integers(linesMax)
     this.#out = this.#bytes(outSize)
+    this.#values = this.#bytes(windowSize)
+    this.#path = this.#bytes(patternMax)
+    this.#loaded = {
+      batch: null as object | null,
+      start: 0,
+      end: 0,
+      path: null as FieldPath | null,
+      valuesAt: this.#values.byteOffset,
+      pathAt: this.#path.byteOffset,
+      stackAt: this.#patterns[2]!.byteOffset,
+      resultAt: this.#result.byteOffset,
+      result: new Int32Array(this.#buffer, this.#result.byteOffset, 2),
+    }
   }
 
   cutLines(source: Uint8Array, from: number, beginning: Uint8Array): LinesOfSource {
@@ -308,25 +337,34 @@ class Engine {
     return next
   }
 
-  findField(bytes: Uint8Array, range: Range, { bytes: path }: FieldPath): FieldSearch {
-    const { start, end } = range
-    if (end - start > windowSize || !isShort(path)) return 'unusual'
-    const source = this.#source
-    const pattern = this.#patterns[0]!
-    const result = this.#result
-    copyInto(source, 0, bytes, start, end)
-    copyInto(pattern, 0, path, 0, path.length)
+  findField(record: ValueOfRecord, path: FieldPath, found: Range): FieldSearch {
+    const { bytes, valueStart, valueEnd, batch = null } = record
+    if (valueEnd - valueStart > windowSize || !isShort(path.bytes)) return 'unusual'
+    const loaded = this.#loaded
+    const isLoaded = batch !== null && batch === loaded.batch
+    if (!isLoaded || valueStart < loaded.start || valueEnd > loaded.end) {
+      const ahead = batch === null ? 0 : Math.min(valueStart + valuesAheadBytes, bytes.length)
+      loaded.batch = batch
+      loaded.start = valueStart
+      loaded.end = Math.max(valueEnd, ahead)
+      this.#values.set(bytes.subarray(valueStart, loaded.end))
+    }
+    if (path !== loaded.path) copyInto(this.#path, 0, path.bytes, 0, path.bytes.length)
+    loaded.path = path
+    const { valuesAt, pathAt, stackAt, resultAt, result } = loaded
+    const start = valuesAt + valueStart - loaded.start
+    const size = valueEnd - valueStart
     const outcome = this.#calls.findField(
-      source.byteOffset,
-      end - start,
-      pattern.byteOffset,
-      path.length,
-      this.#patterns[2]!.byteOffset,
+      start,
+      size,
+      pathAt,
+      path.bytes.length,
+      stackAt,
       patternMax,
-      result.byteOffset,
+      resultAt,
     )
-    range.start = start + result.getInt32(0, true)
-    range.end = start + result.getInt32(4, true)
+    found.start = valueStart + result[0]!
+    found.end = valueStart + result[1]!
     return fieldSearches[outcome]!
   }
 
@@ -388,9 +426,23 @@ class Engine {
         : this.#loadRows(this.#timestamps, slices.timestamps, rows, 1)
     const out = this.#out.byteOffset
     const next = this.#calls.writeRecords(
-      ...[spans, order, from, to, source.origin, source.low, source.high],
-      ...[headers.origin, headers.low, headers.high, timestamps, times.preset, times.base],
-      ...[offsetDelta, out, out + Math.min(sizeMax, outSize), this.#result.byteOffset],
+      spans,
+      order,
+      from,
+      to,
+      source.origin,
+      source.low,
+      source.high,
+      headers.origin,
+      headers.low,
+      headers.high,
+      timestamps,
+      times.preset,
+      times.base,
+      offsetDelta,
+      out,
+      out + Math.min(sizeMax, outSize),
+      this.#result.byteOffset,
     )
     return {
       next,
@@ -605,9 +657,9 @@ export function scanRecords(lines: Lines, from: number, headers: HeaderBytes): n
   return started().scanRecords(lines, from, headers)
 }
 
-/** Looks for a field in the JSON at this range. If it's found, the range becomes the field's. */
-export function findField(bytes: Uint8Array, range: Range, path: FieldPath): FieldSearch {
-  return started().findField(bytes, range, path)
+/** Looks for a field in a value that isn't null. `found` gets its place in the record's bytes. */
+export function findField(record: ValueOfRecord, path: FieldPath, found: Range): FieldSearch {
+  return started().findField(record, path, found)
 }
 
 /**
