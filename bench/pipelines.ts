@@ -10,6 +10,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { shellWord } from '../src/base/shell-word.ts'
+import { listOffsets } from '../src/client/admin/offsets.ts'
 import { createTopics, deleteTopics } from '../src/client/admin/topics.ts'
 import { parseBootstrap } from '../src/client/bootstrap.ts'
 import { Cluster } from '../src/client/cluster.ts'
@@ -35,6 +36,7 @@ interface Job {
 const rounds = Number(process.env.ROUNDS ?? 3)
 const lineCount = Number(process.env.LINES ?? 1_000_000)
 const slowSeconds = 5
+const partitions = [0, 1, 2]
 
 const write = 'kcat -b "$BROKER" -t "$TOPIC" -P -X acks=all'
 const read = `kcat -b "$BROKER" -t "$TOPIC" -C -o beginning -e -q ${tunedKcat}`
@@ -154,7 +156,12 @@ async function run(job: Job, script: string): Promise<Measured> {
   if (job.ours.startsWith('consume')) return runScript(job, script, await fillTopic(job))
   const topic = await createTopic()
   try {
-    return await runScript(job, script, topic)
+    const measured = await runScript(job, script, topic)
+    const ends = partitions.map((partition) => ({ topic, partition, spec: 'latest' as const }))
+    const offsets = [...(await listOffsets(admin, ends)).values()].map((end) => orThrow(end).offset)
+    const count = Number(offsets.reduce((sum, offset) => sum + offset))
+    if (count !== countLines(job)) throw new Error(`${script} wrote ${count} records`)
+    return measured
   } finally {
     for (const result of (await deleteTopics(admin, [topic])).values()) orThrow(result)
   }
@@ -178,7 +185,9 @@ async function runScript(job: Job, script: string, topic: string): Promise<Measu
 
 async function createTopic(): Promise<string> {
   const name = `pipelines-${++topicCount}`
-  for (const result of (await createTopics(admin, [{ name, partitions: 3 }])).values())
+  for (const result of (
+    await createTopics(admin, [{ name, partitions: partitions.length }])
+  ).values())
     orThrow(result)
   return name
 }
