@@ -15,8 +15,8 @@ const recovering = 1
 /**
  * Which replicas may lead. `online`: the current leader, or another replica with all acknowledged
  * records. `preferred`: the first replica, if it has them. `unclean`: if there is none, the best
- * live replica, except those that a reassignment is adding, which may be empty. It waits while a
- * replica that may have more records is starting. `last-resort`: also those replicas, and without that wait.
+ * live replica, except those that a reassignment is adding, which may be empty. It waits while another
+ * replica is starting. `last-resort`: also those replicas, and without that wait.
  */
 export type Election = 'online' | 'preferred' | 'unclean' | 'last-resort'
 
@@ -242,14 +242,17 @@ function elected(
     if (best !== undefined && acceptable(best.id)) return unclean(best)
   }
   if (election !== 'unclean' && election !== 'last-resort') return clean(noLeader)
+  const isReturning = (id: number) => !acceptable(id) && isStarting(id)
+  if (election === 'unclean' && replicas.some(isReturning)) return clean(noLeader)
   const live = replicas.filter(acceptable)
   const settled = live.filter((id) => !adding.includes(id))
   const ids = settled.length === 0 && election === 'last-resort' ? live : settled
   const id = comparesLogs() && ids.length > 1 ? findBestReplica({ ...contest, ids })?.id : ids[0]
   if (id === undefined) return clean(noLeader)
+  // Only its report tells whether a replica that was in sync still has all records.
+  const isUnreported = lastInSync?.includes(id) && comparesLogs() && findLog(id) === 'awaited'
+  if (election === 'unclean' && isUnreported) return clean(noLeader)
   const isComplete = replicas.length === 1 || (lastInSync?.includes(id) && !isDamaged(id))
-  const isReturning = (other: number) => !acceptable(other) && isStarting(other)
-  if (!isComplete && election === 'unclean' && replicas.some(isReturning)) return clean(noLeader)
   return unclean({ id, isLossy: !isComplete })
 }
 
