@@ -2,6 +2,7 @@
  * Where this broker's logs ended when it last shut down. A copy of that lies outside the log
  * directories, so it's still known if one of them is deleted or replaced by an older copy.
  */
+import { dirname } from 'node:path'
 import type { Disk } from '../../host/disk.ts'
 import { formatChecked, readChecked } from '../../log/directories/checked-json.ts'
 import { parseEpochs } from '../../log/leader-epochs.ts'
@@ -61,7 +62,9 @@ export class LogEndsFile {
 
   /** After a restore of all log directories, a later registration could get the same epoch. */
   remove(): void {
-    if (this.#path !== null && this.#disk.stat(this.#path) !== null) this.#disk.remove(this.#path)
+    if (this.#path === null || this.#disk.stat(this.#path) === null) return
+    this.#disk.remove(this.#path)
+    this.#disk.syncDirectory(dirname(this.#path))
   }
 
   /** Doesn't wait for the disk. Without the file, a lost directory only has an unknown end. */
