@@ -12,6 +12,34 @@ export interface Bug {
 
 export const bugs: readonly Bug[] = [
   {
+    name: "an unclean election doesn't wait for a starting replica",
+    sim: 'disasters',
+    file: 'src/metadata/partition-change.ts',
+    from: '!acceptable(id) && isStarting(id)',
+    to: '!acceptable(id) && isStarting(-id)',
+  },
+  {
+    name: 'retention on a full disk looks like a loss',
+    sim: 'disasters',
+    file: 'src/log/recovery/load.ts',
+    from: '!options.isStartOutdated &&',
+    to: 'options.isStartOutdated !== null &&',
+  },
+  {
+    name: "a second takeover doesn't know the epoch of the first",
+    sim: 'disasters',
+    file: 'src/broker/recovery/metadata-state.ts',
+    from: 'order?.epoch ?? 0',
+    to: '0',
+  },
+  {
+    name: 'two takeovers give a partition the same leader epoch',
+    sim: 'disasters',
+    file: 'src/metadata/lost-metadata.ts',
+    from: 'quorumEpoch * epochsPerQuorumEpoch',
+    to: 'epochsPerQuorumEpoch',
+  },
+  {
     name: 'a stale leader is called a repair',
     sim: 'disasters',
     file: 'src/metadata/partition-change.ts',

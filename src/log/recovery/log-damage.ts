@@ -15,8 +15,9 @@ export interface MissingRecords {
   /** `to` is a batch's offset, which no checksum covers, so it may be the damage itself. */
   readonly isEndUnchecked?: boolean
   /**
-   * What else would explain it: compaction, a recent copy of a compacted log, or damage to the only
-   * checkpoint that says so. Absent if nothing would.
+   * What else would explain it: compaction, a recent copy of a compacted log, damage to the only
+   * checkpoint that says so, or a deletion after the rollback that restored them. Absent if nothing
+   * would.
    */
   readonly unless?: 'compacted' | 'copied' | 'wrong-checkpoint' | 'deleted-again'
 }

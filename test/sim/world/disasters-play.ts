@@ -5,6 +5,7 @@
 import { larger } from '../../../src/base/bigint.ts'
 import { surveyMetadata } from '../../../src/broker/recovery/metadata-survey.ts'
 import { comparePositions } from '../../../src/broker/recovery/quorum-order.ts'
+import { readWitness } from '../../../src/broker/recovery/witness.ts'
 import { readCheckpoint } from '../../../src/log/directories/checkpoints.ts'
 import { describeQuorum } from '../../../src/protocol/apis/describe-quorum.ts'
 import { isIntact } from '../../../src/protocol/batch/integrity.ts'
@@ -228,13 +229,15 @@ class DisastersWorld extends ElectionsWorld {
     const isDamaged = (broker: SimBroker) => this.#isDamaged(broker, '/data/__cluster_metadata-0')
     if (!isRestored || this.brokers.filter(isDamaged).length <= this.brokers.length / 2)
       return false
-    // An untouched broker shows it, unless its own log is no newer than the copies.
+    // An untouched log shows it with a later epoch, or with a later record known to be committed.
     const findEnd = (disk: SimDisk) => surveyMetadata(disk, '/data', null).position
-    const copies = this.brokers
-      .filter(isDamaged)
-      .map((broker) => findEnd(this.backups.get(broker)!))
-    const isNewer = (broker: SimBroker) =>
-      copies.every((copy) => comparePositions(findEnd(this.#remains.get(broker)!), copy) > 0)
+    const copies = this.brokers.filter(isDamaged).map((old) => findEnd(this.backups.get(old)!))
+    const isNewer = (broker: SimBroker) => {
+      const disk = this.#remains.get(broker)!
+      const endOffset = readWitness(disk, '/data')?.committedTo ?? '0'
+      const committed = { lastEpoch: findEnd(disk).lastEpoch, endOffset }
+      return copies.every((copy) => comparePositions(committed, copy) > 0)
+    }
     return !this.brokers.some((broker) => !isDamaged(broker) && isNewer(broker))
   }
 
