@@ -18,9 +18,9 @@ test.each(Array.from({ length: seeds }, (_, i) => first + i))(
 )
 
 test.each([
-  ['a restart of a topic with unclean elections', 40],
-  ['retention on a full disk', 38],
-  ['two forced takeovers', 39],
+  ['a restart of a topic with unclean elections', 43],
+  ['retention on a full disk', 41],
+  ['two forced takeovers', 42],
   ['a first segment that is missing from all replicas', 4254],
   ['a missed rollback of a deletion', 4264],
   ['a missing first segment that only a stale replica notices', 4506],
