@@ -60,7 +60,9 @@ export function planQuorum(nodes: readonly QuorumNode[], votersWanted: number): 
   const cause = `no majority of the metadata quorum could vote${reasons}`
   const votersCount = Math.max(votersWanted, known?.length ?? 0)
   // If an observer takes over, it replaces a voter, so that their number stays odd.
-  const returning = voterIds.filter((id) => id !== best.id).slice(0, votersCount - 1)
+  // After an earlier takeover, the log lacks the voters that haven't returned yet.
+  const candidates = new Set([...voterIds, ...ids])
+  const returning = [...candidates].filter((id) => id !== best.id).slice(0, votersCount - 1)
   const epoch = Math.max(...present.map((node) => node.epoch)) + skippedEpochs
   const rejoin = (id: number): QuorumOrder => ({
     kind: 'rejoin',

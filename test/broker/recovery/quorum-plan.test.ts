@@ -101,6 +101,13 @@ test('an observer that takes over replaces a voter, so that there are still thre
   ).toEqual([1, 2, 4])
 })
 
+test("a voter that hasn't returned from one takeover becomes a voter after the next", () => {
+  const { orders } = plan([{ voters: [1, 2].map(key) }, absent, absent, absent])!
+  expect(
+    orders.flatMap(([id, order]) => (order.kind === 'rejoin' && order.isVoter ? id : [])),
+  ).toEqual([2, 3])
+})
+
 interface Files extends Partial<Witness> {
   /** The epoch in `quorum-state`, if it isn't the witness's. Null if the file is missing. */
   stateEpoch?: number | null
