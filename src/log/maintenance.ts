@@ -147,7 +147,7 @@ export class Maintenance {
       // A future log's start offset follows that of the current log.
       const eligible = [...logs, ...directory.futures.values()].filter(canApplyRetention)
       if (!eligible.some((log) => segmentsBelowStart(log).length > 0)) continue
-      this.checkpointLogStarts(directory)
+      directory.recordStartsForRemoval()
       for (const log of eligible) {
         const { logStartOffset: start, truncations } = log
         this.#pendingRemovals.set(log, { start, truncations })

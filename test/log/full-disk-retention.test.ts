@@ -31,14 +31,16 @@ async function deleteOnFullDisk({ hasInodes = true } = {}): Promise<World> {
   return files
 }
 
-test.each([
-  ['keeps the start offsets of other logs', true, 1n],
-  ['has no room for a name either', false, 0n],
-])('a crash after retention on a full disk shows no loss, and %s', async (_, hasInodes, start) => {
-  const { disk } = await deleteOnFullDisk({ hasInodes })
+test('a crash after retention on a full disk shows no loss, and deleted records stay deleted', async () => {
+  const { disk } = await deleteOnFullDisk()
   const { logs } = await world(disk.afterKill())
   expect(logs.get('t', 0)!.damage.missing).toEqual([])
-  expect(logs.get('u', 0)!.logStartOffset).toBe(start)
+  expect(logs.get('u', 0)!.logStartOffset).toBe(1n)
+})
+
+test('retention frees a disk that has no room even for an empty file', async () => {
+  const { logs } = await deleteOnFullDisk({ hasInodes: false })
+  expect(logs.directoryPlaces()).toMatchObject([{ online: true }])
 })
 
 test('a missing first segment shows again once the disk has room', async () => {

@@ -51,7 +51,7 @@ const loadingTimeoutMs = 4000
 export class GroupCoordinator {
   readonly #options: GroupCoordinatorOptions
   readonly #shards = new Map<number, Shard>()
-  /** The first and the latest of the consecutive epochs in which this broker has led a partition. */
+  /** The first and latest of the consecutive epochs in which this broker has led a partition. */
   readonly #tenures = new Map<number, { first: number; latest: number }>()
   readonly #historyFile: HistoryFile | null
   readonly #history: History

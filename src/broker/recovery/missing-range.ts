@@ -55,7 +55,7 @@ export function isWhole(
 }
 
 /**
- * The end of the records that were missing from the start of the log, and that the leader lacks too.
+ * The end of the records that were missing from the log's start, and that the leader lacks too.
  * Null if there are none. A leader's later start usually means a deletion. But a leader that was
  * only elected for having the best log may have lost the same segments without noticing.
  */

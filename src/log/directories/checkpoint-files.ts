@@ -1,6 +1,5 @@
 /** The checkpoint files of one log directory, with a copy of their content in memory. */
-import { DirectorySyncError, type Disk } from '../../host/disk.ts'
-import { isDiskFull } from '../../host/full-disk.ts'
+import type { Disk } from '../../host/disk.ts'
 import type { FlushRounds } from '../flushing/flush-rounds.ts'
 import {
   type Checkpoint,
@@ -118,35 +117,19 @@ export class CheckpointFiles {
     return this.#hasOutdatedStarts
   }
 
-  /**
-   * Writes the start offsets of all logs. If the disk is full, it marks the file as outdated
-   * instead, so segments below the new offsets can be removed either way.
-   */
+  /** Writes the start offsets of all logs, after which the file is no longer outdated. */
   writeStarts(entries: readonly CheckpointEntry[]): void {
-    try {
-      this.write('logStart', entries)
-    } catch (error) {
-      if (isDiskFull(error) && !(error instanceof DirectorySyncError)) this.#markStartsOutdated()
-      throw error
-    }
+    this.write('logStart', entries)
     if (!this.hasOutdatedStarts) return
     this.#disk.remove(`${this.#directory}/${outdatedStartsFile}`)
     this.#hasOutdatedStarts = false
     this.#disk.syncDirectory(this.#directory)
   }
 
-  #markStartsOutdated(): void {
+  markStartsOutdated(): void {
     if (this.hasOutdatedStarts) return
-    try {
-      this.#disk.open(`${this.#directory}/${outdatedStartsFile}`, 'create').close()
-      this.#hasOutdatedStarts = true
-    } catch (error) {
-      if (!isDiskFull(error)) throw error
-      // Without room even for a name, the checkpoint goes. Deleted records may then reappear.
-      this.#disk.remove(this.#path('logStart'))
-      this.#texts.delete('logStart')
-      this.#starts.clear()
-    }
+    this.#disk.open(`${this.#directory}/${outdatedStartsFile}`, 'create').close()
+    this.#hasOutdatedStarts = true
     this.#disk.syncDirectory(this.#directory)
   }
 

@@ -204,6 +204,24 @@ export class LogDirectory {
     }
   }
 
+  /**
+   * Call this before segments below the log start offsets are removed. If the disk is too full to
+   * record the offsets, it marks the checkpoint as outdated, so that the removal is no loss.
+   */
+  recordStartsForRemoval(): void {
+    if (!this.online) return
+    try {
+      this.#replaceCheckpoint('logStart', startToWrite)
+    } catch (error) {
+      this.handleDiskError(error)
+      try {
+        if (this.online) this.#files.markStartsOutdated()
+      } catch (error) {
+        this.handleDiskError(error)
+      }
+    }
+  }
+
   /** Like `writeCheckpoint`, but the broker does not wait for the disk. */
   async writeCheckpointLater(
     name: CheckpointName,
