@@ -15,8 +15,16 @@ export type Refusal = BrokerTimeline['refusals'][number] & {
   readonly connection: Connection | undefined
 }
 
-/** `isCertain` is false if the fetches may be another consumer's with the same client id. */
-export type Fetcher = Activity & { readonly isCertain: boolean }
+/** A fetch that counts for a group. */
+export type Fetcher = Activity & {
+  /** False if it may be another consumer's with the same client ID. */
+  readonly isCertain: boolean
+  /** The connection on which the consumer joined the group or looked up its offset. */
+  readonly consumer: Connection
+}
+
+/** A connection's membership in a group, or its request for the group's offset. */
+type Tie = { readonly name: string; readonly connection: Connection }
 
 /** A consumer fetches within this time after it has looked up its committed offset. */
 export const firstFetchMs = 10_000
@@ -34,6 +42,7 @@ export class Clients {
   readonly #sameRefusals: Map<string, Refusal[]>
   readonly #byKind: Map<string, Activity[]>
   readonly #byPartition: Map<string, Activity[]>
+  readonly #fetchers = new Map<string, Map<string, Fetcher[]>>()
 
   constructor(timelines: readonly BrokerTimeline[]) {
     this.since = Math.max(0, ...timelines.map(({ startedAt }) => startedAt))
@@ -155,49 +164,67 @@ export class Clients {
     ])
   }
 
-  /**
-   * The group's fetches from a partition. A Fetch request names no group, and many applications
-   * keep their library's default client id. But a consumer looks up its group's offset right before
-   * its first fetch, which ties the two connections together. One that never does is tied by its
-   * subscription.
-   */
+  /** The group's fetches from a partition. */
   listFetchers(group: string, at: TopicPartition): Fetcher[] {
-    return this.list('fetch', at).flatMap((fetch) => {
-      const resumes = this.list('resume', at).filter(({ connection }) =>
-        isSameClient(connection, fetch.connection),
-      )
-      if (resumes.length === 0) {
-        const groups = this.#listSubscribedGroups(fetch)
-        return groups.has(group) ? { ...fetch, isCertain: groups.size === 1 } : []
-      }
-      const firstOffset = fetch.steps[0]?.from
-      const leadsToFetch = ({ firstAt, from }: Step) =>
-        firstAt <= fetch.firstAt &&
-        firstAt >= fetch.firstAt - firstFetchMs &&
-        (from < 0 || from === firstOffset)
-      const groups = new Set(
-        resumes.flatMap(({ name, steps }) => (steps.some(leadsToFetch) ? name : [])),
-      )
-      if (groups.size > 0)
-        return groups.has(group) ? { ...fetch, isCertain: groups.size === 1 } : []
-      // A reconnect, a new leader or a seek.
-      const isPossible = resumes.some(
-        ({ name, firstAt, connection: { closedAt } }) =>
-          name === group && firstAt <= fetch.firstAt && (closedAt < 0 || closedAt > fetch.firstAt),
-      )
-      return isPossible ? { ...fetch, isCertain: false } : []
-    })
+    if (!this.#fetchers.has(keyOf(at))) this.#fetchers.set(keyOf(at), this.#attributeFetches(at))
+    return this.#fetchers.get(keyOf(at))!.get(group) ?? []
   }
 
-  #listSubscribedGroups(fetch: Activity): Set<string> {
-    const members = this.memberships.filter(
-      ({ connection, topics, joinedAt }) =>
-        isSameClient(connection, fetch.connection) &&
-        topics.includes(fetch.topic) &&
-        joinedAt <= fetch.firstAt &&
-        (isOpen(connection) || connection.closedAt > fetch.firstAt),
+  /**
+   * Sorts a partition's fetches by group. A Fetch request names no group, and unrelated programs
+   * share client IDs, so it also takes a consumer that was connected at the time. The best evidence
+   * is its request for the group's offset, just before a first fetch at that offset.
+   */
+  #attributeFetches(at: TopicPartition): Map<string, Fetcher[]> {
+    const byGroup = new Map<string, Fetcher[]>()
+    const fetching = new Map<Connection, Connection>()
+    for (const fetch of this.list('fetch', at).toSorted((a, b) => a.firstAt - b.firstAt)) {
+      const { connection: own, firstAt: time } = fetch
+      const isLive = ({ connection }: Tie) => isOpenAt(connection, time)
+      // A consumer fetches a partition on one connection, so a second one is another program's.
+      const isFree = ({ connection }: Tie) => {
+        const other = isDefaultId(own.clientId) ? fetching.get(connection) : undefined
+        return other?.brokerId !== own.brokerId || !isOpenAt(other, time)
+      }
+      const lookups = this.list('resume', at).filter(
+        ({ connection, firstAt }) => isSameClient(connection, own) && firstAt <= time,
+      )
+      const leadsToFetch = (lookup: Activity) =>
+        lookup.steps.some(
+          ({ firstAt, from }) =>
+            firstAt <= time &&
+            firstAt >= time - firstFetchMs &&
+            (from < 0 || from === fetch.steps[0]?.from) &&
+            // A consumer that uses assign() may close the connection of its lookup at once.
+            (isLive(lookup) || (from >= 0 && lookup.connection.memberships.length === 0)),
+        )
+      const matches = lookups.filter((lookup) => isFree(lookup) && leadsToFetch(lookup))
+      const live = lookups.filter(isLive)
+      const members = this.#listSubscribers(fetch).filter(
+        (member) => !live.some(({ name }) => name === member.name),
+      )
+      // Without a match, it's a reconnect, a new leader or a seek.
+      const ties: Tie[] = matches.length > 0 ? matches : [...live.filter(isFree), ...members]
+      const groups = groupBy(ties, ({ name }) => name)
+      const isCertain = groups.size === 1 && (matches.length > 0 || live.length === 0)
+      if (matches.length === 1) fetching.set(matches[0]!.connection, own)
+      for (const [group, consumers] of groups) {
+        if (!byGroup.has(group)) byGroup.set(group, [])
+        byGroup.get(group)!.push({ ...fetch, isCertain, consumer: consumers.at(-1)!.connection })
+      }
+    }
+    return byGroup
+  }
+
+  #listSubscribers({ connection: own, topic, firstAt }: Activity): Tie[] {
+    return this.memberships.flatMap(({ group: name, connection, topics, joinedAt }) =>
+      isSameClient(connection, own) &&
+      topics.includes(topic) &&
+      joinedAt <= firstAt &&
+      isOpenAt(connection, firstAt)
+        ? { name, connection }
+        : [],
     )
-    return new Set(members.map(({ group }) => group))
   }
 
   /** How the end of the log has moved, oldest first. Empty if nothing was produced. */
@@ -247,17 +274,28 @@ export const isOwnTool = ({ library, clientId }: Connection): boolean =>
 
 /** Unrelated applications share the ID that their library chooses. */
 export const isDefaultId = (clientId: string): boolean =>
-  /^(|jackdaw|(console-)?producer(-\d+)?)$/.test(clientId) ||
+  /^(|jackdaw|kcat|console-consumer|(console-)?producer(-\d+)?)$/.test(clientId) ||
   findFamily([{ clientId, library: '', libraryVersion: '' }]) !== 'other'
+
+/**
+ * The console consumer or kcat. kcat looks like any program that uses librdkafka directly, so it
+ * only counts once it has committed, which a program that fails on its first record doesn't.
+ */
+export const isConsoleTool = ({ clientId, library, activities }: Connection): boolean =>
+  /^(console-consumer|kcat)$/.test(clientId) ||
+  (`${clientId} ${library}` === 'rdkafka librdkafka' &&
+    activities.some(({ kind }) => kind === 'commit'))
 
 /** What a client's connections have in common. */
 export const identifyClient = ({ clientId, host, library }: Connection): string =>
   `${clientId}\n${host}\n${library}`
 
-const isSameClient = (a: Connection, b: Connection): boolean =>
+export const isSameClient = (a: Connection, b: Connection): boolean =>
   a.clientId === b.clientId && a.host === b.host && a.library === b.library
 
 export const isOpen = ({ closedAt }: Connection): boolean => closedAt < 0
+
+const isOpenAt = ({ closedAt }: Connection, at: number): boolean => closedAt < 0 || closedAt >= at
 
 /** Such as `billing-1 (librdkafka 2.16.1)`. */
 export function describeClient(

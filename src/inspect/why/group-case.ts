@@ -1,11 +1,11 @@
 /** A group's evidence, arranged by partition, for the functions that look for causes in it. */
 import { type Family, findFamily } from '../../client/libraries.ts'
-import { keyOf } from '../../client/topic-partition.ts'
-import { lastDeparture } from '../groups/churn.ts'
+import { keyOf, type TopicPartition } from '../../client/topic-partition.ts'
+import { lastDeparture, type MemberEvent } from '../groups/churn.ts'
 import { countOffsets } from '../lag/compute.ts'
 import { countReverted } from '../lag/reverted.ts'
 import type { GroupPartitionView } from '../types.ts'
-import { type Clients, type Fetcher, isOpen, isOwnTool } from './clients.ts'
+import { type Clients, type Fetcher, isConsoleTool, isOpen, isOwnTool } from './clients.ts'
 import type { Facts, GroupFacts, Point, WatchedPartition } from './facts.ts'
 import { traceMoves } from './positions.ts'
 
@@ -56,7 +56,7 @@ export function buildGroupCase(
       oldestAt = null,
       reverted,
     } = watched.get(keyOf(view)) ?? {}
-    const fetchers = clients?.listFetchers(id, view) ?? []
+    const fetchers = clients === null ? [] : listDeliveries(group, view, clients)
     const manualClient =
       view.memberId === null
         ? (findManualClient(id, view, clients) ?? findCommitter(group, view, facts, clients))
@@ -99,6 +99,33 @@ export function buildGroupCase(
     manualClients: [...manualClients],
     showHistory: clients === null ? showMembers : ['why', id, '--timeline'],
   }
+}
+
+/** Whether a console tool has left the group, which is how each of its runs ends. */
+export function isToolExit(group: string, event: MemberEvent, clients: Clients | null): boolean {
+  const member = event.kind === 'left' ? clients?.findMembership(group, event.memberId) : undefined
+  return member !== undefined && isConsoleTool(member.connection)
+}
+
+/** The group's fetches, without what a console tool had only fetched ahead when it left. */
+export function listDeliveries(
+  { group: { id }, events }: GroupFacts,
+  at: TopicPartition,
+  clients: Clients,
+): Fetcher[] {
+  return clients.listFetchers(id, at).map((fetcher) => {
+    const { consumer, steps } = fetcher
+    const hasLeft = ({ kind, memberId }: MemberEvent) =>
+      kind === 'left' && memberId === consumer.memberships.at(-1)?.memberId
+    if (!isConsoleTool(consumer) || !events.some(hasLeft)) return fetcher
+    const commit = clients.listCommits(id, at).find(({ connection }) => connection === consumer)
+    const read = commit?.steps.at(-1)?.to ?? 0
+    const clipped = steps.map((step) => ({
+      ...step,
+      to: Math.min(step.to, Math.max(step.from, read)),
+    }))
+    return { ...fetcher, steps: clipped }
+  })
 }
 
 /** Whether the owner is known to fetch without having looked up or committed the group's offset. */

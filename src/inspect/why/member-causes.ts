@@ -8,7 +8,7 @@ import {
 } from '../../client/libraries.ts'
 import { keyOf } from '../../client/topic-partition.ts'
 import { memberReasons } from '../../protocol/reasons.ts'
-import { isDeparture, lastDeparture, type MemberEvent } from '../groups/churn.ts'
+import { churnOf, isDeparture, lastDeparture, type MemberEvent } from '../groups/churn.ts'
 import type { GroupView } from '../types.ts'
 import { type Candidate, type Finding, removalText, secondsText, timesText } from './cause.ts'
 import {
@@ -22,6 +22,8 @@ import { selectCandidates } from './explanation.ts'
 import {
   findGroupFamily,
   type GroupCase,
+  isToolExit,
+  listDeliveries,
   listSubscriptions,
   type PartitionCase,
   sumWaiting,
@@ -285,7 +287,9 @@ export function findRebalances(group: GroupCase): Finding[] {
   const { id, about, detail, events, clients, facts } = group
   const { churn } = detail
   const command = group.showHistory
-  if (churn !== null) {
+  // Running a console tool a few times is no instability.
+  const others = events.filter((event) => !isToolExit(id, event, clients))
+  if (churn !== null && (others.length === events.length || churnOf(others, facts.now) !== null)) {
     const { removedBecause } = churn
     const evidence = [
       ...(removedBecause === null
@@ -406,7 +410,7 @@ function observeLastMember(group: GroupCase): { evidence: string[]; candidates: 
   const [unfinished] = [...new Map(resumed.map((at) => [keyOf(at), at])).values()].flatMap((at) => {
     const known = partitions.find((partition) => keyOf(partition) === keyOf(at))
     const next = known?.committed == null ? 0 : known.nextOffset
-    return clients!.listFetchers(id, at).flatMap(({ isCertain, connection, steps }) => {
+    return listDeliveries(group, at, clients!).flatMap(({ isCertain, connection, steps }) => {
       const own = steps.filter(
         ({ from, to, firstAt }) =>
           to > Math.max(from, next) && firstAt >= membership.joinedAt && firstAt <= last.at,

@@ -2,7 +2,7 @@
 import { groupBy } from '../../base/group-by.ts'
 import { keyOf } from '../../client/topic-partition.ts'
 import { type Finding, secondsText, timesText } from './cause.ts'
-import { type Clients, describeClient, isOpen } from './clients.ts'
+import { type Clients, describeClient, isOpen, isOwnTool } from './clients.ts'
 import type { Facts } from './facts.ts'
 import { listNames } from './gaps.ts'
 import type { GroupCase } from './group-case.ts'
@@ -73,8 +73,13 @@ function findGroupReplays(group: GroupCase): Finding[] {
   if (!hasCommits && episodes.length < 2) return []
   // A program that has been replaced since may have been fixed.
   const isRunning = isOpen(last.connection) || facts.now - last.at < replacedMs
+  // Somebody who resets the offsets wants the replay.
+  const resets = group
+    .clients!.listCommits(id, at)
+    .filter(({ connection }) => isOwnTool(connection) && connection.memberships.length === 0)
+  const isRequested = ({ from }: Replay) => resets.some(({ steps }) => steps.at(-1)?.to === from)
   const isCause = hasCommits
-    ? episodes.length > 1
+    ? episodes.filter((replay) => !isRequested(replay)).length > 1
     : episodes.filter(({ isSeek }) => isSeek).length > 2
   const partitions = [...new Map(replays.map((replay) => [keyOf(replay), replay])).values()]
   return [
@@ -149,7 +154,7 @@ export function findRepeats(
   if (clients === null) return { findings: [], former: [] }
   const { asked, topics, now } = facts
   const series = topics
-    .flatMap(({ name, isInternal }) => (isInternal ? [] : listSeries(clients, name)))
+    .flatMap((topic) => (topic.isInternal ? [] : listSeries(clients, topic)))
     .filter(
       ({ groups: ids, replays }) =>
         replays.at(-1)!.at > now - recentMs &&

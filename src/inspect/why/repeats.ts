@@ -7,10 +7,12 @@ import {
   type Connection,
   firstFetchMs,
   identifyClient,
+  isConsoleTool,
   isDefaultId,
   isOpen,
+  isSameClient,
 } from './clients.ts'
-import { isConsoleGroup } from './facts.ts'
+import { isConsoleGroup, type TopicFacts } from './facts.ts'
 import { findAssignmentTime, type GroupCase, type PartitionCase } from './group-case.ts'
 
 /** A fetch at `from`, although the reader had been sent everything before `reached`. */
@@ -62,27 +64,15 @@ function followsStart(group: GroupCase, at: TopicPartition, time: number): boole
   )
 }
 
-/**
- * Includes the consumers that don't start at the group's offset, if their client has no other group
- * here. Unrelated programs share a default client ID, so one of those must also fit in time.
- */
+/** Includes the consumers that don't start at the group's offset, if they have no other group. */
 function listGroupFetches(group: GroupCase, at: PartitionCase): Activity[] {
-  const clients = group.clients!
-  if (clients.list('fetch', at).length === 0) return []
-  const ties = [
-    ...listTies(clients, at),
-    ...clients.memberships.flatMap(({ group: name, topics, connection }) =>
-      topics.includes(at.topic) ? { name, connection } : [],
-    ),
-  ]
-  const byClient = groupBy(ties, ({ connection }) => identifyClient(connection))
-  return clients.list('fetch', at).filter(({ connection, firstAt }) => {
-    if (at.fetchers.some((known) => known.isCertain && known.connection === connection)) return true
-    return (
-      byClient.get(identifyClient(connection))?.every(({ name }) => name === group.id) &&
-      (!isDefaultId(connection.clientId) || followsStart(group, at, firstAt))
-    )
-  })
+  const others = listTies(group.clients!, at).filter(({ name }) => name !== group.id)
+  return at.fetchers.filter(
+    ({ isCertain, connection, firstAt }) =>
+      isCertain ||
+      (!others.some((tie) => isSameClient(tie.connection, connection)) &&
+        (!isDefaultId(connection.clientId) || followsStart(group, at, firstAt))),
+  )
 }
 
 /** A commit and another member's fetch may cross. */
@@ -98,7 +88,15 @@ export function listGroupReplays(group: GroupCase, at: PartitionCase): Replay[] 
     (replay) => replay.isSeek || followsStart(group, at, replay.at),
   )
   if (replays.length === 0) return []
-  if (at.committed === null || at.hasOwnOffsets) return selectRestarts(replays, fetches)
+  if (at.hasOwnOffsets) return selectRestarts(replays, fetches)
+  if (at.committed === null) {
+    // A group that commits elsewhere hasn't reached this partition, and has only fetched ahead.
+    const isCommitting = group.evidence.some(({ committed }) => committed !== null)
+    return selectRestarts(replays, fetches).flatMap((replay) => {
+      if (!followsStart(group, at, replay.at)) return replay
+      return isCommitting ? [] : { ...replay, isSeek: false }
+    })
+  }
   // A commit in a transaction may have been aborted.
   const commits = listTies(group.clients!, at)
     .filter(({ name, kind }) => name === group.id && kind !== 'commit-in-transaction')
@@ -161,7 +159,7 @@ const looksAlike = (a: string, b: string): boolean =>
   (a.length === b.length && a.length >= 16) ||
   (a.slice(0, 3) === b.slice(0, 3) && /\d/.test(a) && /\d/.test(b))
 
-export function listSeries(clients: Clients, topic: string): Series[] {
+export function listSeries(clients: Clients, { name: topic, partitions }: TopicFacts): Series[] {
   const uses = [
     ...clients.memberships.flatMap(({ group, topics, connection, joinedAt }) =>
       topics.includes(topic) ? { group, connection, at: joinedAt } : [],
@@ -173,7 +171,7 @@ export function listSeries(clients: Clients, topic: string): Series[] {
           ? { group: resume.name, connection: resume.connection, at: resume.firstAt }
           : [],
       ),
-  ].filter(({ group }) => !isConsoleGroup(group))
+  ].filter(({ group, connection }) => !isConsoleGroup(group) && !isConsoleTool(connection))
   // The Java client's default ID contains the group's.
   const identify = ({ group, connection }: (typeof uses)[number]) =>
     identifyClient({ ...connection, clientId: connection.clientId.replace(`-${group}-`, '') })
@@ -198,20 +196,14 @@ export function listSeries(clients: Clients, topic: string): Series[] {
         !(isDefaultId(client.clientId) || client.clientId.includes(group)),
     )
     if (series.length < 2) return []
-    const fetches = clients
-      .list('fetch')
-      .filter(
-        ({ topic: name, connection, firstAt }) =>
-          name === topic &&
-          series.some(
-            ({ client, from, to }) =>
-              identifyClient(client) === identifyClient(connection) &&
-              firstAt >= from &&
-              firstAt <= Math.min(to, from + firstFetchMs),
+    const replays = partitions
+      .flatMap(({ partition }) =>
+        listReplays(
+          series.flatMap(({ group }) =>
+            clients.listFetchers(group, { topic, partition }).filter(({ isCertain }) => isCertain),
           ),
+        ),
       )
-    const replays = [...groupBy(fetches, ({ partition }) => partition).values()]
-      .flatMap(listReplays)
       .filter(({ isSeek, at }) => !isSeek && at >= series[1]!.from)
       .sort((a, b) => a.at - b.at)
     return replays.length === 0 ? [] : { groups: series.map(({ group }) => group), replays }
