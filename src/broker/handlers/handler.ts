@@ -62,4 +62,13 @@ export class CloseConnection extends Error {
   override name = 'CloseConnection'
   /** The topic that the failed request was about, for the client timeline. */
   topic = ''
+  /** Set if the request was rejected before it reached its handler. */
+  request: RejectedRequest | null = null
+}
+
+export interface RejectedRequest {
+  readonly api: string
+  readonly error: 'UNSUPPORTED_VERSION' | 'CONNECTION_CLOSED'
+  readonly apiVersion: number
+  readonly lowestVersion: number
 }

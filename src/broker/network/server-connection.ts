@@ -21,6 +21,7 @@ import { FrameReader, FrameTooLarge } from '../../wire/frames.ts'
 import type { Broker } from '../broker.ts'
 import { DropConnection } from '../faults/faults.ts'
 import { CloseConnection, type Handler, isOnControllerListener } from '../handlers/handler.ts'
+import { clip } from '../timeline/client-connection.ts'
 import type { ClientSession } from './client-session.ts'
 import type { ConnectionLog } from './connection-log.ts'
 import { type ConnectionControl, dispatch, type EncodedResponse } from './dispatch.ts'
@@ -436,7 +437,7 @@ export class ServerConnection implements SocketEvents {
       log.add('warn', 'connection closed', { client, reason })
       const isLogin = this.#session?.isLoggedIn === false || Boolean(this.#session?.refusal)
       const kind = isTls ? 'TLS_HANDSHAKE_FAILED' : isLogin ? 'LOGIN_FAILED' : 'CONNECTION_CLOSED'
-      this.#recordRefusal(kind, reason, error instanceof CloseConnection ? error.topic : '')
+      this.#recordRefusal(kind, reason, error instanceof CloseConnection ? error : undefined)
     } else {
       const reason = 'a request failed with an unexpected error'
       log.add('error', 'connection closed', { client, error, reason })
@@ -445,11 +446,16 @@ export class ServerConnection implements SocketEvents {
     this.#socket.end()
   }
 
-  #recordRefusal(error: ConnectionError, reason: string, topic = ''): void {
+  #recordRefusal(error: ConnectionError, reason: string, closing?: CloseConnection): void {
     this.#enterTimeline()
     const { timeline } = this.#options.broker
     const connection = timeline.find({ disconnected: this.#disconnected.signal })
-    if (connection) timeline.recordRefusal(connection, { api: 'Connection', error, reason, topic })
+    if (connection === undefined) return
+    // No response has recorded the client ID if this was the connection's first request.
+    connection.clientId ??= clip(this.#control?.clientId ?? '')
+    const request = error === 'CONNECTION_CLOSED' ? closing?.request : null
+    const topic = closing?.topic ?? ''
+    timeline.recordRefusal(connection, { api: 'Connection', error, reason, topic, ...request })
   }
 }
 

@@ -9,6 +9,8 @@ export interface RefusedRequest {
   readonly topic?: string
   readonly group?: string
   readonly throttledMs?: number
+  readonly apiVersion?: number
+  readonly lowestVersion?: number
 }
 
 export interface Refusal extends Required<RefusedRequest> {
@@ -45,6 +47,8 @@ export class Refusals {
     const identity = {
       api,
       error,
+      apiVersion: refused.apiVersion ?? 0,
+      lowestVersion: refused.lowestVersion ?? 0,
       reason: clip(reason),
       topic: clip(topic),
       group: clip(group),

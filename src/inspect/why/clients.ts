@@ -152,6 +152,15 @@ export class Clients {
     return { ...joined, connection: latest.connection, heardAt: latest.heardAt, joinedAt }
   }
 
+  /** Whether a client like this one has joined the group, or has looked for it. */
+  isClientOf(group: string, client: Connection | undefined): boolean {
+    const ties = [
+      ...this.memberships.filter((member) => member.group === group),
+      ...this.list('find-group').filter(({ name }) => name === group),
+    ]
+    return client !== undefined && ties.some(({ connection }) => isSameClient(connection, client))
+  }
+
   /** The ids of the clients that have joined the group, or tried to. */
   listClientIds(group: string): Set<string> {
     return new Set([

@@ -24,7 +24,9 @@ import {
   isConnectionRefusal,
   isJoinRefusal,
   isMembershipError,
+  isOldConsumer,
   isProducerRefusal,
+  isTooOld,
 } from './refusals.ts'
 import { findRepeats } from './repeat-causes.ts'
 import {
@@ -143,9 +145,9 @@ function concernsAsked(
   const { topic, group, clientId, error, connection } = refusal
   if (asked === null || asked === topic || asked === group) return true
   if (group !== '') return groups.some((known) => known.group.id === group)
-  const isOfGroup = [asked, ...groups.map((known) => known.group.id)].some((id) =>
-    clients.listClientIds(id).has(clientId),
-  )
+  const ids = [asked, ...groups.map((known) => known.group.id)]
+  if (isOldConsumer(refusal)) return ids.some((id) => clients.isClientOf(id, connection))
+  const isOfGroup = ids.some((id) => clients.listClientIds(id).has(clientId))
   const isShown = (name: string) => topics.some((known) => known.name === name && !known.isInternal)
   if (isShown(topic)) return isOfGroup || isShown(asked) || refusal.api !== 'Fetch'
   if (topic === '') {
@@ -173,6 +175,7 @@ function blocksGroup(
   clients: Clients,
 ): boolean {
   if (isMembershipError(refusal)) return false
+  if (isOldConsumer(refusal)) return clients.isClientOf(group.id, refusal.connection)
   if (refusal.group === group.id) {
     // A client that can't join, or isn't a member, doesn't hold up the members.
     const isMember = detail.members.some(({ clientId }) => clientId === refusal.clientId)
@@ -223,6 +226,8 @@ function explains(cause: Finding, symptom: Finding, clients: Clients | null): bo
       )
     }
     if (kind === 'read-twice') return symptom.group === refusal.group
+    if (isOldConsumer(refusal) && symptom.group !== null)
+      return clients!.isClientOf(symptom.group, refusal.connection) && error === undefined
     if (kind === 'no-group') return !isProducerRefusal(refusal)
     const isOfGroup =
       symptom.group !== null &&
@@ -304,6 +309,7 @@ function addLockedOutClient(
     const id = refusal.connection?.transactionalId
     if (id && clients!.list('produce').some(({ connection }) => connection.transactionalId === id))
       return false
+    if (isTooOld(refusal)) return (lacksConsumer ? isOldConsumer : isProducerRefusal)(refusal)
     if (isConnectionRefusal(refusal)) return lacksConsumer ? !isProducerRefusal(refusal) : true
     return !lacksConsumer && isProducerRefusal(refusal) && (!finding.isNote || hasWritten(refusal))
   })

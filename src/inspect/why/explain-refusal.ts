@@ -16,6 +16,7 @@ import {
   isOfDataPath,
   isPersistent,
   isProducerRefusal,
+  isTooOld,
   persistent,
 } from './refusals.ts'
 import { isRoutine } from './stages.ts'
@@ -31,9 +32,9 @@ type Explained = {
   readonly isResolved?: boolean
   /** Nothing shows that the error holds anything up. */
   readonly isNote?: boolean
+  readonly isFenced?: boolean
 }
 
-export const fencedText = 'it was fenced by another producer with the same transactional.id'
 /** An error between successes is worth a note from this many on. */
 const recurringCount = 5
 const brokerConfigs = ['configs', '--describe', '--all', '--entity-type', 'brokers']
@@ -41,7 +42,11 @@ const brokerConfigs = ['configs', '--describe', '--all', '--entity-type', 'broke
 /** Null if the error isn't worth reporting. */
 export function explainRefusal(refusal: Refusal, facts: Facts, clients: Clients): Explained | null {
   const { error, topic } = refusal
-  if (error === 'CONNECTION_CLOSED') return explainClosing(refusal, facts, clients)
+  if (
+    error === 'CONNECTION_CLOSED' ||
+    (error === 'UNSUPPORTED_VERSION' && refusal.apiVersion + refusal.lowestVersion > 0)
+  )
+    return explainClosing(refusal, facts, clients)
   if (error === 'UNKNOWN_TOPIC_OR_PARTITION') {
     // A topic that doesn't exist has a finding of its own.
     if (!facts.topicNames.includes(topic) || !isPersistent(refusal, facts, clients)) return null
@@ -71,10 +76,16 @@ function explainClosing(refusal: Refusal, facts: Facts, clients: Clients): Expla
     ]
     return { ...inner, evidence, isFinal: true }
   }
-  // Without a client id, it never sent a valid request, like a port scanner or a health check.
-  return refusal.clientId === ''
-    ? null
-    : { why: reason, command: ['logs'], isFinal: isProducerRefusal(refusal) }
+  // A port scanner or a health check never sends a valid request.
+  const isClient = (refusal.connection?.metadataAt ?? -1) >= 0
+  if (refusal.clientId === '' && !isClient) return null
+  if (!isTooOld(refusal))
+    return { why: reason, command: ['logs'], isFinal: isProducerRefusal(refusal) }
+  return {
+    why: `it sends ${refusal.api} version ${refusal.apiVersion}, which is too old for Kafka 4 and for Jackdaw. Upgrade its client library, or raise the broker version in its settings`,
+    evidence: [`The lowest supported version of ${refusal.api} is ${refusal.lowestVersion}.`],
+    command: ['logs'],
+  }
 }
 
 function explainAccessError(refusal: Refusal, facts: Facts): Explained | null {
@@ -310,7 +321,8 @@ function explainFencing({ connection, firstAt, lastAt }: Refusal, clients: Clien
   )?.connection
   if (rival !== undefined) {
     return {
-      why: fencedText,
+      why: 'it was fenced by another producer with the same transactional.id',
+      isFenced: true,
       evidence: [`${describeClient(rival)} initialized ${rival.transactionalId} after it.`],
       command,
       isFinal: true,

@@ -3,19 +3,22 @@ import { plural, timeText } from '../../base/format.ts'
 import { isChangelogOrRepartition } from '../../protocol/names.ts'
 import { type Finding, secondsText, timesText } from './cause.ts'
 import { type Clients, describeClient, type Refusal } from './clients.ts'
-import { explainRefusal, explainUnknown, fencedText } from './explain-refusal.ts'
+import { explainRefusal, explainUnknown } from './explain-refusal.ts'
 import type { Facts, Quota } from './facts.ts'
 import {
   hasSucceededSince,
   isConnectionRefusal,
   isOfDataPath,
   isProducerRefusal,
+  isTooOld,
   ongoingMs,
   persistent,
 } from './refusals.ts'
 import { findSimilarName } from './similar-name.ts'
 
 export type RefusalFinding = Finding & { readonly refusal: Refusal }
+
+type Described = Finding & { readonly isFenced?: boolean | undefined }
 
 const recentMs = 5 * 60_000
 const throttledMinMs = 1000
@@ -32,21 +35,21 @@ export function findRefusals(facts: Facts, clients: Clients): RefusalFinding[] {
       (refusal.error === 'NONE' || refusal.connection?.isUnixSocket !== false)
     )
       continue
-    const finding =
+    const finding: Described | null =
       refusal.error === 'NONE'
         ? describeThrottling(refusal, facts, clients)
         : (describeUnknownTopic(refusal, facts, clients) ??
           describeRefusal(refusal, facts, clients))
     if (finding === null) continue
     // Producers that fence each other are one cause.
-    const what = finding.text.includes(fencedText) ? fencedText : finding.text
+    const what = finding.isFenced ? 'fenced' : finding.text
     const key = `${what}\n${refusal.group}\n${refusal.connection?.transactionalId}`
     if (!findings.has(key)) findings.set(key, { ...finding, refusal })
   }
   return [...findings.values()]
 }
 
-function describeRefusal(refusal: Refusal, facts: Facts, clients: Clients): Finding | null {
+function describeRefusal(refusal: Refusal, facts: Facts, clients: Clients): Described | null {
   const explained = isOfDataPath(refusal)
     ? explainRefusal(refusal, facts, clients)
     : explainUnknown(refusal, facts, clients)
@@ -61,7 +64,9 @@ function describeRefusal(refusal: Refusal, facts: Facts, clients: Clients): Find
   const isOld = facts.now - lastAt > ongoingMs
   // A restart fences the old instance once. Two that compete keep fencing each other.
   const isReplaced = /FENCED|PRODUCER_EPOCH/.test(error) && explained.isFinal === true
-  const isOver = explained.isResolved || (isOld && (isConnection || hasSucceeded || isReplaced))
+  const isOver =
+    explained.isResolved ||
+    (isOld && (isConnection || isTooOld(refusal) || hasSucceeded || isReplaced))
   return {
     kind: 'refused',
     stage: isProducerRefusal(refusal) ? 'write-rejected' : 'requests-fail',
@@ -76,6 +81,7 @@ function describeRefusal(refusal: Refusal, facts: Facts, clients: Clients): Find
     ],
     candidates: explained.candidates ?? [],
     command: explained.command,
+    isFenced: explained.isFenced,
     isNote: isOver || explained.isNote === true,
   }
 }

@@ -10,6 +10,11 @@ export const ongoingMs = 60_000
 export const persistent = { count: 3, forMs: 10_000, agoMs: 5000 }
 
 export const isConnectionRefusal = ({ api }: Refusal): boolean => api === 'Connection'
+/** Kafka 4 removed the versions that are older than Kafka 2.1's (KIP-896). */
+export const isTooOld = ({ apiVersion, lowestVersion }: Refusal): boolean =>
+  apiVersion < lowestVersion
+export const isOldConsumer = (refusal: Refusal): boolean =>
+  isTooOld(refusal) && /^(Fetch|ListOffsets|Offset(Fetch|Commit|ForLeaderEpoch))$/.test(refusal.api)
 export const isProducerRefusal = ({ api, error, reason }: Refusal): boolean =>
   error === 'TRANSACTIONAL_ID_AUTHORIZATION_FAILED' ||
   ['Produce', 'InitProducerId', 'AddPartitionsToTxn', 'EndTxn'].includes(api) ||
@@ -30,6 +35,7 @@ export const isMembershipError = ({ error }: Refusal): boolean =>
 /** The requests that move records. */
 export const isOfDataPath = (refusal: Refusal): boolean =>
   isConnectionRefusal(refusal) ||
+  isTooOld(refusal) ||
   isProducerRefusal(refusal) ||
   isJoinRefusal(refusal) ||
   isCommitRefusal(refusal) ||
@@ -82,7 +88,7 @@ const findActivityKind = (refusal: Refusal): string =>
       ? 'produce'
       : isCommitRefusal(refusal)
         ? 'commit'
-        : refusal.api === 'Fetch'
+        : refusal.api === 'Fetch' || (refusal.api === 'ListOffsets' && isTooOld(refusal))
           ? 'fetch'
           : refusal.api === 'OffsetFetch'
             ? 'resume'

@@ -114,7 +114,7 @@ export const describeTimeline = api({
     }),
     /** Errors and throttling, counted across a client's connections. */
     refusals: structs({
-      /** `Connection` if the broker closed the connection. */
+      /** `Connection` if the broker closed the connection, unless for an API's version or format. */
       api: string,
       /** The error or Streams status, `NONE` for throttling, or a `ConnectionError`. */
       error: string,
@@ -135,6 +135,9 @@ export const describeTimeline = api({
       lastSequence: float64,
       /** The most recent occurrences, oldest first. */
       times: array(float64),
+      /** Of a request that the broker couldn't decode, and the lowest that it serves. Else 0. */
+      apiVersion: tagged(0, 0, int16),
+      lowestVersion: tagged(1, 0, int16),
     }),
   },
 })
