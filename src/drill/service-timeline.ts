@@ -151,7 +151,9 @@ export class ServiceTimeline {
         .filter((at) => at >= this.#since)
         .map((at): TimedEvent => {
           const text =
-            api === 'Connection' ? `Connection closed: ${reason}` : `${api} failed with ${error}`
+            api === 'Connection' || error === 'CONNECTION_CLOSED'
+              ? `Connection closed: ${reason}`
+              : `${api} failed with ${error}`
           const actor = api === 'Produce' ? 'producer' : 'consumer'
           return { at, actor, kind: 'error', text, isKey: api === 'Produce' }
         }),

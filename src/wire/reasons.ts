@@ -66,7 +66,7 @@ function reason(error: SystemError, where = placeOf(error)): Reason | null {
       }
       return {
         text: `nothing is listening on ${where}`,
-        question: 'is the broker running, and is the port correct?',
+        question: `is the broker running${error.port === undefined ? '' : ', and is the port correct'}?`,
       }
     case 'ENOENT':
       return { text: `there is no socket ${where}`, question: 'is the broker running?' }

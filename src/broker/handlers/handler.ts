@@ -68,7 +68,6 @@ export class CloseConnection extends Error {
 
 export interface RejectedRequest {
   readonly api: string
-  readonly error: 'UNSUPPORTED_VERSION' | 'CONNECTION_CLOSED'
   readonly apiVersion: number
   readonly lowestVersion: number
 }

@@ -13,7 +13,7 @@ import { Clients, describeClient, isOpen, type Refusal } from './clients.ts'
 import { findExpiry } from './expiry-causes.ts'
 import type { Facts, Gap } from './facts.ts'
 import { findFetchCauses } from './fetch-causes.ts'
-import { describeGaps, listGaps, listNames } from './gaps.ts'
+import { describeGaps, joinWords, listGaps, listNames, nameBrokers } from './gaps.ts'
 import { buildGroupCase } from './group-case.ts'
 import { diagnoseGroup, type GroupDiagnosis } from './group-causes.ts'
 import { findListenerCauses } from './listener-causes.ts'
@@ -109,13 +109,16 @@ export function diagnose(facts: Facts): Diagnosis {
   const notes = findings.filter(
     (finding) => finding.isNote && (!isIdle(finding) || findings.every(isIdle)),
   )
-  const news = isComplete ? summarize(facts, findings, groups, clients) : headline
-  const isAllClear = isComplete && news !== unproven
+  const verdict = summarize(facts, findings, groups, clients)
+  const news = isComplete
+    ? `${verdict ?? 'No definite problem found.'}${describeDownBrokers(facts)}`
+    : headline
+  const isAllClear = isComplete && verdict !== null
   return {
     causes: findings.filter(({ isNote }) => !isNote),
     notes,
     news,
-    ...(isAllClear && { checked: describeChecks(clients) }),
+    ...(isAllClear && { checked: describeChecks(facts) }),
     gaps,
     limits: [
       ...missing,
@@ -277,9 +280,7 @@ function explains(cause: Finding, symptom: Finding, clients: Clients | null): bo
     case 'disk-full':
       return isNotProduced(kind) || findRefusal(symptom)?.error === 'KAFKA_STORAGE_ERROR'
     case 'no-partition':
-      return (
-        kind === 'missing' && symptom.topic !== null && cause.text.includes(` ${symptom.topic},`)
-      )
+      return kind === 'missing' && isSameTopic
     default:
       return false
   }
@@ -310,7 +311,8 @@ function addLockedOutClient(
     if (id && clients!.list('produce').some(({ connection }) => connection.transactionalId === id))
       return false
     if (isTooOld(refusal)) return (lacksConsumer ? isOldConsumer : isProducerRefusal)(refusal)
-    if (isConnectionRefusal(refusal)) return lacksConsumer ? !isProducerRefusal(refusal) : true
+    if (isConnectionRefusal(refusal) || refusal.error === 'CONNECTION_CLOSED')
+      return lacksConsumer ? !isProducerRefusal(refusal) : true
     return !lacksConsumer && isProducerRefusal(refusal) && (!finding.isNote || hasWritten(refusal))
   })
   const stranger = possible.find(({ refusal }) => hasWritten(refusal)) ?? possible[0]
@@ -436,12 +438,26 @@ const harmless: readonly Kind[] = [
   'open-transaction',
 ]
 
-const unproven = 'No definite problem found.'
+/** A broker that is down has taken its timeline with it. */
+function describeChecks({ brokers, groups, timelines }: Facts): string {
+  const ofCluster = [
+    'leaders',
+    'transactions',
+    ...(groups.length > 0 ? ['members', 'commits', 'lag'] : []),
+  ]
+  const ofClients = ['errors', 'fetches', 'repeated reads']
+  if (timelines === null) return `Checked: ${joinWords(ofCluster)}.`
+  if (timelines.length >= brokers.length)
+    return `Checked: ${joinWords([...ofCluster, ...ofClients])}.`
+  const seen = nameBrokers(timelines.map(({ brokerId }) => brokerId))
+  return `Checked: ${joinWords(ofCluster)}, and on ${seen} also ${joinWords(ofClients)}.`
+}
 
-const describeChecks = (clients: Clients | null): string =>
-  clients === null
-    ? 'Checked: leaders, transactions, members, commits and lag.'
-    : 'Checked: leaders, errors, transactions, members, fetches, commits, lag and repeated reads.'
+function describeDownBrokers({ brokers }: Facts): string {
+  const down = brokers.flatMap(({ id, isRunning }) => (isRunning ? [] : id))
+  if (down.length === 0) return ''
+  return ` The cluster is running without ${nameBrokers(down)}, which ${down.length === 1 ? 'is' : 'are'} down.`
+}
 
 /** "No problems found" needs proof for every group, and each of its clauses has its own. */
 function summarize(
@@ -449,7 +465,7 @@ function summarize(
   findings: readonly Finding[],
   diagnoses: readonly GroupDiagnosis[],
   clients: Clients | null,
-): string {
+): string | null {
   const { asked, topics, groups } = facts
   const isHeld =
     findings.some(({ kind }) => kind === 'open-transaction') &&
@@ -463,7 +479,7 @@ function summarize(
       ({ kind, stage, leavesDoubt }) =>
         harmless.includes(kind) && stage !== 'not-fetched' && !leavesDoubt,
     )
-  if (!isProven) return unproven
+  if (!isProven) return null
   const shown = topics.filter(({ isInternal }) => !isInternal)
   if (asked === null) {
     return `No problems found in ${plural(shown.length, 'topic')} and ${plural(groups.length, 'group')}.`

@@ -11,6 +11,7 @@ import type { Facts } from './facts.ts'
 import {
   findRun,
   isCommitRefusal,
+  isConnectionRefusal,
   isJoinRefusal,
   isMembershipError,
   isOfDataPath,
@@ -42,11 +43,7 @@ const brokerConfigs = ['configs', '--describe', '--all', '--entity-type', 'broke
 /** Null if the error isn't worth reporting. */
 export function explainRefusal(refusal: Refusal, facts: Facts, clients: Clients): Explained | null {
   const { error, topic } = refusal
-  if (
-    error === 'CONNECTION_CLOSED' ||
-    (error === 'UNSUPPORTED_VERSION' && refusal.apiVersion + refusal.lowestVersion > 0)
-  )
-    return explainClosing(refusal, facts, clients)
+  if (error === 'CONNECTION_CLOSED') return explainClosing(refusal, facts, clients)
   if (error === 'UNKNOWN_TOPIC_OR_PARTITION') {
     // A topic that doesn't exist has a finding of its own.
     if (!facts.topicNames.includes(topic) || !isPersistent(refusal, facts, clients)) return null
@@ -76,11 +73,16 @@ function explainClosing(refusal: Refusal, facts: Facts, clients: Clients): Expla
     ]
     return { ...inner, evidence, isFinal: true }
   }
-  // A port scanner or a health check never sends a valid request.
-  const isClient = (refusal.connection?.metadataAt ?? -1) >= 0
-  if (refusal.clientId === '' && !isClient) return null
-  if (!isTooOld(refusal))
+  // A port scanner or a health check sends no valid request, but its bytes may pass for a header.
+  const { clientId, connection } = refusal
+  const isClient =
+    connection !== undefined &&
+    (connection.metadataAt >= 0 || connection.library !== '' || connection.activities.length > 0)
+  if (!isTooOld(refusal)) {
+    if (clientId === '' || !(isClient || isConnectionRefusal(refusal))) return null
     return { why: reason, command: ['logs'], isFinal: isProducerRefusal(refusal) }
+  }
+  if (clientId === '' && !isClient) return null
   return {
     why: `it sends ${refusal.api} version ${refusal.apiVersion}, which is too old for Kafka 4 and for Jackdaw. Upgrade its client library, or raise the broker version in its settings`,
     evidence: [`The lowest supported version of ${refusal.api} is ${refusal.lowestVersion}.`],

@@ -6,15 +6,15 @@ import { diagnose } from './diagnose.ts'
 import { readFacts } from './read-facts.ts'
 
 /** Long enough to see two commits of a consumer, if the brokers have no history. */
-const patienceMs = 12_000
+const defaultWatchMs = 12_000
 
 /** The one answer of `why`, `doctor`, `top` and `ui`. `options` only shape its commands. */
 export async function explain(
   cluster: Cluster,
   asked: string | null,
-  options: ConnectOptions & { readonly patienceMs?: number },
+  options: ConnectOptions & { readonly watchMs?: number },
 ): Promise<Answer> {
-  const facts = await readFacts(cluster, asked, { patienceMs: options.patienceMs ?? patienceMs })
+  const facts = await readFacts(cluster, asked, { watchMs: options.watchMs ?? defaultWatchMs })
   const topic = facts.topics.find(({ isInternal }) => !isInternal)?.name ?? null
   const { causes, notes, news, checked, gaps, limits } = diagnose(facts)
   const show = ({

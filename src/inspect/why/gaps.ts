@@ -12,6 +12,12 @@ export function listNames(names: readonly string[]): string {
   return `${names.slice(0, namesMax).join(', ')}${more > 0 ? ` and ${more} more` : ''}`
 }
 
+export const joinWords = (words: readonly (string | number)[]): string =>
+  words.length > 1 ? `${words.slice(0, -1).join(', ')} and ${words.at(-1)}` : words.join()
+
+export const nameBrokers = (ids: readonly number[]): string =>
+  `${ids.length === 1 ? 'broker' : 'brokers'} ${joinWords(ids.toSorted((a, b) => a - b))}`
+
 type Wanted = Pick<Gap, 'subject'> & Partial<Pick<Gap, 'name' | 'isDetail'>>
 
 /** Collects the gaps while the cluster is read. */
@@ -41,7 +47,7 @@ export class Gaps {
 
 const subjects: Record<Gap['subject'], (names: string, isOne: boolean) => string> = {
   cluster: () => 'the cluster',
-  clients: () => 'what clients did',
+  clients: (ids) => `what clients did${ids && ` on broker ${ids}`}`,
   groups: () => 'which groups exist',
   name: (name) => `whether a topic or group is named ${name}`,
   group: (names, isOne) => `${isOne ? 'group' : 'groups'} ${names}`,
@@ -81,7 +87,12 @@ export function listGaps({ gaps = [], timelines, brokers }: Facts): Gap[] {
     ...gaps,
     ...silent.map(
       ({ id, isRunning }): Gap => ({
-        ...{ subject: 'clients', name: '', reason: 'unreachable', brokers: [id] },
+        ...{
+          subject: 'clients',
+          name: isRunning ? '' : `${id}`,
+          reason: 'unreachable',
+          brokers: [id],
+        },
         message: `broker ${id} ${isRunning ? "doesn't respond" : 'is down'}`,
         // A broker that is down has no clients.
         isDetail: !isRunning,

@@ -29,7 +29,7 @@ import { findRetryLoops } from './retry-causes.ts'
 import { findShareCauses } from './share-causes.ts'
 import { type Account, accountFor, describeErrors, describeStage, isProven } from './stages.ts'
 import { findFetchDelay, findOwnOffsets, findStalls } from './stall-causes.ts'
-import { lagReasons } from './why-lag.ts'
+import { describeNotReady } from './why-lag.ts'
 
 export interface GroupDiagnosis {
   readonly findings: readonly Finding[]
@@ -124,10 +124,10 @@ const shareChecks: readonly Check[] = [
  * `isBlocked`: the broker rejects or throttles the group's requests, which explains a standstill.
  */
 export function diagnoseGroup(group: GroupCase, isBlocked: boolean): GroupDiagnosis {
-  const { id, about, detail } = group
+  const { id, about } = group
   const accounts = accountFor(group, isBlocked)
   if (group.group.state === 'NotReady') {
-    const text = `Group ${id}${lagReasons(group.group, detail)[0]!.text.slice('It'.length)}`
+    const text = describeNotReady(`Group ${id}`)
     const evidence = [
       ...describeErrors(group),
       "Check the application's log for the name of the topic.",

@@ -25,7 +25,7 @@ import { lookMs } from './progress.ts'
 export type MeasureOptions = {
   readonly timeoutMs: number
   /** How long to measure groups whose speed is not known yet. */
-  readonly patienceMs: number
+  readonly watchMs: number
   readonly hasTimeline: boolean
   /** Only groups that read this topic. Null: all. */
   readonly topic: string | null
@@ -40,7 +40,7 @@ const rangesMax = 200
 export async function measureGroups(
   cluster: Cluster,
   listings: readonly GroupListing[],
-  { timeoutMs, patienceMs, hasTimeline, topic }: MeasureOptions,
+  { timeoutMs, watchMs, hasTimeline, topic }: MeasureOptions,
 ): Promise<{ groups: GroupFacts[]; silent: Map<string, KafkaError> }> {
   const { clock } = cluster.settings.host
   const samples = new Map(listings.map((each) => [each.groupId, new GroupSamples(each, -1)]))
@@ -49,7 +49,7 @@ export async function measureGroups(
   const trails = new Map([...samples.keys()].map((id) => [id, new Map<string, Trail>()]))
   const sampler = new LagSampler({ cluster, timeoutMs })
   const watchedSince = clock.now()
-  const deadline = clock.monotonic() + patienceMs
+  const deadline = clock.monotonic() + watchMs
   for (let round = 0; samples.size > 0; round++) {
     const { at, groups } = await sampler.sample([...samples.keys()], {
       topics: topic === null ? undefined : [topic],

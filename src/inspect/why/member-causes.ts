@@ -30,6 +30,7 @@ import {
 } from './group-case.ts'
 import { explainEmptyAssignment } from './owner-causes.ts'
 import { stallUnknownMs } from './progress.ts'
+import { findSuccessor } from './repeats.ts'
 import { countPending } from './share-causes.ts'
 import { findSimilarName } from './similar-name.ts'
 import { describeErrors } from './stages.ts'
@@ -298,7 +299,7 @@ export function findRebalances(group: GroupCase): Finding[] {
       ...describeSkips(group),
       ...describeErrors(group),
     ]
-    const text = `Group ${id}${churnText(churn).slice('It'.length)}`
+    const text = churnText(churn, `Group ${id}`)
     return [{ ...about, kind: 'rebalances', text, evidence, command, isNote: runsInBatches(group) }]
   }
   const loop = findRejoinLoop(group)
@@ -352,6 +353,7 @@ export function findNoMember(group: GroupCase): Finding[] {
   const missing = findMissingSubscriptions(group)
   if (missing.length > 0) return missing
   const isBatchJob = runsInBatches(group)
+  const successor = findSuccessor(group)
   const exit = observeLastMember(group)
   // Without a timeline, only a moving offset reveals a consumer that uses assign().
   if (clients === null && evidence.some(({ commits }) => commits.length > 1)) return []
@@ -384,7 +386,12 @@ export function findNoMember(group: GroupCase): Finding[] {
         ...exit.evidence,
         ...describeErrors(group),
         ...(isBatchJob ? ['It has come and gone before, like a job that runs periodically.'] : []),
-        ...(others.length === 0
+        ...(successor === null
+          ? []
+          : [
+              `Its client takes a new group ID on each start, and now reads in group ${successor}.`,
+            ]),
+        ...(others.length === 0 || successor !== null
           ? []
           : [
               `Other active groups consume the same topics: ${others.map((other) => other.id).join(', ')}.`,
@@ -393,9 +400,9 @@ export function findNoMember(group: GroupCase): Finding[] {
           ? ["It has never had one. A consumer that uses assign() doesn't appear as a member."]
           : []),
       ],
-      candidates: isBatchJob ? [] : exit.candidates,
+      candidates: isBatchJob || successor !== null ? [] : exit.candidates,
       command: group.showHistory,
-      isNote: isBatchJob || (mayBeManual && awaited.every(mayAwaitCommit)),
+      isNote: isBatchJob || successor !== null || (mayBeManual && awaited.every(mayAwaitCommit)),
     },
   ]
 }
@@ -409,7 +416,9 @@ function observeLastMember(group: GroupCase): { evidence: string[]; candidates: 
   const resumed = clients!.list('resume').filter(({ name }) => name === id)
   const [unfinished] = [...new Map(resumed.map((at) => [keyOf(at), at])).values()].flatMap((at) => {
     const known = partitions.find((partition) => keyOf(partition) === keyOf(at))
-    const next = known?.committed == null ? 0 : known.nextOffset
+    // The offset may have been reset since the member committed.
+    const committed = known?.commits.findLast((commit) => commit.at <= last.at)?.offset ?? 0
+    const next = known?.committed == null ? 0 : Math.max(known.nextOffset, committed)
     return listDeliveries(group, at, clients!).flatMap(({ isCertain, connection, steps }) => {
       const own = steps.filter(
         ({ from, to, firstAt }) =>
@@ -473,6 +482,7 @@ function findMissingSubscriptions(group: GroupCase): Finding[] {
     {
       ...about,
       kind: 'no-partition',
+      topics: missing,
       ...(isEmpty && { stage: 'no-member' }),
       text: `${who} to ${missing.join(', ')}, which ${missing.length === 1 ? "doesn't" : "don't"} exist${similar === null ? '.' : `; did you mean ${similar}?`}`,
       evidence: describeErrors(group),

@@ -6,11 +6,8 @@
 import { countText, plural, rateText } from '../../base/format.ts'
 import { groupBy } from '../../base/group-by.ts'
 import { findFamily, pickFor, settingNames } from '../../client/libraries.ts'
-import { keyOf } from '../../client/topic-partition.ts'
-import { awaitsTransaction } from '../lag/compute.ts'
 import { judgeCourse } from '../lag/trend.ts'
 import { type Finding, secondsText } from './cause.ts'
-import { findLog } from './facts.ts'
 import { findAssignmentTime, type GroupCase, type PartitionCase, sumWaiting } from './group-case.ts'
 import { findEnd, lagMinSeconds, measureGrowth, measureProgress } from './progress.ts'
 import { type Account, isUnreached } from './stages.ts'
@@ -107,17 +104,20 @@ export function findPace(group: GroupCase, partitions: readonly Account[]): Find
   const growing = findGrowth(group, known)
   if (growing.length > 0) return growing
   if (!paces.some(({ lag, read }) => lag > Math.max(1, read) * backlogMinSeconds)) return []
-  const { read, written } = sumRates(paces)
-  const rates = `${rateText(read)} consumed, ${rateText(written)} produced`
   const unfetched = partitions.filter((at) => at.stage !== 'keeping-up' && isUnreached(at))
-  const leftMs = reachesAll(group, partitions) ? estimateDrainMs(group, paces) : null
+  // This is the estimate of `jackdaw lag`, and the rates must be those that it rests on.
+  const leftMs = (unfetched.length === 0 && group.group.drainedInMs) || null
+  const { read, written } = sumRates(
+    leftMs === null ? paces : known.map((at) => ({ read: at.read ?? 0, written: at.written ?? 0 })),
+  )
+  const rates = `${rateText(read)} consumed, ${rateText(written)} produced`
   return [
     {
       ...about,
       kind: 'behind',
       stage: 'behind',
       text:
-        read * slowShare > written
+        leftMs !== null || read * slowShare > written
           ? `Group ${id} is catching up: ${rates}.${leftMs === null ? '' : ` Estimated time remaining: ${secondsText(leftMs)}.`}`
           : `Group ${id} is working through a backlog: ${rates}.`,
       evidence: [
@@ -132,36 +132,6 @@ export function findPace(group: GroupCase, partitions: readonly Account[]): Find
       isNote: true,
     },
   ]
-}
-
-/** Whether each partition with lag is being committed, or is known to await its turn. */
-const reachesAll = ({ clients, group }: GroupCase, partitions: readonly Account[]): boolean =>
-  (clients === null && group.drainedInMs !== null) ||
-  partitions.every(
-    ({ waiting, stage, reach }) =>
-      waiting === 0 || stage === 'keeping-up' || stage === 'behind' || reach === 'fetched',
-  )
-
-/** Members can't help each other. Null unless each of them is working off all of its backlog. */
-function estimateDrainMs(group: GroupCase, paces: readonly Pace[]): number | null {
-  const { evidence, facts } = group
-  const isHeld = (at: PartitionCase) =>
-    awaitsTransaction(
-      {
-        unread: at.lag,
-        logEndOffset: at.end,
-        lastStableOffset: findLog(facts, at)?.stable ?? null,
-      },
-      measureWritten([at], facts.now - windowMs, facts.now),
-    )
-  if (evidence.some(isHeld)) return null
-  const measured = new Set(paces.flatMap(({ partitions }) => partitions.map(keyOf)))
-  if (evidence.some((at) => at.lag !== 0n && !measured.has(keyOf(at)))) return null
-  const times = paces.map(({ read, written, lag, partitions }) => {
-    if (read * slowShare > written) return (1000 * sumWaiting(partitions)) / (read - written)
-    return lag <= lagMinSeconds * written ? 0 : Number.POSITIVE_INFINITY
-  })
-  return times.every(Number.isFinite) ? Math.max(...times) : null
 }
 
 /** Unlike the rates, this doesn't need a member to keep its partitions. */

@@ -111,13 +111,20 @@ export function measureProgress(
   since: number,
 ): Progress | null {
   const spreadMs = clients === null ? lookMs : 0
+  // A replay raises the lag at once, which says nothing about the pace.
+  const rewoundAt = partitions.reduce((last, { commits }) => {
+    const rewind = commits.findLast(
+      ({ offset }, index) => offset < (commits[index - 1]?.offset ?? 0),
+    )
+    return Math.max(last, rewind?.at ?? 0)
+  }, 0)
   // A member may take its partitions in turn, so only their sum has a rate.
   const readers = [...groupBy(partitions, ({ owner }) => owner).values()]
   const sum = (some: readonly PartitionCase[], find: typeof findEnd, time: number) =>
     some.reduce((total, at) => total + find(at, time), 0)
   const trails = readers.map((owned) =>
     // The first look of `why` finds an offset, but not the moment of its commit.
-    listCommitTimes(owned, since, clients === null ? 1 : 0).map(
+    listCommitTimes(owned, Math.max(since, rewoundAt - 1), clients === null ? 1 : 0).map(
       (at): Mark => ({
         at,
         spreadMs,

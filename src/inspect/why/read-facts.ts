@@ -39,14 +39,14 @@ const connectMs = 4000
 const roomMinBytes = 1n << 20n
 const otherGroupsMax = 100
 
-/** `patienceMs` limits the time for groups whose speed is not known yet. */
+/** `watchMs` limits the time for groups whose speed is not known yet. */
 export async function readFacts(
   cluster: Cluster,
   asked: string | null,
-  { patienceMs }: { readonly patienceMs: number },
+  { watchMs }: { readonly watchMs: number },
 ): Promise<Facts> {
   const gaps = new Gaps()
-  const facts = await readAll(cluster, asked, { patienceMs, gaps })
+  const facts = await readAll(cluster, asked, { watchMs, gaps })
   return { ...facts, gaps: gaps.list() }
 }
 
@@ -62,7 +62,7 @@ const knowNothing = (
 async function readAll(
   cluster: Cluster,
   asked: string | null,
-  { patienceMs, gaps }: { readonly patienceMs: number; readonly gaps: Gaps },
+  { watchMs, gaps }: { readonly watchMs: number; readonly gaps: Gaps },
 ): Promise<Facts> {
   const { clock } = cluster.settings.host
   const outline = await describeTimelines(cluster, { includeClients: false })
@@ -75,7 +75,7 @@ async function readAll(
     // No request that needs a particular broker can succeed.
     return knowNothing(clock.now(), asked, brokerAddresses)
   }
-  const reading = { asked, hasTimeline, patienceMs, gaps }
+  const reading = { asked, hasTimeline, watchMs, gaps }
   const overview = await readOverview(cluster, reading)
   if (overview === null) return knowNothing(clock.now(), asked, brokerAddresses)
   const { nodes, clusterId, names, listings, isTopic, isGroup, lacksGroups } = overview
@@ -151,7 +151,7 @@ async function readAll(
 type Reading = {
   readonly asked: string | null
   readonly hasTimeline: boolean
-  readonly patienceMs: number
+  readonly watchMs: number
   readonly gaps: Gaps
 }
 
@@ -192,7 +192,7 @@ async function readOverview(cluster: Cluster, { asked, hasTimeline, gaps }: Read
 async function readGroups(
   cluster: Cluster,
   { listings, isTopic, isGroup }: Overview,
-  { asked, hasTimeline, patienceMs, gaps }: Reading,
+  { asked, hasTimeline, watchMs, gaps }: Reading,
 ) {
   const wantedGroups = listings.filter(
     (each) =>
@@ -201,7 +201,7 @@ async function readGroups(
   )
   const measured = await measureGroups(cluster, wantedGroups, {
     timeoutMs: cluster.settings.defaultApiTimeoutMs,
-    patienceMs,
+    watchMs,
     hasTimeline,
     topic: isTopic && !isGroup ? asked : null,
   })
@@ -217,7 +217,7 @@ async function readGroups(
   )
   const others = await measureGroups(cluster, active.slice(0, otherGroupsMax), {
     timeoutMs: cluster.settings.defaultApiTimeoutMs,
-    patienceMs: 0,
+    watchMs: 0,
     hasTimeline,
     topic: null,
   })

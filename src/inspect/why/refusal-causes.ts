@@ -10,7 +10,6 @@ import {
   isConnectionRefusal,
   isOfDataPath,
   isProducerRefusal,
-  isTooOld,
   ongoingMs,
   persistent,
 } from './refusals.ts'
@@ -66,7 +65,7 @@ function describeRefusal(refusal: Refusal, facts: Facts, clients: Clients): Desc
   const isReplaced = /FENCED|PRODUCER_EPOCH/.test(error) && explained.isFinal === true
   const isOver =
     explained.isResolved ||
-    (isOld && (isConnection || isTooOld(refusal) || hasSucceeded || isReplaced))
+    (isOld && (isConnection || error === 'CONNECTION_CLOSED' || hasSucceeded || isReplaced))
   return {
     kind: 'refused',
     stage: isProducerRefusal(refusal) ? 'write-rejected' : 'requests-fail',

@@ -35,7 +35,7 @@ export const isMembershipError = ({ error }: Refusal): boolean =>
 /** The requests that move records. */
 export const isOfDataPath = (refusal: Refusal): boolean =>
   isConnectionRefusal(refusal) ||
-  isTooOld(refusal) ||
+  refusal.error === 'CONNECTION_CLOSED' ||
   isProducerRefusal(refusal) ||
   isJoinRefusal(refusal) ||
   isCommitRefusal(refusal) ||
@@ -61,7 +61,11 @@ export function hasSucceededSince(refusal: Refusal, clients: Clients): boolean {
     const isRetry =
       connection === refusal.connection ||
       (isMove(refusal) && connection.brokerId !== refusal.connection?.brokerId)
-    if (isConnectionRefusal(refusal))
+    // An old client gets its metadata, so only the request that it was refused proves an upgrade.
+    if (
+      isConnectionRefusal(refusal) ||
+      (refusal.error === 'CONNECTION_CLOSED' && !isTooOld(refusal))
+    )
       return connection.openedAt > lastAt && connection.metadataAt >= 0
     if (connection.principal !== principal && !(connection.openedAt > lastAt)) return false
     const hasJoined = connection.memberships.some(

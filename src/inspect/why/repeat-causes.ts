@@ -8,6 +8,7 @@ import { listNames } from './gaps.ts'
 import type { GroupCase } from './group-case.ts'
 import {
   findOverlap,
+  isGeneratedId,
   listGroupReplays,
   listReplays,
   listSeries,
@@ -175,7 +176,8 @@ export function findRepeats(
         'A new group has no committed offsets. To resume where it stopped, use a fixed group.id.',
       ],
       command: ['consumer-groups', '--list'],
-      isNote,
+      // Nobody puts a random part into a group ID by accident.
+      isNote: isNote || ids.every(isGeneratedId),
     }
   })
   const ofGroups = groups

@@ -11,6 +11,7 @@ import {
   isDefaultId,
   isOpen,
   isSameClient,
+  type Membership,
 } from './clients.ts'
 import { isConsoleGroup, type TopicFacts } from './facts.ts'
 import { findAssignmentTime, type GroupCase, type PartitionCase } from './group-case.ts'
@@ -154,10 +155,40 @@ export function findOverlap(group: GroupCase, at: PartitionCase): Overlap | null
 /** The groups that one client has used one after the other, reading the same records in each. */
 export type Series = { readonly groups: readonly string[]; readonly replays: readonly Replay[] }
 
-/** Generated IDs have a common prefix or a fixed length. */
+/** Whether the ID contains a UUID or another long random part, rather than words and a number. */
+export const isGeneratedId = (id: string): boolean =>
+  /[\da-f]{8}([-_][\da-f]{4}){3}[-_][\da-f]{12}/i.test(id) ||
+  id
+    .split(/[^\da-z]/i)
+    .some(
+      (part) =>
+        /^(?=.*[a-f])(?=.*\d)[\da-f]{12,}$/i.test(part) ||
+        (part.length >= 16 && part.split(/\d+/).length > 3),
+    )
+
+/** The IDs of one program's groups are random, or have a common prefix and a number. */
 const looksAlike = (a: string, b: string): boolean =>
-  (a.length === b.length && a.length >= 16) ||
+  (isGeneratedId(a) && isGeneratedId(b)) ||
   (a.slice(0, 3) === b.slice(0, 3) && /\d/.test(a) && /\d/.test(b))
+
+/** The group that has taken over from an abandoned one, for a client with a new ID on each start. */
+export function findSuccessor({ id, group, clients }: GroupCase): string | null {
+  if (clients === null || !isGeneratedId(id)) return null
+  const own = clients.memberships.filter((member) => member.group === id).map(identifyMember)
+  const successor = clients.memberships.find(
+    (member) =>
+      member.group !== id &&
+      isOpen(member.connection) &&
+      isGeneratedId(member.group) &&
+      own.includes(identifyMember(member)) &&
+      group.topics.every((topic) => member.topics.includes(topic)),
+  )
+  return successor?.group ?? null
+}
+
+/** The Java client's default ID contains the group's. */
+const identifyMember = ({ group, connection }: Pick<Membership, 'group' | 'connection'>): string =>
+  identifyClient({ ...connection, clientId: connection.clientId.replace(`-${group}-`, '') })
 
 export function listSeries(clients: Clients, { name: topic, partitions }: TopicFacts): Series[] {
   const uses = [
@@ -172,10 +203,7 @@ export function listSeries(clients: Clients, { name: topic, partitions }: TopicF
           : [],
       ),
   ].filter(({ group, connection }) => !isConsoleGroup(group) && !isConsoleTool(connection))
-  // The Java client's default ID contains the group's.
-  const identify = ({ group, connection }: (typeof uses)[number]) =>
-    identifyClient({ ...connection, clientId: connection.clientId.replace(`-${group}-`, '') })
-  return [...groupBy(uses, identify).values()].flatMap((own) => {
+  return [...groupBy(uses, identifyMember).values()].flatMap((own) => {
     const runs = [...groupBy(own, ({ group }) => group)]
       .map(([group, all]) => ({
         group,

@@ -195,10 +195,9 @@ function findDeliveryCauses({
 
 /** A share group has no commits in the timeline, so its sampled progress is the evidence. */
 function findSharePace({ id, about, group, detail, showHistory }: GroupCase): Finding[] {
-  const reasons = lagReasons(group, detail)
+  const reasons = lagReasons(group, detail, `Group ${id}`)
   const listTexts = (kind: LagReason['kind']) =>
     reasons.filter((reason) => reason.kind === kind).map(({ text }) => text)
-  const name = (text: string) => `Group ${id}${text.slice('It'.length)}`
   const command = ['lag', id, '--watch']
   const waiting = detail.partitions.find(({ lag }) => (lag ?? 0n) > 0n)
   const { inFlight = [], acquiredCount = 0, isKnown = false } = detail.deliveries ?? {}
@@ -227,7 +226,7 @@ function findSharePace({ id, about, group, detail, showHistory }: GroupCase): Fi
         ...about,
         kind: isNote ? 'behind' : 'too-slow',
         stage: 'behind',
-        text: name(slow),
+        text: slow,
         evidence: advice,
         command,
         isNote,
@@ -242,7 +241,7 @@ function findSharePace({ id, about, group, detail, showHistory }: GroupCase): Fi
       ...about,
       kind: 'behind',
       stage: 'behind',
-      text: name(catchesUp),
+      text: catchesUp,
       evidence,
       command,
       isNote: true,

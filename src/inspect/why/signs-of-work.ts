@@ -3,6 +3,7 @@ import type { Family } from '../../client/libraries.ts'
 import { isOpen } from './clients.ts'
 import type { GroupCase, PartitionCase } from './group-case.ts'
 import { findEnd, noticeMs, stallMinMs } from './progress.ts'
+import { listReplays } from './repeats.ts'
 
 /** KafkaJS's default session timeout, which is also the longest that one record may take there. */
 const heartbeatMaxMs = 30_000
@@ -32,6 +33,26 @@ export function measureOpenBatch(group: GroupCase, at: PartitionCase, family: Fa
   if (family === 'kafkajs') return busyMs < size * heartbeatMaxMs ? size : 0
   const isFirst = owned.every(({ commits }) => commits.every(({ at }) => at < membership.joinedAt))
   return family === 'java' && isFirst && busyMs < membership.rebalanceTimeoutMs ? size : 0
+}
+
+/** The time that a replay may take for each record before it counts as a stall. */
+const replayRecordMs = 1000
+
+/**
+ * The number of committed records that the partition's owner may still be reading again, or else 0.
+ * librdkafka doesn't commit a lower offset, so the offset stands still until the replay passes it.
+ */
+export function measureReplay(group: GroupCase, { owner }: PartitionCase): number {
+  const replays = group.evidence.flatMap((at) => {
+    const replay = at.owner === owner ? listReplays(listOpenFetchers([at])).at(-1) : undefined
+    if (!replay?.isSeek || replay.from >= Number(at.committed ?? 0)) return []
+    // One commit may follow the seek, for what the consumer had processed before it.
+    const later = at.commits.filter((commit) => commit.at > replay.at)
+    const isPending = later.length <= 1 && at.commits.every(({ offset }) => offset <= at.committed!)
+    return isPending ? { at: replay.at, count: Number(at.committed) - replay.from } : []
+  })
+  const count = replays.reduce((sum, replay) => sum + replay.count, 0)
+  return replays.some(({ at }) => group.facts.now - at < count * replayRecordMs) ? count : 0
 }
 
 /** Whether its fetches advance, or follow the end of every log. */

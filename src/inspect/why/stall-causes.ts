@@ -25,7 +25,7 @@ import {
 } from './group-case.ts'
 import { inFlightMs, measureRhythm, noticeMs, stallMinMs, stallUnknownMs } from './progress.ts'
 import { commitsLastOffset, printRecord } from './retry-causes.ts'
-import { keepsFetching, measureOpenBatch } from './signs-of-work.ts'
+import { keepsFetching, measureOpenBatch, measureReplay } from './signs-of-work.ts'
 import { type Account, findLeader, listOwnFetches } from './stages.ts'
 import { describeWaiting } from './start-position.ts'
 import { namesOf } from './why-lag.ts'
@@ -148,7 +148,8 @@ export function findStalls(group: GroupCase, partitions: readonly Account[]): Fi
   const hasNoOffsets = group.evidence.every(({ committed }) => committed === null)
   const batchSize = measureOpenBatch(group, first, family)
   const isFollowing = hasNoOffsets && !client.signs.isSilent && keepsFetching(group, all)
-  const isWorking = isBatching || batchSize > 0 || isFollowing
+  const replayed = client.signs.isSilent ? 0 : measureReplay(group, first)
+  const isWorking = isBatching || batchSize > 0 || isFollowing || replayed > 0
   const isCause =
     clients === null
       ? hasWaitedLong(first, facts) && first.committed !== null
@@ -164,6 +165,7 @@ export function findStalls(group: GroupCase, partitions: readonly Account[]): Fi
     ...client.signs,
     ...{ hasNoOffsets, isOneBehind, isBatching, isUnfetched },
     hasOpenBatch: batchSize > 0,
+    isReplaying: replayed > 0,
     lacksOffset: first.committed === null,
     isRemote: clients === null,
     hasRhythm: rhythm !== null,
@@ -360,6 +362,7 @@ type Signs = ReturnType<typeof observeClient>['signs'] &
     | 'isOneBehind'
     | 'isBatching'
     | 'hasOpenBatch'
+    | 'isReplaying'
     | 'isUnfetched'
     | 'isRemote'
     | 'hasRhythm'
@@ -377,6 +380,11 @@ function listCandidates({ nextOffset }: PartitionCase, family: Family, signs: Si
       requires: ['mayBeGone'],
       text: 'The process is suspended, blocked or gone.',
       check: `Check whether it runs. The broker removes it after ${pickFor(family, settingNames.sessionTimeout)}.`,
+    },
+    {
+      requires: ['isReplaying'],
+      text: 'It has sought back, and is working through records that it had already committed.',
+      check: 'Its log shows progress. The offset moves again once the replay has passed it.',
     },
     {
       requires: ['hasOpenBatch'],

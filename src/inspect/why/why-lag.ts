@@ -37,19 +37,20 @@ export interface LagReason {
 export const whyLag = (group: GroupView, detail: GroupDetail): string[] =>
   lagReasons(group, detail).map(({ text }) => text)
 
-export function lagReasons(group: GroupView, detail: GroupDetail): LagReason[] {
-  if (group.state === 'NotReady') return [{ kind: 'not-ready', text: notReadyText }]
+/** `subject` starts the sentences about the group's pace. */
+export function lagReasons(group: GroupView, detail: GroupDetail, subject = 'It'): LagReason[] {
+  if (group.state === 'NotReady') return [{ kind: 'not-ready', text: describeNotReady(subject) }]
   const ofRecords = detail.deliveries === undefined ? [] : deliveryReasons(detail.deliveries)
   const isHeld = ofRecords.some(({ kind }) => kind === 'held')
   // A record that is held says more than the rates do.
-  const ofPace = paceReasons(group, detail).filter(
+  const ofPace = paceReasons(group, detail, subject).filter(
     ({ kind }) => !isHeld || (kind !== 'stuck' && kind !== 'unknown'),
   )
   return isHeld ? [...ofRecords, ...ofPace] : [...ofPace, ...ofRecords]
 }
 
-const notReadyText =
-  'It has no tasks: a topic in its topology is missing or has the wrong number of partitions.'
+export const describeNotReady = (subject: string): string =>
+  `${subject} has no tasks: a topic in its topology is missing or has the wrong number of partitions.`
 
 /** A member that has a record for longer than this is named. */
 const heldLongMs = 10_000
@@ -84,7 +85,7 @@ function deliveryReasons(deliveries: Deliveries): LagReason[] {
   return reasons
 }
 
-function paceReasons(group: GroupView, detail: GroupDetail): LagReason[] {
+function paceReasons(group: GroupView, detail: GroupDetail, subject: string): LagReason[] {
   const { members, churn } = detail
   // Offsets in a topic that no member reads say nothing about the members' pace.
   const readTopics = new Set(members.flatMap(({ assigned }) => assigned.map(({ topic }) => topic)))
@@ -147,7 +148,7 @@ function paceReasons(group: GroupView, detail: GroupDetail): LagReason[] {
   } else if (trend === 'growing' && members.length > 0 && isReadKnown) {
     add(
       'too-slow',
-      `It is consuming ${rateText(read)}, but producers are writing ${rateText(written)}.`,
+      `${subject} is consuming ${rateText(read)}, but producers are writing ${rateText(written)}.`,
     )
     if (isShared)
       add('too-slow', 'Adding consumers would help, because they can share a partition.')
@@ -166,11 +167,11 @@ function paceReasons(group: GroupView, detail: GroupDetail): LagReason[] {
       churn === null && drainedInMs !== null
         ? ` Estimated time remaining: ${timeText(drainedInMs)}.`
         : ''
-    add('catches-up', `It is catching up${rates}.${rest}`)
+    add('catches-up', `${subject} is catching up${rates}.${rest}`)
   } else if (trend === 'steady' && read > 0) {
     add(
       'too-slow',
-      `It is consuming at the produce rate (${rateText(read)}), so the lag isn't shrinking.`,
+      `${subject} is consuming at the produce rate (${rateText(read)}), so the lag isn't shrinking.`,
     )
   }
   const lost = partitions.filter(
@@ -206,13 +207,16 @@ function paceReasons(group: GroupView, detail: GroupDetail): LagReason[] {
     : reasons
 }
 
-export function churnText({ rebalances, overMs, pausedShare, left }: Churn): string {
+export function churnText(
+  { rebalances, overMs, pausedShare, left }: Churn,
+  subject = 'It',
+): string {
   const paused = Math.round(100 * pausedShare)
   const pause = paused > 0 ? `, and was paused for ${paused}% of that time` : ''
   const names = left.slice(0, namesMax).join(', ')
   const more = left.length > namesMax ? ` and ${left.length - namesMax} more` : ''
   const times = rebalances === 1 ? 'once' : `${rebalances} times`
-  return `It rebalanced ${times} in the last ${timeText(Math.round(overMs / 1000) * 1000)}${pause}: members keep joining and leaving (${names}${more}).`
+  return `${subject} rebalanced ${times} in the last ${timeText(Math.round(overMs / 1000) * 1000)}${pause}: members keep joining and leaving (${names}${more}).`
 }
 
 function sumOf(

@@ -147,7 +147,7 @@ async function whyLines(
     )
     if (count > diagnosedPartitionsMax) return [`To check the topics and groups too, run "${why}".`]
     const { explain } = await import('../../../inspect/why/explain.ts')
-    const { causes } = await explain(cluster, null, { ...options, patienceMs: 0 })
+    const { causes } = await explain(cluster, null, { ...options, watchMs: 0 })
     const more = causes.length - shownCausesMax
     return [
       ...causes
