@@ -177,7 +177,7 @@ test('the views show a streams group like any other, and say why one is not read
   const { refusal } = await previewReset(admin, { group: 'viewed', target: { to: 'latest' } })
   expect(refusal).toBe('Stop its members first: test on 127.0.0.1.')
   await heartbeat('unready', topology({ 0: { reads: ['absent'] } }))
-  const { causes } = diagnose(await readFacts(admin, 'unready', { patienceMs: 0 }))
+  const { causes } = diagnose(await readFacts(admin, 'unready', { watchMs: 0 }))
   expect(causes[0]!.text).toMatch(/^Group unready has no tasks: a topic in its topology/)
 })
 

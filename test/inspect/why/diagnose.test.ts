@@ -4,6 +4,7 @@ import type { GroupPartitionView, MemberView } from '../../../src/inspect/types.
 import { omitWaitCount } from '../../../src/inspect/why/cause.ts'
 import { diagnose } from '../../../src/inspect/why/diagnose.ts'
 import type { Facts, Gap, GroupFacts, TopicFacts } from '../../../src/inspect/why/facts.ts'
+import { isGeneratedId } from '../../../src/inspect/why/repeats.ts'
 import {
   aclOperations,
   aclPermissions,
@@ -1290,27 +1291,30 @@ function takingTurns(...atSecondLeader: object[]): Facts {
   })
 }
 
+const withEstimate = (given: Facts, drainedInMs: number | null): Facts => ({
+  ...given,
+  groups: given.groups.map((known) => ({ ...known, group: { ...known.group, drainedInMs } })),
+})
+
 test('a partition that its member has fetched awaits its turn', () => {
   const activities = [{ ...activity('fetch', '', [31, 0, 1000]), partition: 1 }]
-  expect(diagnose(takingTurns(connection('worker-1', { activities })))).toMatchObject({
+  const given = takingTurns(connection('worker-1', { activities }))
+  expect(diagnose(withEstimate(given, 42_000))).toMatchObject({
     causes: [],
-    notes: [{ text: expect.stringMatching(/catching up.*Estimated time/) }],
+    notes: [{ text: expect.stringMatching(/catching up.*Estimated time remaining: 42s/) }],
   })
 })
 
-test('a backlog with an open transaction ahead gets no estimate', () => {
+test('a backlog for which lag has no estimate gets none', () => {
   const activities = [{ ...activity('fetch', '', [31, 0, 1000]), partition: 1 }]
-  const given = takingTurns(connection('worker-1', { activities, isReadCommitted: true }))
-  const topics = given.topics.map(({ partitions: [first, second], ...rest }) => ({
-    ...rest,
-    partitions: [first!, { ...second!, stable: 900n }],
-  }))
-  const { notes } = diagnose({ ...given, topics })
+  const { notes } = diagnose(
+    withEstimate(takingTurns(connection('worker-1', { activities })), null),
+  )
   expect(notes).toMatchObject([{ text: expect.stringMatching(/catching up.*produced\.$/) }])
 })
 
 test("a partition that its member hasn't fetched yet gets no estimate and no all-clear", () => {
-  expect(diagnose(takingTurns(connection('worker-1')))).toMatchObject({
+  expect(diagnose(withEstimate(takingTurns(connection('worker-1')), 42_000))).toMatchObject({
     causes: [],
     notes: [
       {
@@ -1387,4 +1391,109 @@ test.each([
   const [cause] = findCauses(facts({ groups, ...withTimeline([], runs) }))
   expect(cause!.kind).toBe('fails-on-record')
   expect(cause!.candidates![0]!.text.includes('plus one')).toBe(commits)
+})
+
+test.each([
+  ['654271d1-0c2e-4b7a-9f10-3d5c6e7f8a9b', true, 'a UUID'],
+  ['cache_654271D1_0C2E_4B7A_9F10_3D5C6E7F8A9B', true, 'a UUID with other separators'],
+  ['cache-3fa85f6457174562', true, 'hexadecimal digits'],
+  ['cache.x7Kq2mZ9pL4vB8nR', true, 'letters and digits'],
+  ['svc-4f1c', false, 'a short suffix'],
+  ['billing-service-production', false, 'a long name'],
+  ['orders2warehouse2024', false, 'words with numbers'],
+  ['report-202612301000', false, 'a time'],
+])('%s is a generated group ID: %s (%s)', (id, expected) => {
+  expect(isGeneratedId(id)).toBe(expected)
+})
+
+const [oldId, newId] = ['cache-3fa85f6457174562', 'cache-9b1deb4d3b7d4bad']
+
+test.each([
+  ['the same client reads under another random ID', oldId, newId, 'cache', 'orders', 'notes'],
+  ['another client does', oldId, newId, 'audit', 'orders', 'causes'],
+  ['it reads another topic', oldId, newId, 'cache', 'refunds', 'causes'],
+  [
+    'both IDs are just long',
+    'billing-service-eu',
+    'billing-service-us',
+    'cache',
+    'orders',
+    'causes',
+  ],
+])('an abandoned group, if %s', (_, id, nextId, clientId, name, list) => {
+  const member = (group: string, topic: string, ago: number) => ({
+    memberships: [
+      { group, memberId: group, topics: [topic], joinedAt: now - ago, heardAt: now - ago },
+    ],
+  })
+  const connections = [
+    connection('cache', { ...member(id, 'orders', 60_000), closedAt: now - 30_000 }),
+    connection(clientId, member(nextId, name, 25_000)),
+  ]
+  const groups = [group({ members: [], partition: behind, view: { id, state: 'Empty' } })]
+  expect(diagnose(facts({ asked: null, groups, ...withTimeline([], connections) }))).toMatchObject({
+    causes: [],
+    notes: [],
+    [list]: [{ kind: 'no-member' }],
+  })
+})
+
+test.each([
+  ['the console consumer', 'console-consumer', 'jackdaw', true, false],
+  ['kcat', 'rdkafka', 'librdkafka', true, false],
+  ['a program on librdkafka that commits nothing', 'rdkafka', 'librdkafka', false, true],
+  ['an application', 'worker', 'librdkafka', true, true],
+])(
+  'three clean runs of %s that fetch the same offset',
+  (_, clientId, library, commits, isStuck) => {
+    const runs = [30, 20, 10].map((ago) => ({ ago, at: now - ago * 1000, memberId: `m-${ago}` }))
+    const connections = runs.map(({ ago, at, memberId }) =>
+      connection(clientId, {
+        ...{ library, openedAt: at, closedAt: at + 2000 },
+        memberships: [
+          { group: 'billing', memberId, topics: ['orders'], joinedAt: at, heardAt: at },
+        ],
+        activities: [
+          activity('resume', 'billing', [ago, 40, 40]),
+          activity('fetch', '', [ago - 0.5, 40, 100]),
+          ...(commits ? [{ ...activity('commit', 'billing', [ago - 1, 1, 1]), partition: 1 }] : []),
+        ],
+      }),
+    )
+    const events = runs.flatMap(({ at, memberId }) => [
+      { at, kind: 'joined', name: clientId, memberId },
+      { at: at + 1900, kind: 'left', name: clientId, memberId },
+    ])
+    const groups = [group({ members: [], partition: behind, more: { events } })]
+    const [cause] = findCauses(facts({ groups, ...withTimeline([], connections) }))
+    expect(cause!.kind).toBe(isStuck ? 'fails-on-record' : 'no-member')
+  },
+)
+
+test("a member's ListOffsets that is too old is its group's only cause", () => {
+  const member = { group: 'billing', memberId: 'worker-1', topics: ['orders'], heardAt: now }
+  const old = refusal('CONNECTION_CLOSED', {
+    ...{ api: 'ListOffsets', apiVersion: 0, lowestVersion: 1, topic: '', clientId: 'worker-1' },
+  })
+  const connections = [connection('worker-1', { memberships: [member], closedAt: now - 5000 })]
+  const groups = [group({ members: [], partition: behind })]
+  expect(
+    findCauses(facts({ asked: 'billing', groups, ...withTimeline([old], connections) })),
+  ).toMatchObject([{ text: expect.stringMatching(/ListOffsets version 0.*Upgrade/) }])
+})
+
+test('the all-clear says that a broker is down, and where clients were checked', () => {
+  const brokers = [1, 2].map((id) => ({ id, isRunning: id === 1, fullDirectories: [] }))
+  expect(diagnose(facts({ brokers }))).toMatchObject({
+    news: expect.stringMatching(/^No problems found.* without broker 2, which is down\.$/),
+    checked:
+      'Checked: leaders, transactions, members, commits and lag, and on broker 1 also errors, fetches and repeated reads.',
+    limits: ["Couldn't check what clients did on broker 2: broker 2 is down."],
+  })
+})
+
+test("the all-clear of a cluster without groups doesn't claim to have checked any", () => {
+  expect(diagnose(facts({ asked: null, groups: [] })).checked).toBe(
+    'Checked: leaders, transactions, errors, fetches and repeated reads.',
+  )
 })
