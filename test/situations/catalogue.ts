@@ -1,4 +1,5 @@
 /** Situations whose true cause is known because they are built that way. */
+import { randomUUID } from 'node:crypto'
 import type { Kind } from '../../src/inspect/why/cause.ts'
 import type { ActorOptions, Library, Stage } from './stage.ts'
 
@@ -197,6 +198,50 @@ const healthy: readonly Omit<Situation, 'cause'>[] = [
       await stage.consume({ 'auto.commit.interval.ms': 60_000 })
       stage.supervise({ group: `${stage.group}.other`, crashAt: 0, commit: 'never' })
       await stage.wait(30)
+    },
+  },
+  {
+    name: 'scales-up',
+    library: 'librdkafka',
+    needs: 'timeline',
+    async build(stage) {
+      await stage.create({ partitions: 12 })
+      await stage.write(4800)
+      for (let count = 0; count < 4; count++) {
+        await stage.consume({ workMs: 400 })
+        await stage.wait(15)
+      }
+      await stage.wait(25)
+    },
+  },
+  {
+    name: 'replays-on-purpose',
+    library: 'librdkafka',
+    needs: 'timeline',
+    says: /has moved back once/,
+    async build(stage) {
+      await stage.create()
+      await stage.write(1500)
+      stage.stream(2)
+      await stage.consume({ replayAt: 1530, workMs: 80 })
+      await stage.wait(75)
+    },
+  },
+  {
+    name: 'random-groups',
+    library: 'librdkafka',
+    needs: 'timeline',
+    asks: 'cluster',
+    says: /takes a new group ID on each start/,
+    async build(stage) {
+      await stage.create()
+      stage.stream(4)
+      const start = () => stage.consume({ group: randomUUID(), 'auto.offset.reset': 'latest' })
+      const first = await start()
+      await stage.wait(9)
+      await stage.stop(first)
+      await start()
+      await stage.wait(15)
     },
   },
   {

@@ -125,7 +125,7 @@ async function play(situation: Situation, venue: OpenVenue, settings: Settings):
 async function observe({ adminBootstrap }: OpenVenue, asked: string | null): Promise<Facts> {
   const cluster = new Cluster({ bootstrap: parseBootstrap(adminBootstrap), warn: () => {} })
   try {
-    return await readFacts(cluster, asked, { patienceMs: 12_000 })
+    return await readFacts(cluster, asked, { watchMs: 12_000 })
   } finally {
     cluster.close()
   }

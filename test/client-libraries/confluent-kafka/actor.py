@@ -19,6 +19,7 @@ def consume():
         consumer.commit(offsets=[TopicPartition(topic, 0, number("setOffset"))], asynchronous=False)
         return
     stopping = []
+    replay_at = number("replayAt")
     if "assign" in options:
         consumer.assign([TopicPartition(topic, 0)])
     elif "rewind" in options:
@@ -41,6 +42,12 @@ def consume():
                 os._exit(1)
             if record.offset() == number("crashAt"):
                 raise ValueError("cannot process the record")
+            if record.offset() < replay_at:
+                continue
+            if record.offset() == replay_at:
+                replay_at = -1
+                consumer.commit(record, asynchronous=False)
+                consumer.seek(TopicPartition(topic, record.partition(), 0))
             if "pauses" in options and record.offset() % 20 == 0:
                 consumer.pause(consumer.assignment())
                 time.sleep(1)
