@@ -194,7 +194,7 @@ test.each(Array.from({ length: seeds }, (_, index) => index + 1))(
       })
 
       const listing = { groupId: 'g', protocolType: 'consumer', state: null, type: null }
-      const how = { timeoutMs: 5000, patienceMs: 0, hasTimeline: false, topic: null }
+      const how = { timeoutMs: 5000, watchMs: 0, hasTimeline: false, topic: null }
       check('why', {
         ...(await play(clock, measureGroups(client, [listing], how))).groups[0]!.group,
       })
