@@ -1,7 +1,7 @@
 /** The one decision about an input: where its items end, what they mean, and why. */
 import { isException } from '../compat/exceptions.ts'
 import { refused } from '../compat/tool-error.ts'
-import { findJsonEnd, skipBlanks } from '../record-json/json-syntax.ts'
+import { invalid, JsonSyntax, skipBlanks } from '../record-json/json-syntax.ts'
 import { doubtTable } from './csv/guesses.ts'
 import { doubtQuotedField } from './csv/quoted-breaks.ts'
 import { findClearTable, sampleTable, type Table } from './csv/table.ts'
@@ -139,7 +139,10 @@ const documentBytesMax = 64 * 1024 * 1024
 
 /** Whether the input is one JSON value. Null if that takes more input. */
 function isDocument({ bytes, isComplete }: Sample): boolean | null {
-  const end = findJsonEnd(bytes, 0, bytes.length)
+  const syntax = new JsonSyntax()
+  const end = syntax.read(bytes, 0, bytes.length)
+  // The last line of the sample may only be invalid because it's cut off.
+  if (end === invalid && bytes.includes(10, syntax.position)) return false
   if (end >= 0 && skipBlanks(bytes, end, bytes.length) < bytes.length) return false
   if (isComplete) return end >= 0
   return bytes.length < documentBytesMax ? null : false

@@ -1,6 +1,7 @@
 /** A stated `--input` gives each item the same records, wherever it stands. */
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
+import { chooseReading } from '../../src/record-input/reading.ts'
 import { parse, seedFactor } from './parse.ts'
 
 /** The text of an item, and the values that it must give. */
@@ -72,5 +73,14 @@ test.each([
       },
     )
     await fc.assert(property, { seed: 101, numRuns: 150 * seedFactor })
+  },
+)
+
+test.each(['[INFO] up\n', 'hello\n', '{"id":1}\n', '[{"id":1},', '[1]\n[2]\n'])(
+  '--input values needs no more input than %j to start sending',
+  (text) => {
+    const options = { origin: 'stream', format: 'values', key: { kind: 'none' } } as const
+    const sample = { bytes: Buffer.from(text), isComplete: false, isFile: false }
+    expect(chooseReading(options, sample, () => {})).toMatchObject({ framing: 'json' })
   },
 )

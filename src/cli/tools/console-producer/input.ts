@@ -102,7 +102,7 @@ export class InputReader {
       } catch (error) {
         throw isException(error) ? doubts.reject(error) : error
       }
-      wanted = Math.max(wanted, 4 * bytes.length)
+      wanted = Math.min(Math.max(wanted, 4 * bytes.length), documentBytesMax + 1)
     }
   }
 
