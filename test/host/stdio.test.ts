@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto'
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { build } from 'esbuild'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { run, start } from '../support/processes.ts'
 import { projectRoot } from '../support/project.ts'
@@ -49,14 +50,15 @@ test('stdin returns bytes that fill a pipe exactly without waiting for more', as
   expect((await running.finished).code).toBe(0)
 })
 
-const watcher = join(projectRoot, 'test', 'support', 'reader-watcher.mjs')
-
 test.skipIf(!existsSync('/proc/self/fdinfo')).each([
   { what: 'a pipe', script: '"$0" "$1" | head -n 1' },
   { what: 'a socket', script: 'exec "$0" "$1"' },
 ])('a process notices that $what is closed, and leaves its flags alone', async ({ script }) => {
+  const watcher = join(folder, 'watcher.mjs')
+  const entryPoints = [join(projectRoot, 'test', 'support', 'reader-watcher.mjs')]
+  await build({ entryPoints, outfile: watcher, bundle: true, platform: 'node', format: 'esm' })
   const running = start({ command: 'sh', args: ['-c', script, process.execPath, watcher] })
   await running.outputs((said) => said.includes('checked'), 60_000)
   running.child.stdout!.destroy()
-  expect((await running.finished).stderr.toString()).toBe('gone, with 1 set of flags')
+  expect((await running.finished).stderr.toString()).toBe('gone, blocking')
 })
