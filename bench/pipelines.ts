@@ -1,6 +1,7 @@
 /**
  * Everyday pipelines, each beside what you would run instead, on three partitions. A peer that
- * isn't installed is left out: they need kcat, jq, duckdb, and python3 with `confluent-kafka[avro]`.
+ * isn't installed is left out: they need kcat, jq, duckdb, and python3 with
+ * `confluent-kafka[avro]`.
  *
  *   npm run bench -- pipelines      ROUNDS=3 LINES=1000000 JOBS=REGEX as the environment
  */
@@ -49,6 +50,13 @@ const readInto = (reader: string, content: ContentName, options = ''): Job => ({
   peers: { 'kcat, values only': `${read} | ${reader}` },
 })
 
+const printAs = (format: string): Job => ({
+  content: 'keys, headers and accents',
+  ours: `consume --to end -f '${format}' | wc -l`,
+  peers: { 'kcat, same format': `${read} -f '${format}' | wc -l` },
+})
+const keepLatest = `awk '{ latest[$1] = $0 } END { for (key in latest) print latest[key] }'`
+
 const jobs: readonly Job[] = [
   {
     content: 'orders as CSV',
@@ -69,6 +77,13 @@ const jobs: readonly Job[] = [
   readInto('wc -l', 'lines'),
   readInto('wc -l', 'keys, headers and accents'),
   readInto('wc -l', 'lines', ' --output plain'),
+  printAs('%s\\n'),
+  printAs('%t %p %o %T %k %h %s\\n'),
+  {
+    content: 'each key twice',
+    ours: 'consume --latest-per-key | wc -l',
+    peers: { 'kcat into awk': `${read} -K ' ' | ${keepLatest} | wc -l` },
+  },
   {
     content: 'JSON Lines',
     ours: "consume --to end --where '$.status>=350' | wc -l",

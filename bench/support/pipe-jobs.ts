@@ -42,6 +42,7 @@ export interface Content {
 export const contents = {
   lines: { line: (i) => text(i, 100) },
   'keyed lines': { line: keyed, options: '-K:' },
+  'each key twice': { line: (i) => `key-${i >> 1}:${text(i, 90)}`, options: '-K:' },
   'lines with headers': { line: (i) => `trace:${i % 10}\t${text(i, 92)}` },
   'keys, headers and accents': {
     line: (i) => `clé-${i % 1000}:${text(i, 70)} à Köln, déjà vu`,
