@@ -150,6 +150,10 @@ export const timesText = (count: number): string =>
 export const removalText = (reason: string): string =>
   reason === memberReasons.processExited ? 'it closed its connections without leaving' : reason
 
+export const describeTopicConfigs = (name: string): string[] => [
+  ...['configs', '--describe', '--entity-type', 'topics', '--entity-name', name],
+]
+
 export const alterTopic = (name: string, config: string): string[] => [
   ...['configs', '--alter', '--entity-type', 'topics', '--entity-name', name],
   ...['--add-config', config],

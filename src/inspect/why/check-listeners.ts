@@ -109,7 +109,7 @@ async function askClusterId({ host, port }: Listener, clock: Clock): Promise<str
 }
 
 /** For a cluster that is reached over TCP: connects to each broker with the user's settings. */
-export async function checkBrokers(cluster: Cluster, patienceMs: number): Promise<ListenerFacts[]> {
+export async function checkBrokers(cluster: Cluster, timeoutMs: number): Promise<ListenerFacts[]> {
   await cluster.metadata([])
   return Promise.all(
     [...cluster.cache.brokers.keys()].map(async (brokerId): Promise<ListenerFacts> => {
@@ -121,7 +121,7 @@ export async function checkBrokers(cluster: Cluster, patienceMs: number): Promis
       try {
         const { ended } = await within(
           cluster.settings.host.clock,
-          patienceMs,
+          timeoutMs,
           cluster.broker(brokerId),
         )
         return {

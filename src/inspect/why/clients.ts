@@ -152,25 +152,21 @@ export class Clients {
     return { ...joined, connection: latest.connection, heardAt: latest.heardAt, joinedAt }
   }
 
-  /** Whether a client like this one has joined the group, or has looked for it. */
-  isClientOf(group: string, client: Connection | undefined): boolean {
-    const ties = [
+  /** The connections that have joined the group, tried to, or committed for it. */
+  #listConnections(group: string): Connection[] {
+    return [
       ...this.memberships.filter((member) => member.group === group),
       ...this.list('find-group').filter(({ name }) => name === group),
-    ]
-    return client !== undefined && ties.some(({ connection }) => isSameClient(connection, client))
+      ...this.listCommits(group),
+    ].map(({ connection }) => connection)
   }
 
-  /** The ids of the clients that have joined the group, or tried to. */
+  isClientOf(group: string, client: Connection | undefined): boolean {
+    return this.#listConnections(group).some((known) => client && isSameClient(known, client))
+  }
+
   listClientIds(group: string): Set<string> {
-    return new Set([
-      ...this.memberships.flatMap((member) =>
-        member.group === group ? member.connection.clientId : [],
-      ),
-      ...[...this.list('find-group'), ...this.listCommits(group)].flatMap((activity) =>
-        activity.name === group ? activity.connection.clientId : [],
-      ),
-    ])
+    return new Set(this.#listConnections(group).map(({ clientId }) => clientId))
   }
 
   /** The group's fetches from a partition. */

@@ -1,6 +1,6 @@
 /** Records and committed offsets that have expired, or are about to. */
 import { describeDeleted, describeDue, describeKept, type Expiry, formatMoment } from '../expiry.ts'
-import { type Finding, secondsText } from './cause.ts'
+import { describeTopicConfigs, type Finding, secondsText } from './cause.ts'
 import type { Clients } from './clients.ts'
 import type { Facts } from './facts.ts'
 
@@ -81,14 +81,7 @@ export function findExpiry(facts: Facts, clients: Clients | null): Finding[] {
             ...describeEarlyDeletion(deleted.topic, facts, clients),
             `They can't be recovered. To keep the topic's records from now on, set ${deleted.configs.map((name) => `${name}=-1`).join(' and ')}.`,
           ],
-          command: [
-            'configs',
-            '--describe',
-            '--entity-type',
-            'topics',
-            '--entity-name',
-            deleted.topic,
-          ],
+          command: describeTopicConfigs(deleted.topic),
           isNote: true,
         }),
       ),

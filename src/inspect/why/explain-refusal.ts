@@ -5,7 +5,13 @@ import { findFamily, pickFor, remedies, settingNames } from '../../client/librar
 import { parseRefusalReason } from '../../protocol/reasons.ts'
 import { isDeparture } from '../groups/churn.ts'
 import { explainDenial } from './acl-causes.ts'
-import { alterTopic, type Candidate, removalText, secondsText } from './cause.ts'
+import {
+  alterTopic,
+  type Candidate,
+  describeTopicConfigs,
+  removalText,
+  secondsText,
+} from './cause.ts'
 import { type Clients, describeClient, isOpen, type Refusal } from './clients.ts'
 import type { Facts } from './facts.ts'
 import {
@@ -206,14 +212,7 @@ function explainTopicError(refusal: Refusal, facts: Facts): Explained | null {
   const { api, topic, error, reason } = refusal
   const topicFacts = facts.topics.find(({ name }) => name === topic)
   const describe = ['topics', '--describe', '--topic', topic]
-  const describeConfigs = [
-    'configs',
-    '--describe',
-    '--entity-type',
-    'topics',
-    '--entity-name',
-    topic,
-  ]
+  const describeConfigs = describeTopicConfigs(topic)
   switch (error) {
     case 'RECORD_LIST_TOO_LARGE':
       return {

@@ -194,7 +194,9 @@ export function findEarlyExits(group: GroupCase): Finding[] {
     .reduce((last, { lastAt }) => Math.max(last, lastAt), clients.since)
   const visits = departures.flatMap(({ at, memberId, name }) => {
     const joined = events.find((event) => event.kind === 'joined' && event.memberId === memberId)
-    return joined !== undefined && joined.at > fetchedAt ? { at, name, ms: at - joined.at } : []
+    // Only the timeline can show that a member didn't fetch.
+    const isSeen = clients.findMembership(id, memberId) !== undefined
+    return isSeen && joined && joined.at > fetchedAt ? { at, name, ms: at - joined.at } : []
   })
   const last = visits.at(-1)
   if (last === undefined || visits.length < visitsMin) return []

@@ -3,7 +3,7 @@
 import { groupBy } from '../../base/group-by.ts'
 import { pickFor, remedies } from '../../client/libraries.ts'
 import type { GroupView } from '../types.ts'
-import { type Finding, recordsText, secondsText } from './cause.ts'
+import { describeTopicConfigs, type Finding, recordsText, secondsText } from './cause.ts'
 import { describeClient, isOpen } from './clients.ts'
 import { describeEarlyDeletion } from './expiry-causes.ts'
 import { findLog } from './facts.ts'
@@ -150,7 +150,7 @@ function findJumps({ id, about, evidence, clients, facts }: GroupCase): Finding[
         ...adviseOnDeletion({ facts, clients }, at.topic),
         "Deleted records can't be recovered.",
       ],
-      command: ['configs', '--describe', '--entity-type', 'topics', '--entity-name', at.topic],
+      command: describeTopicConfigs(at.topic),
     },
   ]
 }

@@ -62,7 +62,7 @@ const knowNothing = (
 async function readAll(
   cluster: Cluster,
   asked: string | null,
-  { watchMs, gaps }: { readonly watchMs: number; readonly gaps: Gaps },
+  { watchMs, gaps }: Pick<Reading, 'watchMs' | 'gaps'>,
 ): Promise<Facts> {
   const { clock } = cluster.settings.host
   const outline = await describeTimelines(cluster, { includeClients: false })

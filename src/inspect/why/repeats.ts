@@ -171,7 +171,7 @@ const looksAlike = (a: string, b: string): boolean =>
   (isGeneratedId(a) && isGeneratedId(b)) ||
   (a.slice(0, 3) === b.slice(0, 3) && /\d/.test(a) && /\d/.test(b))
 
-/** The group that has taken over from an abandoned one, for a client with a new ID on each start. */
+/** The group that has replaced an abandoned one, if its client takes a new ID on each start. */
 export function findSuccessor({ id, group, clients }: GroupCase): string | null {
   if (clients === null || !isGeneratedId(id)) return null
   const own = clients.memberships.filter((member) => member.group === id).map(identifyMember)
@@ -192,16 +192,13 @@ const identifyMember = ({ group, connection }: Pick<Membership, 'group' | 'conne
 
 export function listSeries(clients: Clients, { name: topic, partitions }: TopicFacts): Series[] {
   const uses = [
-    ...clients.memberships.flatMap(({ group, topics, connection, joinedAt }) =>
-      topics.includes(topic) ? { group, connection, at: joinedAt } : [],
+    ...clients.memberships.flatMap((member) =>
+      member.topics.includes(topic) ? { ...member, at: member.joinedAt } : [],
     ),
     ...clients
       .list('resume')
-      .flatMap((resume) =>
-        resume.topic === topic
-          ? { group: resume.name, connection: resume.connection, at: resume.firstAt }
-          : [],
-      ),
+      .filter((resume) => resume.topic === topic)
+      .map(({ name, connection, firstAt }) => ({ group: name, connection, at: firstAt })),
   ].filter(({ group, connection }) => !isConsoleGroup(group) && !isConsoleTool(connection))
   return [...groupBy(uses, identifyMember).values()].flatMap((own) => {
     const runs = [...groupBy(own, ({ group }) => group)]

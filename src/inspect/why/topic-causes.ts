@@ -2,7 +2,7 @@
 import { plural } from '../../base/format.ts'
 import { groupBy } from '../../base/group-by.ts'
 import { keyOf, type TopicPartition } from '../../client/topic-partition.ts'
-import { type Finding, recordsText, secondsText, waitText } from './cause.ts'
+import { describeTopicConfigs, type Finding, recordsText, secondsText, waitText } from './cause.ts'
 import { type Clients, describeClient, findAppendTime, isOpen } from './clients.ts'
 import { selectCandidates } from './explanation.ts'
 import type { Facts, OpenTransaction, PartitionFacts, TopicFacts } from './facts.ts'
@@ -376,7 +376,7 @@ function describeEmptied(
         check: "The broker's log shows each deletion.",
       },
     ]),
-    command: ['configs', '--describe', '--entity-type', 'topics', '--entity-name', name],
+    command: describeTopicConfigs(name),
     isNote: !isUnread,
   }
 }

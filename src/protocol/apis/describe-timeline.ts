@@ -114,7 +114,7 @@ export const describeTimeline = api({
     }),
     /** Errors and throttling, counted across a client's connections. */
     refusals: structs({
-      /** `Connection` if the broker closed the connection, unless for an API's version or format. */
+      /** `Connection` if the broker closed the connection without blaming a known API. */
       api: string,
       /** The error or Streams status, `NONE` for throttling, or a `ConnectionError`. */
       error: string,

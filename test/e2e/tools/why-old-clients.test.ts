@@ -1,4 +1,4 @@
-/** `jackdaw why` names a client whose first request is too old, and ignores other rejected bytes. */
+/** `jackdaw why` names a client whose first request is too old, and ignores garbage. */
 import { once } from 'node:events'
 import { connect } from 'node:net'
 import { afterAll, beforeAll, expect, test } from 'vitest'
