@@ -75,8 +75,8 @@ export interface Controller {
   readonly image: MetadataImage
   readonly sessions: Map<number, Session>
   /**
-   * The brokers that may be about to serve, with the time of the last sign of that. A new controller
-   * counts every broker, because the whole cluster may be restarting.
+   * The brokers that may be about to serve, with the time of the last sign of that. A new
+   * controller counts every broker, because the whole cluster may be restarting.
    */
   readonly starting: Map<number, number>
   /** The offset of the next record. The caller keeps it current. */

@@ -15,8 +15,8 @@ const recovering = 1
 /**
  * Which replicas may lead. `online`: the current leader, or another replica with all acknowledged
  * records. `preferred`: the first replica, if it has them. `unclean`: if there is none, the best
- * live replica, except those that a reassignment is adding, which may be empty. It waits while another
- * replica is starting. `last-resort`: also those replicas, and without that wait.
+ * live replica, except those that a reassignment is adding, which may be empty. It waits while
+ * another replica is starting. `last-resort`: also those replicas, and without that wait.
  */
 export type Election = 'online' | 'preferred' | 'unclean' | 'last-resort'
 

@@ -2,9 +2,9 @@
  * Renames a partition's directory even if the file system can't. An overlay file system without
  * `redirect_dir` answers EXDEV for a directory of a lower layer, as in a seeded container image.
  *
- * Such a directory is moved file by file. The move is recorded first, and a start finishes it before
- * it opens a log, so the broker never uses half a directory. Moves are synchronous, so one record
- * for each log directory is enough.
+ * Such a directory is moved file by file. The move is recorded first, and a start finishes it
+ * before it opens a log, so the broker never uses half a directory. Moves are synchronous, so one
+ * record for each log directory is enough.
  */
 import { dirname } from 'node:path'
 import type { Disk } from '../../host/disk.ts'

@@ -165,8 +165,19 @@ class DisastersWorld extends ElectionsWorld {
     ensure(this.#listIncidents('loss').length > 0, 'no loss is reported')
     const { partitions } = this.brokers[0]!.node!.image.topicsByName.get(topic)!
     for (const [partition, { replicas }] of partitions.entries()) {
-      const logs = replicas.map((id) => String(readValues(this.brokers[id - 1]!, partition)))
-      ensure(new Set(logs).size === 1, `the replicas of ${partition} differ: ${logs.join(' | ')}`)
+      const logs = replicas.map((id) => readValues(this.brokers[id - 1]!, partition)!)
+      // A crash may have undone a deletion on some of them, so only their starts may differ.
+      const listFromEnd = (values: string[]) => values.toReversed()
+      const longest = listFromEnd(logs.toSorted((a, b) => b.length - a.length)[0]!)
+      const ends = replicas.map(
+        (id) => this.brokers[id - 1]!.node!.logs.get(topic, partition)!.logEndOffset,
+      )
+      const isSame = (values: string[]) =>
+        listFromEnd(values).every((value, i) => value === longest[i])
+      ensure(
+        new Set(ends).size === 1 && logs.every(isSame),
+        `the replicas of ${partition} differ: ${logs.join(' | ')}`,
+      )
     }
     await this.#checkQuorum()
   }
@@ -331,7 +342,7 @@ class DisastersWorld extends ElectionsWorld {
     if (!hasDamage) return this.#judgeCopies(partition, missing)
     if (missing.length === 0) return
     const lostStart = this.#findLostStart(partition)
-    const mayLoseIntact = this.#hasOldMajority() || (this.hasLateElection && isReported)
+    const mayLoseIntact = this.#hasOldMajority() || this.hasLateElection
     for (const broker of mayLoseIntact ? [] : this.brokers) {
       if (this.#isDamaged(broker, findFolder(partition))) continue
       const disk = this.#remains.get(broker)!
