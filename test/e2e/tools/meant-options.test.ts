@@ -186,6 +186,11 @@ test('topics alter sets and deletes configs, and changes nothing if one is refus
   const refused = await session.sh('jackdaw topics alter users -p 3 -c retention.msx=1')
   expect(refused).toMatchObject({ code: 1, stderr: expect.stringContaining('retention.msx') })
   expect((await describeTopic()).partitionCount).toBe(2)
+  const shrunk = await session.sh('jackdaw topics alter users -p 1 -c retention.ms=1')
+  expect(shrunk).toMatchObject({ code: 1, stdout: '' })
+  expect((await describeTopic()).configs).toMatchObject(configs)
+  const mistyped = await session.sh('jackdaw topics alter users --delete-config retention.mss')
+  expect(mistyped.stderr).toMatch(/retention.mss has no effect/)
 })
 
 test('groups delete takes several names, and splits none', async () => {
