@@ -233,3 +233,24 @@ test('--latest-per-key warns about records without a key, and a key in two parti
     stderr: '',
   })
 })
+
+test('--latest-per-key refuses --tail, which would hide keys', async () => {
+  const refused = await session.sh('jackdaw consume events --latest-per-key --tail 1')
+  expect(refused).toMatchObject({ stdout: '', stderr: expect.stringContaining('with --tail') })
+})
+
+test('a read that an open transaction holds back says so, and only suggests what works', async () => {
+  await produce('held', [{ key: 'a', value: '1' }])
+  const cluster = new Cluster({ bootstrap: parseBootstrap(address) })
+  const producer = new Producer(cluster, { transactionalId: 'held' })
+  await producer.initTransactions()
+  const topic = await producer.topic('held')
+  topic.append(Date.now(), null, Buffer.from('2'), [], 0)
+  await producer.flush()
+  const timed = await session.sh('jackdaw consume held --from-beginning --timeout 5s')
+  const latest = await session.sh('jackdaw consume held --latest-per-key')
+  await producer.endTransaction({ committed: false })
+  cluster.close()
+  expect(timed.stderr).toMatch(/open transaction.*read_uncommitted/)
+  expect(latest.stderr).toMatch(/open transaction.*aren't included\n/)
+})

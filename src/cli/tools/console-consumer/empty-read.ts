@@ -102,8 +102,10 @@ function advise(read: EmptyRead): Pick<Advice, 'next'> {
   if (diagnosis === null) return {}
   const { relaxed } = diagnosis
   if (relaxed.length > 0) return suggestRead('To search with fewer filters', relaxed)
-  const words = ['consume', ...nameTopics(plan), '--tail', '5', ...repeatReadOptions(options)]
-  return { next: { purpose: 'To see the newest records', words } }
+  const isLatest = options.has('latest-per-key')
+  const range = isLatest ? [] : ['--tail', '5']
+  const words = ['consume', ...nameTopics(plan), ...range, ...repeatReadOptions(options)]
+  return { next: { purpose: isLatest ? 'To see all keys' : 'To see the newest records', words } }
 }
 
 /** These change which records a read sees, or what they look like to a filter. */

@@ -135,6 +135,9 @@ function checkLatestPerKey(
   if (isGroupOnCommandLine) {
     throw refused("--latest-per-key can't be used with a group, because it reads the whole topic")
   }
+  if (options.has('tail')) {
+    throw refused("--latest-per-key can't be used with --tail, which counts replaced records too")
+  }
   if (options.has('isolation-level') && options.text('isolation-level') !== 'read_committed') {
     throw refused('--latest-per-key only reads committed records; leave out --isolation-level')
   }

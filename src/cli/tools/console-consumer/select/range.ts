@@ -36,7 +36,7 @@ export type Lookup = {
 /** A partition whose leader is out has an error instead of a range. */
 export async function findRanges(
   topic: string,
-  { partitions: wanted, start, follows, until }: Selection,
+  { partitions: wanted, start, follows, until, isLatestPerKey }: Selection,
   { cluster, isolationLevel, hasResetPolicy, findGroupStarts, warn }: Lookup,
 ): Promise<{ ranges: Range[]; outages: Map<number, Unavailable> }> {
   const all = await listPartitions(cluster, topic, wanted)
@@ -66,7 +66,8 @@ export async function findRanges(
   const ends = stableEnds ?? logEnds
   for (const partition of listAvailable()) {
     const end = ends.get(partition)!
-    if (!follows && end < logEnds.get(partition)!) warn(describeHeldBack({ topic, partition }, end))
+    if (!follows && end < logEnds.get(partition)!)
+      warn(describeHeldBack({ topic, partition }, end, { isLatestPerKey }))
   }
   /** Where no record is that recent yet, the result is the end of the log. */
   const lookUpTime = async (time: number) => {

@@ -20,6 +20,7 @@ export type Selection = {
   readonly follows: boolean
   /** The time of `--to`, if it names one. */
   readonly until: number | undefined
+  readonly isLatestPerKey: boolean
 }
 
 const rangeOptions = ['from', 'to', 'tail', 'latest-per-key'] as const
@@ -66,6 +67,7 @@ export function parseSelection(
     start: hasGroup && findOwnStart(options) === undefined ? { kind: 'group' } : start,
     follows: options.has('follow') || !(hasRange || stopsAtEnd),
     until: parseBoundary(options.text('to'), 'to', now),
+    isLatestPerKey: options.has('latest-per-key'),
   }
 }
 
