@@ -94,7 +94,6 @@ const lines: Record<string, string> = {
   'topics -r N': 'topics --create --topic fresh -r 1',
   'topics -c CONFIG': 'topics create fresh -k segment.ms=60000',
   'topics --name TOPIC': 'topics create --name fresh',
-  'topics -r': 'topics delete -r fresh.* --if-exists',
   'topics --partition-assignments TEXT': 'topics create fresh --partition-assignments 1',
   'topics --cleanup-policy TEXT': 'topics create fresh --cleanup-policy compact',
   'produce --max-message-bytes N': 'produce inbox --max-message-bytes 1000000',

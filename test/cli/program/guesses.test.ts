@@ -32,6 +32,12 @@ test.each([
   ['describe consumer-group billing', 'lag billing'],
   ['alter topic orders -r 3', 'topics alter orders -r 3'],
   [
+    'configs --alter --topic p --set segment.ms=1',
+    'configs --alter --topic p --add-config segment.ms=1',
+  ],
+  ['consume t -e --head 2', 'consume t -e --max-messages 2'],
+  ['consume t --header a=null', `consume t --where 'header.a='\\''null'\\'''`],
+  [
     'reset offset billing -t orders -p 1 --oldest -e',
     'groups reset billing --topic orders:1 --to-earliest --execute',
   ],
@@ -105,6 +111,8 @@ test.each([
   ['groups rm billing --dry-run', /would report: delete doesn't support --dry-run/],
   ['tail orders -g billing', /would report: --tail can't be used with -g/],
   ['consume t --contains a -K: -D,', /would report: Found multiple arguments/],
+  ['topics delete o.3 --dry-run', /no preview/],
+  ['topics delete --regex o.3', /unless a topic has exactly that name/],
   ['redrve', /"jackdaw redrive", but it would report: missing argument/],
   ['topics rename users people', /can't rename.*partitions and configs/],
   ['clone topic a b', /a pipe only copies records/],

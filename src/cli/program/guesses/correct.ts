@@ -9,6 +9,7 @@ import { toolNames } from '../../tools.ts'
 import { commands, findNestedName } from '../commands.ts'
 import { formatShortForms, listActions } from '../short-forms.ts'
 import { buildCommand, formatLine } from './build-command.ts'
+import { flags } from './flags.ts'
 import { isInTable, type Match, matchPhrases } from './match-phrase.ts'
 import { verbs } from './phrases.ts'
 import { fill, fillBlank } from './placeholders.ts'
@@ -61,7 +62,7 @@ async function findCorrection(typed: readonly string[]): Promise<(Correction & S
   if (syntax.passesThrough) return null
   const { path } = syntax
   const title = `jackdaw ${path.join(' ')}`
-  const own = respellFlags(words.slice(path.length), { template: nameRows(path), syntax })
+  const own = respellFlags(words.slice(path.length), { template: nameRows(path, words), syntax })
   const stray = findStray(own, syntax)
   const hasActions = path.length === 1 && listActions(path[0]!).length > 0
   if (hasActions && stray !== undefined && stray === words[1]) {
@@ -165,8 +166,10 @@ async function suggestFromTable(matches: readonly Match[]): Promise<Suggestion |
 }
 
 /** The rows of `flags.ts` go by one name for each command. */
-function nameRows(path: readonly string[]): string {
+function nameRows(path: readonly string[], words: readonly string[]): string {
   const name = path.join(' ').replace(/^consumer-groups (?=\w)/, 'groups ')
+  const action = words.find((word) => word.startsWith('--') && `${name} ${word}` in flags)
+  if (action !== undefined) return `${name} ${action}`
   return name === 'groups describe' ? 'lag' : name
 }
 

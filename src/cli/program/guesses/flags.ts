@@ -59,7 +59,7 @@ const consume: readonly Flag[] = [
   ['!--last|--tail DURATION', '--from DURATION'],
   ['--num|--count|--max|--messages|--max-records|--max-count N', '--max-messages N'],
   ['--limit-messages|-l N', null, '--max-messages limits the total, not each partition.'],
-  ['--head|--first N', '--to end --max-messages N'],
+  ['--head|--first N', '--max-messages N [--to end]'],
   ['--commit', '', 'With --group, offsets are committed.'],
   ['!-f|--format json|jsonl', '--json'],
   ['!-f LONE_TOPIC', 'LONE_TOPIC --follow'],
@@ -214,7 +214,11 @@ const topics: readonly Flag[] = [
   ['-c|-k|--kv|--topic-config|--set CONFIG', '--config CONFIG'],
   ...configFlags.map(([typed, config]): Flag => [typed, `--config ${config}`]),
   ['--name TOPIC', '--topic TOPIC'],
-  ['-r|--regex', '', 'A name may be a regular expression.'],
+  [
+    '-r|--regex',
+    null,
+    'Leave it out. A name may be a regular expression, unless a topic has exactly that name.',
+  ],
 ]
 
 const describeTopics: readonly Flag[] = [

@@ -105,7 +105,11 @@ const topics: readonly Phrase[] = [
   ],
   ['topic delete, topic --delete', 'topics delete TOPIC...'],
   ['delete', 'topics delete TOPIC'],
-  ['topic delete --dry-run', 'topics list TOPIC', 'That lists the topics that the name matches.'],
+  [
+    'topic delete --dry-run',
+    null,
+    'There is no preview. A name deletes only that topic, and a pattern lists its matches and needs a confirmation.',
+  ],
   ['delete all topic, topic delete --all', 'topics delete .*'],
   [
     'grow partition, topic grow partition, topic grow, repartition, topic repartition, ' +

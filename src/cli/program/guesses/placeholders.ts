@@ -81,7 +81,7 @@ export function matchForm(form: string, word: string): Bindings | null {
   const { TEXT: text } = bindings
   if (text === undefined) return bindings
   // In a condition, two single quotes stand for one.
-  const quoted = /^[\w.-]+$/.test(text) ? text : `'${text.replaceAll("'", "''")}'`
+  const quoted = /^(?!null$)[\w.-]+$/.test(text) ? text : `'${text.replaceAll("'", "''")}'`
   return { ...bindings, ESCAPED: escapePattern(text), QUOTED: quoted }
 }
 
