@@ -2,7 +2,7 @@
 import { plural, timeText } from '../../base/format.ts'
 import { isChangelogOrRepartition } from '../../protocol/names.ts'
 import { type Finding, secondsText, timesText } from './cause.ts'
-import { type Clients, describeClient, type Refusal } from './clients.ts'
+import { type Clients, describeClient, isOwnTool, type Refusal } from './clients.ts'
 import { explainRefusal, explainUnknown } from './explain-refusal.ts'
 import type { Facts, Quota } from './facts.ts'
 import {
@@ -33,6 +33,10 @@ export function findRefusals(facts: Facts, clients: Clients): RefusalFinding[] {
       !isOfDataPath(refusal) &&
       (refusal.error === 'NONE' || refusal.connection?.isUnixSocket !== false)
     )
+      continue
+    // They and the registry also look up topics to learn what a user may do.
+    const isOwn = refusal.connection !== undefined && isOwnTool(refusal.connection)
+    if (isOwn && refusal.api === 'Metadata' && refusal.error === 'TOPIC_AUTHORIZATION_FAILED')
       continue
     const finding: Described | null =
       refusal.error === 'NONE'
