@@ -210,6 +210,8 @@ test("with ACLs, the owner's tools see every schema, and others only theirs", as
   const { url } = runningRegistry(clusterHost, place)!
   expect(await run('jackdaw schemas')).toContain('payroll-value')
   expect(await run(`SCHEMA_REGISTRY_URL=${url} jackdaw schemas`)).toContain('payroll-value')
+  const byName = url.replace('127.0.0.1', 'localhost')
+  expect(await run(`SCHEMA_REGISTRY_URL=${byName} jackdaw schemas`)).toContain('payroll-value')
   expect(JSON.parse(await run('jackdaw export --json')).topics.payroll.schema).toBeDefined()
 
   // Neither another user of the machine nor a guess gets the owner's rights.
@@ -217,6 +219,9 @@ test("with ACLs, the owner's tools see every schema, and others only theirs", as
   for (const headers of [{}, { [ownerTokenHeader]: 'x'.repeat(43) }]) {
     expect(await (await fetch(`${url}/subjects`, { headers })).json()).toEqual([])
   }
+
+  // The registry has asked the brokers about that caller's rights, which is no client's fault.
+  expect((await sh('jackdaw why')).stdout).not.toContain('authorized')
 
   const anonymous = await sh(`jackdaw export --json --registry ${url}`)
   expect(anonymous).toMatchObject({
