@@ -54,6 +54,11 @@ export function listGivenValues(
       `a record has one value, not ${values.length}; quote a value that contains spaces`,
     )
   }
+  if (words[0] === '-' && !machine.argv.includes('--')) {
+    warn(
+      'writing a dash, because standard input is not a pipe or a file; end the command with "-- -" to confirm that',
+    )
+  }
   if (values[0] === 'null' && presentation.isForPerson) {
     warn('the value is the string "null"; use --no-value to write a tombstone')
   }

@@ -6,7 +6,7 @@ import { listGivenValues } from '../../../../src/cli/tools/console-producer/give
 import { scriptedMachine } from '../../machine.ts'
 
 function written(...words: readonly string[]) {
-  const machine = { ...scriptedMachine(), verb: 'produce' }
+  const machine = { ...scriptedMachine({ argv: [...words] }), verb: 'produce' }
   const options = parse(['--topic', 't', ...words], consoleProducerDeclaration.options)
   const call = { options, machine }
   const invocation = {
@@ -24,6 +24,14 @@ test('--no-value writes null, and the text "null" gets a hint to this option', (
   const text = written('--key', 'ann', 'null')
   expect(text.value).toBe('null')
   expect(text.said).toContain('use --no-value to write a tombstone')
+})
+
+test('a dash that has no input to read is written with a warning, unless it follows --', () => {
+  expect(written('--key', 'k', '-')).toEqual({
+    value: '-',
+    said: expect.stringContaining('"-- -"'),
+  })
+  expect(written('--key', 'k', '--', '-')).toEqual({ value: '-', said: '' })
 })
 
 test('a record cannot have both a value and --no-value', () => {

@@ -508,6 +508,11 @@ test('even a terminal only warns of an archive that is split into keys and value
   expect([code, said]).toEqual([0, expect.stringContaining('gunzip')])
 })
 
+test('the advice for a fault after sending has begun is printed once', async () => {
+  const { code, said } = await run('--sync --input csv', 'a,b\nx,1\ny,2,3\n', { chunkSizes: [8] })
+  expect([code, said.match(/Enclose a field/g)?.length]).toEqual([1, 1])
+})
+
 test('a terminal only warns once sending has begun', async () => {
   const options = { chunkSizes: [11, 100], isWatched: true }
   const { code, records, said } = await run('--sync', csv, options)
