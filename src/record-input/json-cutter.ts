@@ -25,7 +25,9 @@ import { limitJsonBytes, rejectLongInput } from './limits.ts'
 import { LineCutter } from './line-cutter.ts'
 import type { CutLines, Cutter } from './parts.ts'
 import { joinPieces, listPieces, type Piece, readPiece } from './pieces.ts'
-import type { LineArrays } from './reading.ts'
+
+/** Which of the arrays that end on their first line give a record for each element. */
+export type LineArrays = 'none' | 'of objects' | 'all'
 
 export interface JsonOptions {
   readonly lineArrays: LineArrays
@@ -40,6 +42,8 @@ export interface JsonOptions {
 
 /** How much of a line shows whether it opens a document. */
 const openingBytesMax = 256
+/** A longer line that opens an array is passed on without a look at its end. */
+const shortLineBytesMax = 64 * 1024
 const opensAnywhere = /^[ \t]*([\n\r]|\{[ \t]*[\n\r]\s*"|\[[ \t]*[\n\r]\s*["\d[\]{-])/
 const opensArray = {
   'of objects': /^[ \t]*\[\s*\{\s*["}]/,
@@ -131,13 +135,23 @@ export class JsonCutter implements Cutter {
   }
 
   /** Whether the line is blank, or opens indented JSON or an array to split. Null if unknown. */
-  #opensDocument({ buffer, byteOffset, length }: Uint8Array, at: number): boolean | null {
+  #opensDocument(bytes: Uint8Array, at: number): boolean | null {
+    const { buffer, byteOffset, length } = bytes
     const size = Math.min(length - at, openingBytesMax)
     const text = Buffer.from(buffer, byteOffset + at, size).toString('latin1')
     const { lineArrays, isStrict } = this.#options
     if (opensAnywhere.test(text) || (isStrict && /^[ \t]*[[{]/.test(text))) return true
-    if (lineArrays !== 'none' && opensArray[lineArrays].test(text)) return true
+    if (lineArrays !== 'none' && opensArray[lineArrays].test(text))
+      return lineArrays === 'all' || !this.#isInvalidLine(bytes.subarray(at))
     return size < openingBytesMax && mayOpen.test(text) ? null : false
+  }
+
+  /** Whether the end of the first line has arrived, and that line can't be a part of JSON. */
+  #isInvalidLine(bytes: Uint8Array): boolean {
+    const end = bytes
+      .subarray(0, shortLineBytesMax)
+      .findIndex((byte) => byte === 10 || byte === carriageReturn)
+    return end >= 0 && !this.#needsRegrouping(bytes, skipBlanks(bytes, 0, end), end)
   }
 
   /** Whether each line is a piece. */

@@ -9,10 +9,8 @@ import { adviseFallback, detectFormat } from './detect.ts'
 import type { Doubt, OnDoubt } from './doubt.ts'
 import { checkStart } from './encodings.ts'
 import { rejectWithAdvice } from './input-error.ts'
+import { JsonCutter, type LineArrays } from './json-cutter.ts'
 import { expandEscapes, type InputOptions, type KeySource, type Sample } from './options.ts'
-
-/** Which of the arrays that end on their first line give a record for each element. */
-export type LineArrays = 'none' | 'of objects' | 'all'
 
 /** Where an item ends. A `table` beside `lines` or `json` is one that the input only resembles. */
 type Framing =
@@ -81,8 +79,9 @@ function chooseTextReading(
     const isList = /^\s*\[(?!\s*\{)/.test(sample.bytes.toString('latin1', 0, 4096))
     const isAlone = isList && isDocument(sample)
     if (isAlone === null) return null
-    doubtStart(sample, onDoubt)
-    return { ...values, lineArrays: isAlone ? 'all' : 'of objects', reason: 'option' }
+    const lineArrays = isAlone ? 'all' : 'of objects'
+    doubtStart(sample, lineArrays, onDoubt)
+    return { ...values, lineArrays, reason: 'option' }
   }
 
   const detected = detectFormat(sample.bytes, sample.isComplete)
@@ -108,13 +107,26 @@ const readRecords = (meaning: 'record' | 'kcat', reason: Reading['reason']) =>
   ({ framing: 'json', lineArrays: 'all', meaning, key: { kind: 'record' }, reason }) as const
 
 /** `--input values` takes any line, even where the input wouldn't be taken without that option. */
-function doubtStart({ bytes, isComplete }: Sample, onDoubt: OnDoubt): void {
+function doubtStart({ bytes, isComplete }: Sample, lineArrays: LineArrays, onDoubt: OnDoubt): void {
+  const cut = () => {
+    const cutter = new JsonCutter({ lineArrays })
+    // The cutter overwrites its input.
+    Array.from(cutter.push(Buffer.from(bytes)))
+    if (isComplete) cutter.finish()
+  }
+  // A fault in an opening document is an error, which speaks for itself.
+  if (!isRejected(() => detectFormat(bytes, isComplete)) || isRejected(cut)) return
+  const problem = "the input doesn't start with valid JSON, although it seems meant to"
+  onDoubt({ kind: 'start', problem, advice: "Each line that isn't JSON is a value as it is." })
+}
+
+function isRejected(read: () => unknown): boolean {
   try {
-    detectFormat(bytes, isComplete)
+    read()
+    return false
   } catch (error) {
     if (!isException(error)) throw error
-    const problem = "the input doesn't start with valid JSON, although it seems meant to"
-    onDoubt({ kind: 'start', problem, advice: "Each line that isn't JSON is a value as it is." })
+    return true
   }
 }
 

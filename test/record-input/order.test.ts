@@ -84,3 +84,21 @@ test.each(['[INFO] up\n', 'hello\n', '{"id":1}\n', '[{"id":1},', '[1]\n[2]\n'])(
     expect(chooseReading(options, sample, () => {})).toMatchObject({ framing: 'json' })
   },
 )
+
+test.each(['[{"a":1}] x', '[{"a":1},]'])('%s is a value on any line', async (line) => {
+  for (const lines of [
+    [line, '{"b":1}'],
+    ['{"b":1}', line],
+  ]) {
+    const { records, fault } = await parse(`${lines.join('\n')}\n`, { format: 'values' })
+    expect({ fault, values: records.map(({ value }) => value) }).toEqual({ values: lines })
+  }
+})
+
+test('a broken opening document is an error, without a promise to keep its lines', async () => {
+  expect(await parse('{\n "a": oops\n}\n{"b":1}\n', { format: 'values' })).toEqual({
+    records: [],
+    doubts: [],
+    fault: 'Line 1 is not valid JSON',
+  })
+})
