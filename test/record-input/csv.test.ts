@@ -4,6 +4,7 @@ import Papa from 'papaparse'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { formatStrings } from '../../src/record-input/csv/row-cutter.ts'
 import { adviseEncoding } from '../../src/record-input/encodings.ts'
+import type { InputOptions } from '../../src/record-input/options.ts'
 import { packedParts } from '../../src/record-input/packed-records.ts'
 import type { SchemaSteps } from '../../src/record-input/parser.ts'
 import { which } from '../support/project.ts'
@@ -165,4 +166,58 @@ test.each([
 ])('the advice for %s shows "%s" first', (name, text, hex) => {
   const start = `It reads as "${text}" with --input-encoding ${name}`
   expect(adviseEncoding(Buffer.from(`${hex}0a`, 'hex')).slice(0, start.length)).toBe(start)
+})
+
+async function readCsv(input: string, options: Partial<InputOptions> = {}, sizes = [1 << 19]) {
+  const { records, ...said } = await parse(input, { format: 'csv', ...options }, { sizes })
+  return { rows: records.map(({ value }) => JSON.parse(value!)), ...said }
+}
+
+test('with --columns, a comma wins a tie, and the doubt names both delimiters', async () => {
+  const columns = ['id', 'tags']
+  const { rows, advice } = await readCsv('1,red|blue\n2,green|red\n', { columns })
+  expect(rows[0]).toEqual({ id: '1', tags: 'red|blue' })
+  expect(advice).toMatch(/--delimiter , .* --delimiter '\|'/)
+  expect((await readCsv('1,red|blue\n2,green\n', { columns })).doubts).toEqual([])
+})
+
+test('one name in --columns that contains the separator of the rows is a doubt', async () => {
+  expect((await readCsv('1;2\n3;4\n', { columns: ['a;b'] })).advice).toMatch(/';'.*commas/)
+  expect((await readCsv('10:00\n11:30\n', { columns: ['time'] })).doubts).toEqual([])
+})
+
+test.each([
+  ['ann,,\n', 'If the data starts on line 1, add --columns'],
+  ['Title\nann,,\n', 'If the data starts on line 2, add --skip-lines 1 --columns'],
+  ['Title\n', 'If it is data, add --skip-lines 1 --columns'],
+])('the advice for data below %j keeps every full row', async (top, expected) => {
+  const { doubts, advice } = await readCsv(`${top}bob,3,x\ncy,4,y\n`)
+  expect(doubts).toEqual([expect.stringContaining('the lines above it were skipped')])
+  expect(advice).toContain(expected)
+})
+
+test.each([
+  't\r\r\nu\r\r\na,b\r\r\n1,2\r\r\n',
+  't\ru\nv\na,b\n1,2\n',
+  't\r\r\r\nu\r\na,b\r\n1,2\r\n',
+  't\r\ru\r\ra,b\r1,2\r',
+])('the advised --skip-lines leads to the header of %j', async (input) => {
+  const guessed = await readCsv(input)
+  expect(guessed.rows).toEqual([{ a: '1', b: '2' }])
+  const skipLines = Number(/--skip-lines (\d+)/.exec(guessed.advice!)![1])
+  for (const size of [1, 2, 100])
+    expect((await readCsv(input, { skipLines }, [size])).rows).toEqual(guessed.rows)
+})
+
+test.each([
+  ['id,text,n\n1,"foo,1\n2,b, ar,2\n3,baz",3\n4,x,4\n', ['joins lines 2 to 4']],
+  ['id,text,n\n1,"foo,1\n2,b,ar,2\n3,baz",3\n4,x,4\n', ['joins lines 2 to 4']],
+  ['id,text,n\n1,"Hi, Al\nred, green, blue, pink\nBye, Bo",3\n4,x,4\n', []],
+  ['2000,Kansas City\n1500,Paris\n300,Rome\n', ['looks like data']],
+  ['Country,2019,2020\nPeru,1,2\nChad,3,4\n', []],
+  ['2019,2020,Home City\n1,2,Lima\n3,4,Rome\n', []],
+  ['2019,Country Name\n1,Peru\n3,Chad\n', []],
+])('%j has the doubts %j', async (input, expected) => {
+  const { doubts } = await readCsv(input)
+  expect(doubts).toEqual(expected.map((text) => expect.stringContaining(text)))
 })

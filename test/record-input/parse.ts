@@ -10,6 +10,7 @@ import { readPart } from '../../src/record-input/stages.ts'
 export interface Parsed {
   records: { line: number; key: string | null; value: string | null }[]
   doubts: string[]
+  advice?: string
   fault?: string
 }
 
@@ -37,10 +38,11 @@ export async function parse(
   }
   const parsed: Parsed = { records: [], doubts: [] }
   const kinds = new Set<string>()
-  const onDoubt = ({ kind, problem, level }: Doubt) => {
+  const onDoubt = ({ kind, problem, advice, level }: Doubt) => {
     if (level === 'hint' || level === 'remark' || kinds.has(kind)) return
     kinds.add(kind)
     parsed.doubts.push(problem)
+    if (advice !== undefined) parsed.advice ??= advice
   }
   try {
     const sample = { bytes: Buffer.concat(chunks), isComplete: true, isFile: false }

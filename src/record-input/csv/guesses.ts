@@ -6,9 +6,15 @@ import type { InputOptions } from '../options.ts'
 import { isAboveNumbers, isNumber, isSpaced, measureWidth, type Table } from './table.ts'
 
 export function doubtTable(table: Table, options: InputOptions, onDoubt: OnDoubt): void {
-  const { header, rows, firstLine, titleCount } = table
+  const { header, rows, firstLine, firstFullLine, titleCount, delimiter, otherDelimiter } = table
   const { columns, skipLines, format } = options
-  if (columns !== undefined) return
+  if (otherDelimiter !== undefined) {
+    return onDoubt({
+      kind: 'delimiter',
+      problem: `the rows are split at ${JSON.stringify(delimiter)}, but ${JSON.stringify(otherDelimiter)} fits --columns equally well`,
+      advice: `Add ${describeDelimiter(delimiter)} to confirm that, or ${describeDelimiter(otherDelimiter)} to split them there.`,
+    })
+  }
   const names = `the columns are ${listNames(header)}`
   const skip = `--skip-lines ${firstLine - 1}`
   const separator = header.length === 1 ? findSeparator([header[0]!, ...rows.flat()]) : undefined
@@ -20,14 +26,19 @@ export function doubtTable(table: Table, options: InputOptions, onDoubt: OnDoubt
     return onDoubt({
       kind: 'delimiter',
       problem: `the table has one column, ${listNames(header)}, but every line contains ${JSON.stringify(separator)}`,
-      advice: `Use ${option} to split it into columns.`,
+      advice: `Use ${option} to split it into columns${columns ? ', and put commas between the names in --columns' : ''}.`,
     })
   }
+  if (columns !== undefined) return
   if (hasDataAsHeader(table, skipLines !== undefined)) {
+    const skipped = titleCount > 0 ? ', and the lines above it were skipped' : ''
+    const skipTitle = firstFullLine > 1 ? `--skip-lines ${firstFullLine - 1} ` : ''
+    const subject =
+      firstFullLine < firstLine ? `the data starts on line ${firstFullLine}` : 'it is data'
     return onDoubt({
       kind: 'header',
-      problem: `line ${firstLine} is read as the header, but looks like data: ${names}`,
-      advice: `If it is data, add ${firstLine > 1 ? `${skip} ` : ''}${describeColumns(header.length)}.`,
+      problem: `line ${firstLine} is read as the header, but looks like data${skipped}: ${names}`,
+      advice: `If ${subject}, add ${skipTitle}${describeColumns(header.length)}.`,
     })
   }
   if (titleCount > 0) {
@@ -102,20 +113,29 @@ export function findSeparator(lines: readonly string[]): string | undefined {
 const usualName =
   /(^|[^a-z])(id|key|name|title|type|kind|code|date|time|city|country|state|status|text|value|label|category|description|comment|email|url|user|first|last|from|to|source|target)s?($|[^a-z])/i
 
+const isYear = (cell: string): boolean => /^(19|20)\d\d$/.test(cell.trim())
+
+function hasUsualName(header: readonly string[]): boolean {
+  // Years name columns in a series or after a label. After a lone one, "Kansas City" is no name.
+  const startsWithNumber = header.findLastIndex(isYear) === 0
+  const isName = (text: string) =>
+    !startsWithNumber || (text.match(/\p{L}+/gu) ?? []).every((word) => usualName.test(word))
+  return header.some((text) => usualName.test(text) && isName(text))
+}
+
 /** `isStated`: the user has pointed at the header, so only strong evidence counts. */
 function hasDataAsHeader({ header, rows }: Table, isStated: boolean): boolean {
   const listColumn = (column: number) =>
     rows.map((cells) => cells[column]?.trim() ?? '').filter((text) => text !== '')
   const cells = header.map((text, column) => ({ text: text.trim(), below: listColumn(column) }))
   if (cells.some(({ text, below }) => isValue(text, below))) return true
-  if (isStated || rows.length < 2 || header.some((text) => usualName.test(text))) return false
+  if (isStated || rows.length < 2 || hasUsualName(header)) return false
   // Among words, a header gives itself away only by looking different from some column.
   return cells.every(({ text, below }) => below.some((other) => shape(other) === shape(text)))
 }
 
 /** Whether a cell is a number, a date, an address or a code, like those below it. */
 function isValue(text: string, below: readonly string[]): boolean {
-  const isYear = (cell: string) => /^(19|20)\d\d$/.test(cell)
   // Years are common names for columns.
   if (isYear(text)) return below.length > 0 && below.every(isYear)
   if (isNumber(text)) return isNumber(below[0] ?? text)

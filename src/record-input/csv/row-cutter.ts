@@ -15,6 +15,7 @@ import { RecordPacker } from '../packed-records.ts'
 import type { CutLines, Cutter } from '../parts.ts'
 import { describeColumns, describeDelimiter, findSeparator } from './guesses.ts'
 import { splitLine, splitRow } from './row-splitter.ts'
+import { countLines } from './skip-lines.ts'
 import { isExact, isSpaced, measureWidth, type Table } from './table.ts'
 
 /** Given the names of the columns, returns what turns a row into JSON. */
@@ -142,7 +143,8 @@ export class RowCutter implements Cutter {
     this.#rest = { parts: [], size: 0, isOpen: false, hasQuote: false, reparsedBytes: 0 }
     const findLineEnd = (from: number) => bytes.indexOf(table.newline, from) + 1
     let at = 0
-    for (; this.#line < table.firstLine && at < bytes.length; this.#line++) at = findLineEnd(at)
+    for (; this.#line < table.firstLine && at < bytes.length; at = findLineEnd(at))
+      this.#line += countLines(bytes.toString('latin1', at, findLineEnd(at)), table.newline)
     const { columns } = this.#given.options
     if (columns !== undefined) this.#columns ??= this.#nameColumns(columns)
     const isLoaded = this.#given.createFormatter === undefined && loadRows(bytes)
@@ -202,7 +204,8 @@ export class RowCutter implements Cutter {
   #takeRow(cells: string[], text: string): void {
     const line = this.#line
     const lines = text.split(this.#table.newline).slice(0, -1)
-    this.#line += lines.length
+    // What is taken for the header may be a title, which `--skip-lines` has to get past.
+    this.#line += this.#columns === null ? countLines(text, this.#table.newline) : lines.length
     for (let i = 1; this.#skipsSpaces && i < cells.length; i++) cells[i] = cells[i]!.trimStart()
     const width = measureWidth(cells)
     const isFull = cells.length >= (this.#columns?.names.length ?? 0) && /[^\n\r]/.test(text)
@@ -279,8 +282,13 @@ export class RowCutter implements Cutter {
   /** A stray quote that another one happens to close joins lines which are rows by themselves. */
   #doubtSwallowed(lines: readonly string[], line: number): void {
     const { length } = this.#columns!.names
-    const isRow = (text: string) => text.split(this.#table.delimiter).length === length
-    if (!lines.every((text) => isRow(text) || text.trim() === '')) return
+    const { delimiter } = this.#table
+    const filled = lines.filter((text) => text.trim() !== '')
+    const others = filled.filter((text) => text.split(delimiter).length !== length)
+    // A row may have a delimiter too many. In a sentence, a space follows each of them.
+    const isWide = (text: string) =>
+      text.split(delimiter).filter((cell, i) => i === 0 || cell[0] !== ' ').length >= length
+    if (others.length * 2 >= filled.length || !others.every(isWide)) return
     this.#given.onDoubt({
       kind: 'swallowed rows',
       problem: `a quoted field joins lines ${line} to ${line + lines.length - 1} into one record, but each of them looks like a whole row`,

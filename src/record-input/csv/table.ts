@@ -1,6 +1,7 @@
 /** Finds the delimiter and the header of CSV or TSV in its first rows. */
 import { rejectWithAdvice } from '../input-error.ts'
 import type { InputOptions, Sample, TableOptions } from '../options.ts'
+import { countLines } from './skip-lines.ts'
 
 export interface Table {
   readonly delimiter: string
@@ -10,6 +11,10 @@ export interface Table {
   readonly firstLine: number
   /** The lines above the header that aren't blank, apart from Excel's `sep=`. */
   readonly titleCount: number
+  /** Where the rows start that have as many cells as the header and lead up to it. */
+  readonly firstFullLine: number
+  /** With `--columns`, another delimiter that fits the rows equally well. */
+  readonly otherDelimiter?: string
   /** The cells of the header, and of the rows in the sample that aren't blank. */
   readonly header: readonly string[]
   readonly rows: readonly (readonly string[])[]
@@ -17,7 +22,7 @@ export interface Table {
   readonly hasQuotedStart: boolean
 }
 
-/** A comma is the most likely to be text, so it loses a tie. */
+/** A comma is the most likely to be text, so it loses a tie if the header has both. */
 export const delimiters = ['\t', ';', '|', ','] as const
 
 const tableBytesMax = 1024 * 1024
@@ -99,11 +104,15 @@ function findTable(text: string, options: TableOptions, rowsMax = sampleRows): T
     if (first === undefined) return null
     const titleCount = Math.max(filled.indexOf(first), 0)
     const body = filled.slice(columns === undefined ? titleCount + 1 : 0)
+    const lastOdd = filled
+      .slice(0, titleCount)
+      .findLastIndex(({ cells }) => cells.length !== first.cells.length)
     const table: Table = {
       delimiter: candidate,
       newline,
       firstLine: (skipLines ?? 0) + first.line,
       titleCount,
+      firstFullLine: (skipLines ?? 0) + (titleCount > 0 ? filled[lastOdd + 1]! : first).line,
       header: columns ?? first.cells,
       rows: body.map(({ cells }) => cells),
       hasQuotedStart: body.some(({ isQuoted }) => isQuoted),
@@ -112,6 +121,11 @@ function findTable(text: string, options: TableOptions, rowsMax = sampleRows): T
     // Without any delimiter, the one column follows the rules of CSV.
     if (best === null || score > best.score || (best.score === 0 && candidate === ','))
       best = { table, score }
+    else if (score === best.score && columns && table.rows.some((cells) => fits(cells, columns))) {
+      // The names in `--columns` are like a header with commas.
+      const pair: Table[] = candidate === ',' ? [table, best.table] : [best.table, table]
+      if (score > 0) best = { table: { ...pair[0]!, otherDelimiter: pair[1]!.delimiter }, score }
+    }
   }
   return best!.table
 }
@@ -167,7 +181,7 @@ function splitRows(text: string, delimiter: string, newline: string, rowsMax: nu
     const isQuoted = text[start] === '"'
     if (rows.length > 0 || isQuoted || cells.length > 1 || cells[0] !== '')
       rows.push({ line, cells, width: measureWidth(cells), isQuoted })
-    line += text.slice(start, cell.lastIndex).split(newline).length - 1
+    line += countLines(text.slice(start, cell.lastIndex), newline)
   }
   return rows
 }

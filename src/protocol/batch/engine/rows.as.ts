@@ -188,11 +188,20 @@ function isTextAhead(start: usize): bool {
   return isVisible(at)
 }
 
-/** Whether the lines have as many delimiters as whole rows would. */
+/** Whether each line with text has at least as many delimiters as a whole row. */
 function mayBeSeveralRows(start: usize, end: usize, delimiter: u8, columnCount: i32): bool {
   let count = 0
-  for (let at = start; at < end; at++) count += load<u8>(at) === delimiter ? 1 : 0
-  return columnCount > 1 && count >= columnCount && count % (columnCount - 1) === 0
+  let hasText = false
+  for (let at = start; at < end; at++) {
+    const byte = load<u8>(at)
+    if (byte === newline) {
+      if (hasText && count < columnCount - 1) return false
+      count = 0
+      hasText = false
+    } else if (byte === delimiter) count++
+    else if (byte > space && byte < 0x80) hasText = true
+  }
+  return columnCount > 1
 }
 
 function writeKey(start: usize): usize {
