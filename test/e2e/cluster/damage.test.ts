@@ -195,6 +195,8 @@ test('a broker with truncated properties starts with an edited copy from another
 test('a controller that refuses its metadata log rejoins once its directory is moved away', async () => {
   await fill(3)
   await run('topics --create --topic single --replica-assignment 1 && jackdaw produce single a')
+  // The other two are only a majority if both have every committed record. This commit needs both.
+  await run('jackdaw stop 1 && configs --alter --topic t --add-config retention.ms=-1')
   await run('jackdaw stop')
   // Without this file, as after an upgrade, the node can't tell whether there are other voters.
   rmSync(inHome('data/1/.jackdaw_quorum'))
