@@ -2,6 +2,7 @@
 import { expandConfigDuration } from '../../../base/duration.ts'
 import { plainWord } from '../../../base/shell-word.ts'
 import { topicConfigs } from '../../../protocol/configs/topic.ts'
+import { bracketList } from '../../tools/configs/changes.ts'
 import { fill, listPlaceholders, matchForm } from './placeholders.ts'
 import { type GivenOption, isReplaced, type Respelled } from './respell-flags.ts'
 
@@ -122,6 +123,7 @@ function attachPartition(words: readonly string[]): readonly string[] {
 
 /** `configs` needs brackets around a value with commas, and in a script it takes no durations. */
 const formatConfig = (pair: string): string =>
-  pair
-    .replace(/^([^=]+)=([^=[]*,[^=]*)$/, '$1=[$2]')
-    .replace(/^([^=]+)=(\w+)$/, (_, name, text) => `${name}=${expandConfigDuration(name, text)}`)
+  bracketList(pair).replace(
+    /^([^=]+)=(\w+)$/,
+    (_, name, text) => `${name}=${expandConfigDuration(name, text)}`,
+  )

@@ -55,3 +55,7 @@ export function parseChanges(text: string): [name: string, value: string][] {
     return [pair[0]!.trim(), pair[1]!.replace(/[[\]]/g, '').trim()]
   })
 }
+
+/** Turns `a=1,2` into `a=[1,2]`, so that `parseChanges` reads it as one value. */
+export const bracketList = (pair: string): string =>
+  pair.replace(/^([^=]+)=([^=[\],]*,[^=[\]]*)$/, '$1=[$2]')

@@ -1,5 +1,5 @@
 import type { Run } from '../../run/admin-tool.ts'
-import { buildChanges, parseChanges } from '../configs/changes.ts'
+import { bracketList, buildChanges, parseChanges } from '../configs/changes.ts'
 import { alterResource, readConfigs } from '../configs/resources.ts'
 import type { TopicsOption } from './declaration.ts'
 
@@ -11,8 +11,7 @@ export function prepareConfigChange({
   presentation,
 }: Run<TopicsOption>): (topics: readonly string[]) => Promise<void> {
   // As with --create, a single value may contain commas without the brackets that `configs` needs.
-  const bracket = (text: string) => text.replace(/^([^=]+)=([^=[\]]*)$/, '$1=[$2]')
-  const pairs = options.all('config').flatMap((text) => parseChanges(bracket(text)))
+  const pairs = options.all('config').flatMap((text) => parseChanges(bracketList(text)))
   const changes = buildChanges(pairs, options.all('delete-config'))
   return async (topics) => {
     if (changes.removed.length > 0) {
