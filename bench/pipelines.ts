@@ -6,23 +6,15 @@
  *   npm run bench -- pipelines      ROUNDS=3 LINES=1000000 JOBS=REGEX as the environment
  */
 import { spawnSync } from 'node:child_process'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { shellWord } from '../src/base/shell-word.ts'
 import { listOffsets } from '../src/client/admin/offsets.ts'
-import { createTopics, deleteTopics } from '../src/client/admin/topics.ts'
-import { parseBootstrap } from '../src/client/bootstrap.ts'
-import { Cluster } from '../src/client/cluster.ts'
 import { orThrow } from '../src/client/result.ts'
-import { startKafka } from '../src/library/kafka.ts'
 import { jackdawCommand } from '../test/support/jackdaw-cluster.ts'
 import { waitForCalm } from './support/machine.ts'
 import { type Measured, measure, median, peakMbOf, secondsOf } from './support/measure.ts'
-import { type Content, contents, schema, tunedKcat, writeContent } from './support/pipe-jobs.ts'
-
-type ContentName = keyof typeof contents
+import { type ContentName, partitions, startPipeFixture } from './support/pipe-fixture.ts'
+import { type Content, contents, tunedKcat } from './support/pipe-jobs.ts'
 
 interface Job {
   readonly content: ContentName
@@ -37,7 +29,6 @@ interface Job {
 const rounds = Number(process.env.ROUNDS ?? 3)
 const lineCount = Number(process.env.LINES ?? 1_000_000)
 const slowSeconds = 5
-const partitions = [0, 1, 2]
 
 const write = 'kcat -b "$BROKER" -t "$TOPIC" -P -X acks=all'
 const read = `kcat -b "$BROKER" -t "$TOPIC" -C -o beginning -e -q ${tunedKcat}`
@@ -113,14 +104,8 @@ const missing = Object.entries(probes)
   .filter(([, probe]) => spawnSync('sh', ['-c', probe]).status !== 0)
   .map(([program]) => program)
 
-const folder = mkdtempSync(join(tmpdir(), 'bench-'))
-const schemaFile = join(folder, 'request.avsc')
-writeFileSync(schemaFile, JSON.stringify(schema))
-const files = new Map<ContentName, string>()
-const filledTopics = new Map<ContentName, string>()
-let topicCount = 0
-const kafka = await startKafka()
-const admin = new Cluster({ bootstrap: parseBootstrap(kafka.bootstrapServers) })
+const fixture = await startPipeFixture()
+const { kafka, admin, schemaFile } = fixture
 try {
   console.log(
     '| Job | Records | Jackdaw | Peer | Its time | Jackdaw ÷ peer |\n|---|--:|---|---|--:|--:|',
@@ -130,9 +115,7 @@ try {
     await compare(job)
   if (missing.length > 0) console.log(`not installed: ${missing.join(', ')}`)
 } finally {
-  admin.close()
-  await kafka.stop()
-  rmSync(folder, { recursive: true, force: true })
+  await fixture.stop()
 }
 
 async function compare(job: Job): Promise<void> {
@@ -169,17 +152,14 @@ function formatOurs(line: string): string {
 
 async function run(job: Job, script: string): Promise<Measured> {
   if (job.ours.startsWith('consume')) return runScript(job, script, await fillTopic(job))
-  const topic = await createTopic()
-  try {
+  return fixture.withTopic(async (topic) => {
     const measured = await runScript(job, script, topic)
     const ends = partitions.map((partition) => ({ topic, partition, spec: 'latest' as const }))
     const offsets = [...(await listOffsets(admin, ends)).values()].map((end) => orThrow(end).offset)
     const count = Number(offsets.reduce((sum, offset) => sum + offset))
     if (count !== countLines(job)) throw new Error(`${script} wrote ${count} records`)
     return measured
-  } finally {
-    for (const result of (await deleteTopics(admin, [topic])).values()) orThrow(result)
-  }
+  })
 }
 
 async function runScript(job: Job, script: string, topic: string): Promise<Measured> {
@@ -188,8 +168,8 @@ async function runScript(job: Job, script: string, topic: string): Promise<Measu
     AVRO_PIPE: fileURLToPath(new URL('support/avro-pipe.py', import.meta.url)),
     BROKER: kafka.bootstrapServers,
     COUNT: String(countLines(job)),
-    FILE: findFile(job.content, job),
-    JSON: script.includes('$JSON') ? findFile('orders as JSON', job) : '',
+    FILE: fixture.findFile(job.content, countLines(job)),
+    JSON: script.includes('$JSON') ? fixture.findFile('orders as JSON', countLines(job)) : '',
     REGISTRY: kafka.schemaRegistryUrl,
     SCHEMA: schemaFile,
     TOPIC: topic,
@@ -198,34 +178,12 @@ async function runScript(job: Job, script: string, topic: string): Promise<Measu
   return measure({ command: 'bash', args: ['-o', 'pipefail', '-c', script], env })
 }
 
-async function createTopic(): Promise<string> {
-  const name = `pipelines-${++topicCount}`
-  for (const result of (
-    await createTopics(admin, [{ name, partitions: partitions.length }])
-  ).values())
-    orThrow(result)
-  return name
-}
-
-async function fillTopic(job: Job): Promise<string> {
-  const known = filledTopics.get(job.content)
-  if (known !== undefined) return known
-  const topic = await createTopic()
+function fillTopic(job: Job): Promise<string> {
   const { options = '' }: Content = contents[job.content]
-  await runScript(job, formatOurs(`produce ${options.replace('SCHEMA', '"$SCHEMA"')}`), topic)
-  filledTopics.set(job.content, topic)
-  return topic
+  const script = formatOurs(`produce ${options.replace('SCHEMA', '"$SCHEMA"')}`)
+  return fixture.findTopic(job.content, (topic) => runScript(job, script, topic))
 }
 
 function countLines({ share = 1 }: Job): number {
   return Math.ceil(lineCount * share)
-}
-
-function findFile(name: ContentName, job: Job): string {
-  if (!files.has(name))
-    files.set(
-      name,
-      writeContent(contents[name], countLines(job), join(folder, `${files.size}.txt`)),
-    )
-  return files.get(name)!
 }

@@ -1,17 +1,10 @@
 /**
  * `produce`, `consume` and Kafka's console tools as parts of a pipe, beside kcat, on three
- * partitions. Then one option at a time, and `find`, `copy` and `redrive`, beside the plain command.
+ * partitions. Then one option at a time, and `find`, `copy` and `redrive`, beside the plain
+ * command.
  *
  *   npm run bench -- pipes      ROUNDS=3 LINES=1000000 JOBS=main|sweep|REGEX as the environment
  */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
-import { createTopics, deleteTopics } from '../src/client/admin/topics.ts'
-import { parseBootstrap } from '../src/client/bootstrap.ts'
-import { Cluster } from '../src/client/cluster.ts'
-import { orThrow } from '../src/client/result.ts'
-import { startKafka } from '../src/library/kafka.ts'
 import { jackdawCommand } from '../test/support/jackdaw-cluster.ts'
 import type { Command } from '../test/support/processes.ts'
 import { type Rival, rivals, theirs } from './support/contestants.ts'
@@ -23,15 +16,14 @@ import {
   secondsOf,
   sideBySide,
 } from './support/measure.ts'
+import { type ContentName, startPipeFixture } from './support/pipe-fixture.ts'
 import {
   type Content,
   contents,
   type Job,
   mainJobs,
-  schema,
   sweptJobs,
   tunedKcat,
-  writeContent,
 } from './support/pipe-jobs.ts'
 import { each, print, row } from './support/table.ts'
 
@@ -39,16 +31,8 @@ const rounds = Number(process.env.ROUNDS ?? 3)
 const lineCount = Number(process.env.LINES ?? 1_000_000)
 const wanted = process.env.JOBS ?? ''
 
-type ContentName = keyof typeof contents
-
-const folder = mkdtempSync(join(tmpdir(), 'bench-'))
-const schemaFile = join(folder, 'request.avsc')
-writeFileSync(schemaFile, JSON.stringify(schema))
-const files = new Map<ContentName, string>()
-const filledTopics = new Map<ContentName, string>()
-let topicCount = 0
-const kafka = await startKafka()
-const admin = new Cluster({ bootstrap: parseBootstrap(kafka.bootstrapServers) })
+const fixture = await startPipeFixture()
+const { kafka, schemaFile } = fixture
 try {
   const isWanted = (job: Job, part: string) =>
     wanted === part || new RegExp(wanted).test(titleOf(job))
@@ -59,9 +43,7 @@ try {
     'the plain command is "produce" or "consume --to end" with lines, run in turn with each job',
   ])
 } finally {
-  admin.close()
-  await kafka.stop()
-  rmSync(folder, { recursive: true, force: true })
+  await fixture.stop()
 }
 
 function titleOf([command, content = 'lines']: Job): string {
@@ -106,21 +88,18 @@ async function sweep(job: Job): Promise<void> {
   )
 }
 
-async function run(job: Job, rival: Rival): Promise<Measured> {
+function run(job: Job, rival: Rival): Promise<Measured> {
   const [line, content = 'lines'] = job
-  const target = await createTopic()
-  try {
+  return fixture.withTopic(async (target) => {
     const topic = isWriting(job) ? target : await fillTopic(content)
     const command = commandOf(job, rival, topic, target)
     if (!isWriting(job))
       return await measure(line.startsWith('find') ? allowNoMatch(command) : command)
-    const file = findFile(content)
+    const file = fixture.findFile(content, countLines(content))
     return await (line.endsWith('< FILE')
       ? measure(redirect(command, file))
       : measure(command, file))
-  } finally {
-    for (const result of (await deleteTopics(admin, [target])).values()) orThrow(result)
-  }
+  })
 }
 
 function commandOf(job: Job, rival: Rival, topic: string, target: string): Command {
@@ -157,32 +136,15 @@ function allowNoMatch({ command, args, ...rest }: Command): Command {
   return { ...rest, command: 'sh', args: ['-c', '"$0" "$@" || [ $? = 1 ]', command, ...args] }
 }
 
-async function createTopic(): Promise<string> {
-  const name = `pipes-${++topicCount}`
-  for (const result of (await createTopics(admin, [{ name, partitions: 3 }])).values())
-    orThrow(result)
-  return name
-}
-
-async function fillTopic(content: ContentName): Promise<string> {
-  const known = filledTopics.get(content)
-  if (known !== undefined) return known
-  const topic = await createTopic()
+function fillTopic(content: ContentName): Promise<string> {
   const { options = '' }: Content = contents[content]
-  await measure(commandOf([`produce ${options}`], 'jackdaw', topic, topic), findFile(content))
-  filledTopics.set(content, topic)
-  return topic
+  const file = fixture.findFile(content, countLines(content))
+  return fixture.findTopic(content, (topic) =>
+    measure(commandOf([`produce ${options}`], 'jackdaw', topic, topic), file),
+  )
 }
 
 function countLines(content: ContentName): number {
   const { share = 1 }: Content = contents[content]
   return Math.ceil(lineCount * share)
-}
-
-function findFile(name: ContentName): string {
-  const known = files.get(name)
-  if (known !== undefined) return known
-  const path = writeContent(contents[name], countLines(name), join(folder, `${files.size}.txt`))
-  files.set(name, path)
-  return path
 }
