@@ -140,9 +140,7 @@ describe.each(servers)('with %s', (name, isThere, startServer) => {
       expect(timeLagMs).toBeLessThanOrEqual(Date.now() - began)
     })
 
-    test('shows the lag of Kafka’s own report, except where docs/concepts/lag.md says otherwise', {
-      timeout: 120_000,
-    }, async () => {
+    test('shows the lag of Kafka’s own report, except where docs/concepts/lag.md says otherwise', async () => {
       const { stdout } = await ask(`--group ${group} --max-lag 100 --output json`)
       const ours = partitionsOf(stdout)
       const report = (await ask(`--group ${group}`)).stdout
@@ -162,9 +160,7 @@ describe.each(servers)('with %s', (name, isThere, startServer) => {
       }
     })
 
-    test('counts offsets on a compacted topic, and takes the age of the next record that still exists', {
-      timeout: 120_000,
-    }, async () => {
+    test('counts offsets on a compacted topic, and takes the age of the next record that still exists', async () => {
       const [admin, producer] = [kafka.admin(), kafka.producer()]
       await Promise.all([admin.connect(), producer.connect()])
       open.push(
@@ -244,7 +240,7 @@ describe.each(servers)('with %s', (name, isThere, startServer) => {
       })
     })
 
-    test('waits until the group reaches --until-lag', { timeout: 60_000 }, async () => {
+    test('waits until the group reaches --until-lag', async () => {
       const waiting = ask(`--group later --until-lag 0 --interval 100ms --timeout 600000`)
       for (const offset of [9, 13]) {
         const set = await session.sh(
@@ -282,7 +278,7 @@ describe.each(servers)('with %s', (name, isThere, startServer) => {
       expect(stdout).toContain(`kafka_consumergroup_total_lag{group="g"} ${total}\n`)
     })
 
-    test('repeats with --watch until Ctrl-C', { timeout: 60_000 }, async () => {
+    test('repeats with --watch until Ctrl-C', async () => {
       const watch = session.start(
         `exec consumer-groups --bootstrap-server ${server!.bootstrap} --describe --group ${group} --watch --interval 50ms --top 2`,
       )

@@ -109,5 +109,4 @@ test.each(seedsOf([1]))(
       expect(tears.length, suffix).toBeGreaterThan(0)
     }
   },
-  120_000,
 )
