@@ -9,15 +9,18 @@ import org.apache.kafka.common.message.CreateAclsRequestData;
 import org.apache.kafka.common.message.CreateAclsResponseData;
 import org.apache.kafka.common.message.DeleteAclsRequestData;
 import org.apache.kafka.common.message.DeleteAclsResponseData;
+import org.apache.kafka.common.message.DeleteAclsResponseData.DeleteAclsFilterResult;
 import org.apache.kafka.common.message.DescribeAclsResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.CreateAclsRequest;
 import org.apache.kafka.common.requests.DeleteAclsRequest;
+import org.apache.kafka.common.requests.DeleteAclsResponse;
 import org.apache.kafka.common.requests.DescribeAclsRequest;
 import org.apache.kafka.common.requests.DescribeAclsResponse;
 import org.apache.kafka.metadata.authorizer.StandardAcl;
 import org.apache.kafka.server.authorizer.AclCreateResult;
 import org.apache.kafka.server.authorizer.AclDeleteResult;
+import org.apache.kafka.server.authorizer.AclDeleteResult.AclBindingDeleteResult;
 
 /** Stands in for Authorizer. */
 record Acls(Node node) {
@@ -60,13 +63,18 @@ record Acls(Node node) {
         DeleteAclsResponseData response =
                 node.findBroker().send(new DeleteAclsRequest.Builder(request));
         return response.filterResults().stream()
-                .map(result -> Errors.forCode(result.errorCode()))
-                .map(
-                        error ->
-                                completedFuture(
-                                        error == Errors.NONE
-                                                ? new AclDeleteResult(List.of())
-                                                : new AclDeleteResult(error.exception())))
+                .map(result -> completedFuture(toDeleteResult(result)))
                 .toList();
+    }
+
+    /** Tests wait until every node has dropped the ACLs that the result lists. */
+    private static AclDeleteResult toDeleteResult(DeleteAclsFilterResult result) {
+        Errors error = Errors.forCode(result.errorCode());
+        if (error != Errors.NONE) return new AclDeleteResult(error.exception());
+        return new AclDeleteResult(
+                result.matchingAcls().stream()
+                        .map(DeleteAclsResponse::aclBinding)
+                        .map(AclBindingDeleteResult::new)
+                        .toList());
     }
 }
