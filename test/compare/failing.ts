@@ -44,6 +44,8 @@ function killedBroker(_name: string, random: SeededRandom): Situation {
   const total = counts.reduce((sum, each) => sum + each, 0)
   const isIdempotent = acks === 'all' && !args.includes('enable.idempotence=false')
   const [before = 0, down = 0, after = 0] = counts
+  // Without acks, a tool loses what it sends before it has noticed that the connection is gone.
+  const atRisk = Array.from({ length: acks === '0' ? down : 0 }, (_, i) => before + i + 1)
   return {
     commands: [
       'topics $B --create --topic t',
@@ -76,7 +78,7 @@ function killedBroker(_name: string, random: SeededRandom): Situation {
           makers.map(async (maker, i) => {
             const ended = await tools[i]!.finished
             const came = (await received(connection, maker, 0)).map(Number)
-            const missing = total - new Set(came).size
+            const missing = total - new Set([...came, ...atRisk]).size
             const breaches: string[] = []
             if (missing > 0 && (acks !== '0' || isWhole))
               breaches.push(`${missing} records are missing`)

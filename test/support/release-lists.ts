@@ -45,7 +45,7 @@ const newConfigs: Record<string, [string, string, string | null][]> = {
   ],
 }
 
-function addConfigs(line: string): string[] {
+export function addConfigs(line: string): string[] {
   const added = newConfigs[/^ {2}([\w.]+)=/.exec(line)?.[1] ?? ''] ?? []
   const lines = added.map(([name, value, synonym]) => {
     const synonyms = synonym === null ? '' : `DEFAULT_CONFIG:${synonym}=${value}`
