@@ -58,3 +58,10 @@ export function expandConfigDuration(name: string, value: string): string {
   const ms = /[.-]ms$/.test(name) && /^\d.*[a-z]$/.test(value) ? readDuration(value) : null
   return ms === null ? value : String(Math.round(ms))
 }
+
+/** The same for each pair of a list, such as `retention.ms=1d,segment.ms=2h`. */
+export const expandConfigDurations = (pairs: string): string =>
+  pairs.replace(
+    /(?<=^|,)([\w.]+)=(\w[\w.]*)(?=,|$)/g,
+    (_, name, text) => `${name}=${expandConfigDuration(name, text)}`,
+  )

@@ -1,5 +1,5 @@
 /** Inspects and rewrites a command line before a tool parses it. */
-import { expandConfigDuration } from '../../base/duration.ts'
+import { expandConfigDuration, expandConfigDurations } from '../../base/duration.ts'
 import type { Declarations } from './declare.ts'
 import { looksLikeOption, splitOption } from './normalize.ts'
 
@@ -66,15 +66,7 @@ export function expandDurations(words: readonly string[], declarations: Declarat
     const { name, value = word } = splitOption(option)
     const type = declarations.find((declared) => declared.name === name)?.argument?.type
     const lead = isJoined ? `--${name}=` : ''
-    if (type === 'String' && configOptions.test(name)) {
-      return (
-        lead +
-        value.replace(
-          /(?<=^|,)([\w.]+)=(\w[\w.]*)(?=,|$)/g,
-          (_, config, text) => `${config}=${expandConfigDuration(config, text)}`,
-        )
-      )
-    }
+    if (type === 'String' && configOptions.test(name)) return lead + expandConfigDurations(value)
     if (type !== 'Integer' && type !== 'Long') return word
     return lead + expandConfigDuration(millisecondOptions.test(name) ? `${name}-ms` : name, value)
   })

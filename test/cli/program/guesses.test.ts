@@ -35,6 +35,10 @@ test.each([
     'configs --alter --topic p --set segment.ms=1',
     'configs --alter --topic p --add-config segment.ms=1',
   ],
+  [
+    'configs --alter --topic p --set retention.ms=1d,segment.ms=2h',
+    'configs --alter --topic p --add-config retention.ms=86400000,segment.ms=7200000',
+  ],
   ['consume t -e --head 2', 'consume t -e --max-messages 2'],
   ['consume t --header a=null', `consume t --where 'header.a='\\''null'\\'''`],
   [

@@ -1,5 +1,5 @@
 /** Puts the user's arguments into a command of `phrases.ts`. */
-import { expandConfigDuration } from '../../../base/duration.ts'
+import { expandConfigDurations } from '../../../base/duration.ts'
 import { plainWord } from '../../../base/shell-word.ts'
 import { topicConfigs } from '../../../protocol/configs/topic.ts'
 import { bracketList } from '../../tools/configs/changes.ts'
@@ -122,8 +122,4 @@ function attachPartition(words: readonly string[]): readonly string[] {
 }
 
 /** `configs` needs brackets around a value with commas, and in a script it takes no durations. */
-const formatConfig = (pair: string): string =>
-  bracketList(pair).replace(
-    /^([^=]+)=(\w+)$/,
-    (_, name, text) => `${name}=${expandConfigDuration(name, text)}`,
-  )
+const formatConfig = (pairs: string): string => expandConfigDurations(bracketList(pairs))
