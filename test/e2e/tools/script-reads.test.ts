@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import fc from 'fast-check'
-import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { parseBootstrap } from '../../../src/client/bootstrap.ts'
 import { Cluster } from '../../../src/client/cluster.ts'
 import { Producer } from '../../../src/client/producer.ts'
@@ -253,4 +253,24 @@ test('a read that an open transaction holds back says so, and only suggests what
   cluster.close()
   expect(timed.stderr).toMatch(/open transaction.*read_uncommitted/)
   expect(latest.stderr).toMatch(/open transaction.*aren't included\n/)
+})
+
+test('--timeout-ms only says that no records arrived if none did', async () => {
+  const read = (options: string) =>
+    session.sh(`jackdaw consume events ${options} --timeout-ms 5000`)
+  const [some, none] = await Promise.all([read('--from-beginning'), read('')])
+  expect(some.stderr).toContain('No more records arrived')
+  expect(none.stderr).toContain('No records arrived')
+})
+
+test('a deadline before the read begins names a partition without a leader', async () => {
+  const own = newSession()
+  onTestFinished(() => own.end())
+  await own.sh('jackdaw start --brokers 3 --no-registry')
+  await own.sh('topics --create --topic t --replica-assignment 1,3 && jackdaw stop 3')
+  await own.until('topics --describe --topic t', (stdout) => stdout.includes('Leader: none'))
+  expect(await own.sh('jackdaw consume t --to end --timeout 3s')).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining('partition 1 of t has no leader'),
+  })
 })

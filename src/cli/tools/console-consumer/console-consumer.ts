@@ -52,7 +52,9 @@ async function consume(
   const beganAt = clock.monotonic()
   const preparing = prepare(plan, { ...printing, ...opened, guard }, invocation)
   if (deadlineMs !== undefined && !(await within(clock, deadlineMs, preparing)).ended) {
-    throw new ToolError(`timed out after ${durationText(deadlineMs)}, before the read could begin`)
+    const text = `timed out after ${durationText(deadlineMs)}, before the read could begin`
+    const cause = opened.consumer.cluster.outages.findAnyLeaderless()
+    throw new ToolError(cause === null ? text : `${text}: ${cause.message}`)
   }
   const read = await preparing
   const cancelDeadline =

@@ -46,7 +46,7 @@ export class ShareConsumption {
         return { kind: 'failed', error }
       }
       if (runs.length === 0 && timeoutMs >= 0)
-        this.#ending ??= { kind: 'failed', error: timedOut() }
+        this.#ending ??= { kind: 'failed', error: timedOut(this.count) }
       try {
         for (const run of runs) await this.#print(run)
       } catch (error) {
