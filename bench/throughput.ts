@@ -10,7 +10,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createTopics, deleteTopics } from '../src/client/admin/topics.ts'
 import { orThrow } from '../src/client/result.ts'
-import { runChecked } from '../test/support/processes.ts'
+import { run, runChecked } from '../test/support/processes.ts'
+import { retryUntil } from '../test/support/retry-until.ts'
 import { type BenchBroker, startBrokers } from './support/brokers-side-by-side.ts'
 import { java, kcat, kinds, ours } from './support/contestants.ts'
 import { javaProducerSpeed } from './support/java-producer.ts'
@@ -160,8 +161,11 @@ async function createTopic({ plain }: BenchBroker, name: string): Promise<void> 
   await withAdmin({ bootstrap: plain }, async (admin) => {
     orThrow((await createTopics(admin, [{ name, partitions: 1 }])).get(name)!)
   })
-  // A client that finds no leader would back off. This waits for one.
-  await runChecked(ours('get-offsets', plain, ['--topic', name]))
+  // A client that finds no leader would back off, and Apache's broker learns of a topic late.
+  await retryUntil(
+    () => run(ours('get-offsets', plain, ['--topic', name])),
+    ({ code }) => code === 0,
+  )
 }
 
 async function deleteTopic({ plain }: BenchBroker, name: string): Promise<void> {
