@@ -91,7 +91,16 @@ async function sweep(job: Job): Promise<void> {
 function run(job: Job, rival: Rival): Promise<Measured> {
   const [line, content = 'lines'] = job
   return fixture.withTopic(async (target) => {
-    const topic = isWriting(job) ? target : await fillTopic(content)
+    // `redrive` remembers what it has sent, so each round needs new dead letters.
+    if (line.startsWith('redrive')) {
+      return fixture.withTopic(async (source) => {
+        await fill(source, content)
+        return measure(commandOf(job, rival, source, target))
+      })
+    }
+    const topic = isWriting(job)
+      ? target
+      : await fixture.findTopic(content, (empty) => fill(empty, content))
     const command = commandOf(job, rival, topic, target)
     if (!isWriting(job))
       return await measure(line.startsWith('find') ? allowNoMatch(command) : command)
@@ -136,12 +145,10 @@ function allowNoMatch({ command, args, ...rest }: Command): Command {
   return { ...rest, command: 'sh', args: ['-c', '"$0" "$@" || [ $? = 1 ]', command, ...args] }
 }
 
-function fillTopic(content: ContentName): Promise<string> {
+function fill(topic: string, content: ContentName): Promise<Measured> {
   const { options = '' }: Content = contents[content]
   const file = fixture.findFile(content, countLines(content))
-  return fixture.findTopic(content, (topic) =>
-    measure(commandOf([`produce ${options}`], 'jackdaw', topic, topic), file),
-  )
+  return measure(commandOf([`produce ${options}`], 'jackdaw', topic, topic), file)
 }
 
 function countLines(content: ContentName): number {
