@@ -125,15 +125,6 @@ export class Outages {
     return this.#settings.userTimeoutMs > silenceMs ? null : explainLeaderless(this.#cache, at)
   }
 
-  /** For a caller whose time has run out: the first partition that is known to have no leader. */
-  findAnyLeaderless(): Unavailable | null {
-    for (const { name: topic, partitions } of this.#cache.topics.values()) {
-      const found = partitions.find(({ leaderId }) => leaderId < 0)
-      if (found) return explainLeaderless(this.#cache, { topic, partition: found.partition })
-    }
-    return null
-  }
-
   /** Null while a new topic or partition may still be on its way to the brokers. */
   findMissing(at: TopicPartition, since: number): MissingPartition | null {
     if (this.#now() - since < this.#settings.missingTimeoutMs) return null

@@ -86,3 +86,9 @@ export function explainLeaderless(
         : `${lead}, because its replicas on brokers ${down.join(', ')} are offline`
   return new Unavailable('leaderless', down.length === 0 ? found.replicas : down, text, options)
 }
+
+/** Explains each partition in the cache that has no leader. */
+export const listLeaderless = (cache: MetadataCache): Unavailable[] =>
+  [...cache.topics.values()].flatMap(({ name: topic, partitions }) =>
+    partitions.flatMap(({ partition }) => explainLeaderless(cache, { topic, partition }) ?? []),
+  )

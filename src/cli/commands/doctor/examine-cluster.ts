@@ -3,7 +3,7 @@ import { plural } from '../../../base/format.ts'
 import { describeCluster } from '../../../client/admin/cluster.ts'
 import { listTopics } from '../../../client/admin/topics.ts'
 import type { Cluster } from '../../../client/cluster.ts'
-import { explainLeaderless } from '../../../client/unavailable.ts'
+import { listLeaderless } from '../../../client/unavailable.ts'
 import { describeError } from '../../../protocol/describe-error.ts'
 import { KafkaError } from '../../../protocol/errors.ts'
 import { addressText } from '../../../wire/address.ts'
@@ -93,9 +93,7 @@ async function describeBrokers(
 }
 
 function findLeaderless({ cache }: Cluster): Finding[] {
-  const outages = [...cache.topics.values()].flatMap(({ name: topic, partitions }) =>
-    partitions.flatMap(({ partition }) => explainLeaderless(cache, { topic, partition }) ?? []),
-  )
+  const outages = listLeaderless(cache)
   if (outages.length === 0) return []
   const others = outages.length > 1 ? ` (and ${outages.length - 1} more)` : ''
   return [{ verdict: 'bad', text: `${outages[0]!.message}${others}` }]

@@ -1,4 +1,5 @@
 import { durationText } from '../../../base/duration.ts'
+import { listLeaderless } from '../../../client/unavailable.ts'
 import { within } from '../../../client/within.ts'
 import { isException } from '../../../compat/exceptions.ts'
 import { ToolError } from '../../../compat/tool-error.ts'
@@ -53,8 +54,8 @@ async function consume(
   const preparing = prepare(plan, { ...printing, ...opened, guard }, invocation)
   if (deadlineMs !== undefined && !(await within(clock, deadlineMs, preparing)).ended) {
     const text = `timed out after ${durationText(deadlineMs)}, before the read could begin`
-    const cause = opened.consumer.cluster.outages.findAnyLeaderless()
-    throw new ToolError(cause === null ? text : `${text}: ${cause.message}`)
+    const [cause] = listLeaderless(opened.consumer.cluster.cache)
+    throw new ToolError(cause === undefined ? text : `${text}: ${cause.message}`)
   }
   const read = await preparing
   const cancelDeadline =
