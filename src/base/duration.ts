@@ -59,7 +59,7 @@ export function expandConfigDuration(name: string, value: string): string {
   return ms === null ? value : String(Math.round(ms))
 }
 
-/** The same for each pair of a list, such as `retention.ms=1d,segment.ms=2h`. */
+/** Converts every duration in a list of configs, such as `retention.ms=1d,segment.ms=2h`. */
 export const expandConfigDurations = (pairs: string): string =>
   pairs.replace(
     /(?<=^|,)([\w.]+)=(\w[\w.]*)(?=,|$)/g,
