@@ -23,6 +23,7 @@ import type { Row } from '../src/cli/program/layout.ts'
 import { listActions } from '../src/cli/program/short-forms.ts'
 import { describeTool, formatScriptName } from '../src/cli/program/tool-help.ts'
 import { toolGroups } from '../src/cli/program/tool-summaries.ts'
+import { ownCommandRules } from '../src/cli/run/own-command-rules.ts'
 import { type TerminalCondition, terminalRules } from '../src/cli/run/terminal-rules.ts'
 import { commonOptions, guidesDirectory, isCommonOption, listFlags } from './common-options.ts'
 import { generated, table } from './markdown.ts'
@@ -114,6 +115,10 @@ caller, exit code 0 means that the whole job was done.`,
       ['Terminal', 'Effect'],
       Object.values(terminalRules).map(([when, effect]) => [terminalStreams[when], effect]),
     ),
+    "Jackdaw's own commands and short forms act differently from the Kafka tools that they run in these ways, also in a script.",
+    Object.values(ownCommandRules)
+      .map((effect) => `- ${effect}.`)
+      .join('\n'),
     '## Older names',
     'These names keep working.',
     table(

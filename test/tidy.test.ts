@@ -271,6 +271,12 @@ test('only cli/run and cli/output ask about the terminal', () => {
   expect(findInCli(asks, /^(run|output)\//)).toEqual([])
 })
 
+test('only audience.ts decides who is reading', () => {
+  const decides =
+    /\bhasKafkaSyntax\b|\bverb [!=]== undefined|\.(isKafkaScript|isForPerson|isOwnCommand)\b/
+  expect(findInCli(decides, /^run\/(audience|machine)\.ts/)).toEqual([])
+})
+
 test('only the runner parses the command line of a tool', () => {
   const parses = /options\/(parse|version)\.ts|\bparseCommand\b|\bcreateInvocation\b/
   expect(findInCli(parses, /^(run|options|program)\//)).toEqual([])

@@ -5,7 +5,7 @@
 
 import { findRoute } from './program/route.ts'
 import { formatShortForms } from './program/short-forms.ts'
-import { isForPerson } from './run/machine.ts'
+import { isForPerson } from './run/audience.ts'
 import { runTool, systemMachine } from './run/run-tool.ts'
 
 void main()

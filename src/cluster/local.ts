@@ -26,7 +26,7 @@ export interface LocalOptions {
   /** Called after an existing cluster was started. */
   readonly onRestarted?: (brokers: readonly BrokerProcess[], home: Home) => Promise<void>
   /** Whether to say why a new cluster has another port than the usual one. */
-  readonly isForPerson?: boolean
+  readonly explainsPorts?: boolean
   /** What the user can do if no broker runs and none may be started. */
   readonly advice?: string
 }
@@ -49,7 +49,7 @@ export async function findOrStartLocal(options: LocalOptions): Promise<Address[]
 }
 
 async function findOrStart(home: Home, options: LocalOptions): Promise<Address[]> {
-  const { host, autoStart, onStarting, advice = usualAdvice, isForPerson = false } = options
+  const { host, autoStart, onStarting, advice = usualAdvice, explainsPorts = false } = options
   const count = chooseBrokerCount(options.brokers)
   let answering = (await settledStatusOf(host, home)).flatMap(({ state, brokerProcess }) =>
     state === 'running' ? brokerProcess! : [],
@@ -77,7 +77,7 @@ async function findOrStart(home: Home, options: LocalOptions): Promise<Address[]
       const schemas = registryUrl === null ? '' : ` and a schema registry on ${registryUrl}`
       const what = addresses.length === 1 ? 'a local broker' : `${addresses.length} local brokers`
       onStarting(`starting ${what} on ${addresses.join(', ')}${schemas} in ${home.root}`)
-      const note = isForPerson && known.length === 0 ? portNote(host, home) : null
+      const note = explainsPorts && known.length === 0 ? portNote(host, home) : null
       if (note !== null) onStarting(note)
     },
     onChanged: onStarting,

@@ -6,6 +6,7 @@ import type { ToolError } from '../../compat/tool-error.ts'
 import { RegistryError, type SchemaRegistry } from '../../registry/client/schema-registry.ts'
 import type { Schema, SchemaCodec, SchemaType } from '../../schemas/format.ts'
 import { logEvent } from '../output/log.ts'
+import { isKafkaScript } from '../run/audience.ts'
 import type { Machine } from '../run/machine.ts'
 import { findRegistryOfRecords } from './find-registry.ts'
 import type { TargetOptions } from './target.ts'
@@ -52,7 +53,7 @@ export function registryFailure(error: unknown, machine: Machine, text?: string)
   if (!(error instanceof RegistryError)) throw error
   const { message: sentence, errorCode, url } = error
   const cause = causeOf(error)
-  if (url !== null && machine.isKafkaScript) {
+  if (url !== null && isKafkaScript(machine)) {
     const event = `Request to URL ${url} failed with error: ${javaText(cause)}. Failing over to next URL if available...`
     const logger = 'io.confluent.kafka.schemaregistry.client.rest.RestService'
     machine.stderr.write(logEvent(machine.clock, 'WARN', event, { logger }))

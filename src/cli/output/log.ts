@@ -3,7 +3,8 @@ import { exceptionText } from '../../compat/exceptions.ts'
 import type { Clock } from '../../host/clock.ts'
 import { describeError } from '../../protocol/describe-error.ts'
 import { KafkaError } from '../../protocol/errors.ts'
-import type { Machine } from '../run/machine.ts'
+import { type Audience, isKafkaScript } from '../run/audience.ts'
+import { commandName, type Machine } from '../run/machine.ts'
 
 /** A log event in the format of Kafka's tools, `[%d] %p %m (%c)%n`. */
 export function logEvent(
@@ -16,18 +17,19 @@ export function logEvent(
   return error === undefined ? head : head + exceptionText(error)
 }
 
-export type Logging = Pick<Machine, 'stderr' | 'clock' | 'verb' | 'isKafkaScript'>
+export type Logging = Audience & Pick<Machine, 'clock'>
 
 /** Prints a log event in a script for Kafka, and a sentence anywhere else. */
 export function report(
-  { stderr, clock, verb, isKafkaScript }: Logging,
+  machine: Logging,
   level: 'WARN' | 'ERROR',
   message: string,
   about: { logger: string; error?: unknown },
 ): void {
-  if (isKafkaScript) return stderr.write(logEvent(clock, level, message, about))
+  const { stderr, clock } = machine
+  if (isKafkaScript(machine)) return stderr.write(logEvent(clock, level, message, about))
   const reason = about.error === undefined ? '' : `: ${describeError(about.error)}`
-  stderr.write(`jackdaw${verb === undefined ? '' : ` ${verb}`}: ${message}${reason}\n`)
+  stderr.write(`${commandName('jackdaw', machine)}: ${message}${reason}\n`)
 }
 
 const warnings = new WeakMap<object, Set<string>>()

@@ -1,6 +1,7 @@
 import { partitionKey, type TopicPartition } from '../../client/topic-partition.ts'
 import { errorTexts } from '../../protocol/error-texts.ts'
 import type { KafkaError } from '../../protocol/errors.ts'
+import { isKafkaScript } from '../run/audience.ts'
 import type { Machine } from '../run/machine.ts'
 import { adminEvent } from './log.ts'
 
@@ -11,13 +12,13 @@ import { adminEvent } from './log.ts'
 export function logOffsetFault(
   { topic, partition }: TopicPartition,
   error: KafkaError,
-  { machine: { stderr, clock, isKafkaScript }, clientId }: { machine: Machine; clientId?: string },
+  { machine, clientId }: { machine: Machine; clientId?: string },
 ): void {
-  if (!isKafkaScript) return
+  if (!isKafkaScript(machine)) return
   // If the broker's version is too old, Kafka's client sends no request and logs no error.
   const wasAnswered =
     error.error !== 'UNSUPPORTED_VERSION' || error.message === errorTexts.UNSUPPORTED_VERSION
   if (error.fate !== 'final' || !wasAnswered) return
   const text = `ListOffsets request for topic partition ${partitionKey(topic, partition)} failed due to an unexpected error ${error.error}`
-  stderr.write(adminEvent(clock, text, { of: 'ListOffsetsHandler', clientId }))
+  machine.stderr.write(adminEvent(machine.clock, text, { of: 'ListOffsetsHandler', clientId }))
 }

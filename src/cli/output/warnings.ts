@@ -6,7 +6,8 @@ import { KafkaError } from '../../protocol/errors.ts'
 import { addressText } from '../../wire/address.ts'
 import { HungUp } from '../../wire/hung-up.ts'
 import { reasonOf } from '../../wire/reasons.ts'
-import { type Call, isKafkaScript } from '../run/invocation.ts'
+import { isKafkaScript } from '../run/audience.ts'
+import type { Call } from '../run/invocation.ts'
 import { commandName } from '../run/machine.ts'
 import { applies } from '../run/terminal-rules.ts'
 import { adminEvent, logEvent } from './log.ts'
@@ -27,15 +28,13 @@ const terminalTimeoutsMs = {
   missing: 1000,
 }
 
-const isKafkas = (tool: string, call: Call): boolean => tool !== 'jackdaw' && isKafkaScript(call)
-
 /**
  * How a client reports connection problems and when it gives up. A script for Kafka gets Kafka's
  * log events, and everyone else a sentence.
  */
 export function contactSettings(tool: string, call: Call): Contact {
   const { options, machine } = call
-  const isForKafka = isKafkas(tool, call)
+  const isForKafka = isKafkaScript(machine)
   const { stderr, clock } = machine
   // The group tools have an option for the timeout of each call.
   const hasTimeout = tool.endsWith('-groups') && options.has('timeout')
@@ -84,7 +83,7 @@ export function adminContact(tool: string, call: Call, clientId: string): Contac
     ...contact,
     warn(message, cause, address) {
       const isRefused = /\.S\w+AuthenticationException$/.test(exceptionOf(cause))
-      if (!isKafkas(tool, call) || !isRefused || address === undefined) {
+      if (!isKafkaScript(machine) || !isRefused || address === undefined) {
         return contact.warn(message, cause, address)
       }
       const node = `node -1 (${javaAddress(address)})`

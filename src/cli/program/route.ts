@@ -1,7 +1,8 @@
 /** Decides what a command line of `jackdaw` runs, without running it. */
 import { commandNames } from '../../compat/command-names.ts'
 import type { ToolDeclaration } from '../options/declare.ts'
-import { isForPerson, type Machine } from '../run/machine.ts'
+import { isForPerson } from '../run/audience.ts'
+import type { Machine } from '../run/machine.ts'
 import type { Preparation } from '../run/run-tool.ts'
 import type { Tool } from '../run/tool.ts'
 import { findTool } from '../tools.ts'

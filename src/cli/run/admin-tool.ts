@@ -8,6 +8,7 @@ import type { ToolDeclaration } from '../options/declare.ts'
 import type { Options } from '../options/options.ts'
 import { chosenForm, type Form } from '../output/form.ts'
 import { Gaps, reportMissing } from '../output/gaps.ts'
+import { isKafkaScript } from './audience.ts'
 import { type Declared, defineTool, joptSimple } from './define-tool.ts'
 import type { Call, Invocation, LazyInvocation } from './invocation.ts'
 import type { Machine } from './machine.ts'
@@ -75,7 +76,7 @@ export function adminTool<Declaration extends ToolDeclaration, Wanted = void>(
     const server = { ...target.server, brokers: countBrokers?.(options, wanted) }
     const form = chosenForm(options, machine)
     const at = { tool: declaration.name, server, machine, file: configFile(options, machine) }
-    const gaps = new Gaps(presentation.isKafkaScript)
+    const gaps = new Gaps(isKafkaScript(machine))
     const code = await withCluster(options, at, (cluster, quiet) =>
       act({ ...invocation, cluster, machine: quiet, form, wanted, gaps }),
     )

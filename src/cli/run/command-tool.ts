@@ -7,6 +7,7 @@ import type { Options } from '../options/options.ts'
 import { chosenForm, type Form } from '../output/form.ts'
 import { Gaps, reportMissing } from '../output/gaps.ts'
 import { type ArgparseStyle, argparse4j } from './argparse4j.ts'
+import { isKafkaScript } from './audience.ts'
 import { type Declared, defineTool } from './define-tool.ts'
 import type { LazyInvocation } from './invocation.ts'
 import type { Machine } from './machine.ts'
@@ -58,7 +59,7 @@ export function commandTool<Declaration extends ToolDeclaration>(
     const withCluster = async <T>(work: (cluster: Cluster, machine: Machine) => Promise<T>) =>
       withAdmin(opened ?? (await open()), machine, work)
     const form = chosenForm(options, machine)
-    const gaps = new Gaps(presentation.isKafkaScript)
+    const gaps = new Gaps(isKafkaScript(machine))
     const code = await commands[command!]!({ ...invocation, form, gaps, withCluster })
     const gapCode = reportMissing(machine, presentation.name, gaps.missing)
     return (typeof code === 'number' && code) || gapCode

@@ -2,6 +2,7 @@
 import { ToolError, tryHelp } from '../../compat/tool-error.ts'
 import { isUsedBy, type OptionDeclaration, type ToolDeclaration } from '../options/declare.ts'
 import { respell } from '../options/words.ts'
+import { isKafkaScript } from './audience.ts'
 import type { LazyInvocation } from './invocation.ts'
 
 /**
@@ -22,13 +23,13 @@ export function reportIneffective(
   const unsafe = given.find(
     ({ name, unsafeWith = [] }) =>
       chosen.some((chosenName) => unsafeWith.includes(chosenName)) &&
-      (name === 'dry-run' || !presentation.isKafkaScript),
+      (name === 'dry-run' || !isKafkaScript(machine)),
   )
   if (unsafe !== undefined) {
     const problem = `${action} doesn't support ${spell(unsafe.name)}, so nothing was changed`
     throw new ToolError(problem, { hint: tryHelp })
   }
-  if (presentation.isKafkaScript) return
+  if (isKafkaScript(machine)) return
   for (const option of given) {
     const other = given.find((rival) => option.overriddenBy?.includes(rival.name) && isUsed(rival))
     if (!isUsed(option)) presentation.warn(`${spell(option.name)} has no effect on ${action}`)

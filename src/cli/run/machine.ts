@@ -15,8 +15,8 @@ export interface Machine {
   readonly readAnswer?: () => Promise<string>
   /** The verb of `jackdaw` that runs the tool, such as `produce`. */
   readonly verb?: string
-  /** The runner's result of `isKafkaScript`. Only such a script gets Kafka's log events. */
-  readonly isKafkaScript?: boolean
+  /** Whether Kafka's tool would accept the parsed command line. Only `audience.ts` reads it. */
+  readonly hasKafkaSyntax?: boolean
   readonly commands: CommandNames
   /** The aliases that the user typed, so that errors can use the same names. */
   readonly spellings?: Spellings
@@ -26,17 +26,6 @@ export interface Machine {
    */
   onSignal(take: (signal: Signal) => void, beforeExit?: () => void): void
 }
-
-/** Whether a person reads the output. */
-export const hasTerminal = ({ stdout, stderr }: Pick<Machine, 'stdout' | 'stderr'>): boolean =>
-  stdout.isTerminal || stderr.isTerminal
-
-/**
- * Whether messages are sentences for a person. A script gets the messages of Apache Kafka's tools
- * instead. A verb of `jackdaw` always prints sentences.
- */
-export const isForPerson = (machine: Pick<Machine, 'verb' | 'stdout' | 'stderr'>): boolean =>
-  machine.verb !== undefined || hasTerminal(machine)
 
 /** The name of a tool in its messages. */
 export function commandName(tool: string, { verb }: Pick<Machine, 'verb'>): string {

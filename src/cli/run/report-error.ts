@@ -4,7 +4,8 @@ import { describeError } from '../../protocol/describe-error.ts'
 import type { ToolDeclaration } from '../options/declare.ts'
 import { askedHelp, helpText } from '../options/help.ts'
 import { respell } from '../options/words.ts'
-import { commandName, isForPerson, type Machine } from './machine.ts'
+import { isForPerson, isOwnCommand } from './audience.ts'
+import { commandName, type Machine } from './machine.ts'
 import type { Tool } from './tool.ts'
 
 /**
@@ -74,7 +75,7 @@ function printForPerson(error: unknown, { declaration }: Tool, machine: Machine)
   const { hint, output, code } = error
   if (hint !== null) stderr.write(`${typeof hint === 'string' ? hint : hint(commands)}\n`)
   // A script that runs Kafka's tool may parse this, even while stderr is a terminal.
-  if (!stdout.isTerminal && machine.verb === undefined) stdout.write(output?.stdout ?? '')
+  if (!stdout.isTerminal && !isOwnCommand(machine)) stdout.write(output?.stdout ?? '')
   return code
 }
 

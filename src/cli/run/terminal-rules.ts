@@ -3,7 +3,9 @@
  * terminal may ask a question, refuse a likely mistake, accept more forms or give up sooner.
  * `npm run docs` copies this table to the CLI reference.
  */
-import { hasTerminal, isForPerson, type Machine } from './machine.ts'
+
+import { hasTerminal, isForPerson } from './audience.ts'
+import type { Machine } from './machine.ts'
 
 export type Streams = Pick<Machine, 'stdin' | 'stdout' | 'stderr' | 'verb'>
 

@@ -96,7 +96,7 @@ test('every ignored configuration belongs to a client', () => {
 
 describe('warnings', () => {
   const said = async (properties: Record<string, string>, terminal: boolean) => {
-    const machine = { ...scriptedMachine({ terminal }), isKafkaScript: !terminal }
+    const machine = { ...scriptedMachine({ terminal }), hasKafkaSyntax: true }
     const configs = new ClientConfigs(producerConfigs, new Map(Object.entries(properties)))
     await warnOfIgnoredConfigs(configs, 'producer.ProducerConfig', machine)
     return machine.err()

@@ -1,14 +1,15 @@
 import { expect, test } from 'vitest'
 import { resetTime } from '../../../src/cli/groups/reset/time.ts'
 import { parse } from '../../../src/cli/options/parse.ts'
+import { withSyntax } from '../../../src/cli/run/audience.ts'
 import { consumerGroupsDeclaration } from '../../../src/cli/tools/consumer-groups/declaration.ts'
 import { scriptedMachine } from '../machine.ts'
 
 const now = Date.UTC(2026, 0, 1)
 
 function timeOf(line: string, terminal: boolean): number {
-  const machine = scriptedMachine({ terminal })
   const options = parse(line.split(' '), consumerGroupsDeclaration.options)
+  const machine = withSyntax(scriptedMachine({ terminal }), options)
   return resetTime(options, { ...machine, clock: { ...machine.clock, now: () => now } })
 }
 

@@ -32,7 +32,7 @@ test.each([
 )
 
 test('a script gets Kafka’s warning', () => {
-  const machine = scriptedMachine()
+  const machine = { ...scriptedMachine(), hasKafkaSyntax: true }
   contactSettings('topics', { options: new Options(new Map(), []), machine }).warn(message, lost, {
     host: 'b',
     port: 9092,

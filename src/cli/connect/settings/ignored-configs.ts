@@ -6,7 +6,8 @@
 import { noSuchSetting } from '../../../compat/setting-faults.ts'
 import type { Configs } from '../../../protocol/configs.ts'
 import { report } from '../../output/log.ts'
-import { isForPerson, type Machine } from '../../run/machine.ts'
+import { isForPerson } from '../../run/audience.ts'
+import type { Machine } from '../../run/machine.ts'
 import type { ClientConfigs } from './client-configs.ts'
 
 export const ignoredConfigs: { readonly [name: string]: string | null } = {

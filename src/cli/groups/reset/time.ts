@@ -2,7 +2,7 @@
 import { runtimeError } from '../../../compat/exceptions.ts'
 import { parseDateTime, parseDuration } from '../../../compat/java/time.ts'
 import type { Options } from '../../options/options.ts'
-import { isKafkaScript } from '../../run/invocation.ts'
+import { isKafkaScript } from '../../run/audience.ts'
 import type { Machine } from '../../run/machine.ts'
 import { applies } from '../../run/terminal-rules.ts'
 import { durationMs } from '../../time/duration.ts'
@@ -21,8 +21,7 @@ export function resetTime(options: Options, machine: Machine): number {
     try {
       return option === 'to-datetime' ? parseDateTime(text) : now - parseDuration(text)
     } catch (cause) {
-      if (isKafkaScript({ options, machine }))
-        throw option === 'to-datetime' ? runtimeError(cause) : cause
+      if (isKafkaScript(machine)) throw option === 'to-datetime' ? runtimeError(cause) : cause
     }
   }
   const time =

@@ -17,8 +17,9 @@ import { principalsOf } from '../../options/principals.ts'
 import { confirm } from '../../output/confirm.ts'
 import { show } from '../../output/show.ts'
 import { adminTool, type Run } from '../../run/admin-tool.ts'
-import { type Call, isKafkaScript } from '../../run/invocation.ts'
-import { isForPerson, type Machine } from '../../run/machine.ts'
+import { isForPerson, isKafkaScript } from '../../run/audience.ts'
+import type { Call } from '../../run/invocation.ts'
+import type { Machine } from '../../run/machine.ts'
 import { withHelp } from '../../run/reports.ts'
 import { applies } from '../../run/terminal-rules.ts'
 import type { Tool } from '../../run/tool.ts'
@@ -43,7 +44,7 @@ const admin = adminTool(aclsDeclaration, {
     }
     const action = onlyAction(options)
     validateOptions(options)
-    if (action === 'remove' && !isKafkaScript({ options, machine })) refuseWiderRemoval(options)
+    if (action === 'remove' && !isKafkaScript(machine)) refuseWiderRemoval(options)
     if (options.has('command-config') && options.text('command-config') === undefined) {
       if (!isForPerson(machine)) machine.stdout.write(noFileNote)
     }
@@ -106,8 +107,7 @@ async function add({ options, cluster, machine, form }: Run<AclsOption>): Promis
   if (hasWildcard && isForPerson(machine)) machine.stderr.write(wildcardWarning)
   for (const host of new Set(wanted.flatMap(({ entries }) => entries.map(({ host }) => host)))) {
     const warning = findHostWarning(host)
-    if (warning !== null && !isKafkaScript({ options, machine }))
-      machine.stderr.write(`acls: ${warning}\n`)
+    if (warning !== null && !isKafkaScript(machine)) machine.stderr.write(`acls: ${warning}\n`)
   }
   const print = (text: string) => form === 'plain' && machine.stdout.write(text)
   const added: Acl[] = []
@@ -124,7 +124,7 @@ async function add({ options, cluster, machine, form }: Run<AclsOption>): Promis
     print(`Adding ACLs for resource \`${resourceText(resource)}\`: ${entryLines(missing)}\n`)
     await createAcls(cluster, missing).catch((error) => {
       // A script gets no hints, but this one needn't look as if it ran Kafka's tool.
-      const isLocalScript = !isForPerson(machine) && !isKafkaScript({ options, machine })
+      const isLocalScript = !isForPerson(machine) && !isKafkaScript(machine)
       if (isLocalScript && describeError(error) === rangesUnsupported)
         machine.stderr.write(`${describeUpgrade({ options, machine })}\n`)
       throw error

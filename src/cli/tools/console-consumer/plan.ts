@@ -9,7 +9,9 @@ import { findReadOnlyProfile } from '../../connect/server.ts'
 import { type FormatterChoice, formatterChoice } from '../../formatters/choice.ts'
 import { requireExactlyOne, requireOptions } from '../../options/checks.ts'
 import type { Options } from '../../options/options.ts'
+import { isForPerson } from '../../run/audience.ts'
 import type { Invocation } from '../../run/invocation.ts'
+import { follows } from '../../run/own-command-rules.ts'
 import { applies } from '../../run/terminal-rules.ts'
 import type { ConsoleConsumerOption } from './declaration.ts'
 import { parseFilters } from './select/conditions.ts'
@@ -22,7 +24,6 @@ export interface ConsumePlan {
   /** The group at whose offsets the read starts, if the user has named one. */
   readonly group: string | undefined
   readonly properties: ReadonlyMap<string, string>
-  readonly isOwnCommand: boolean
   /**
    * Whether the consumer stays out of every group, through a client that can't write. Only Kafka's
    * own options make up a group when none is named.
@@ -56,14 +57,14 @@ const filterOptions = ['key', 'grep', 'where', 'sample'] as const
 
 /** Reports mistakes in the same order as Kafka's tool. */
 export function planConsume(
-  { options, machine, behaviour, presentation, target }: Invocation<ConsoleConsumerOption>,
+  { options, machine, presentation, target }: Invocation<ConsoleConsumerOption>,
   given: Omit<Given, 'name'> & { random: () => number },
 ): ConsumePlan {
   const { random, now } = given
-  const { isOwnCommand } = behaviour
+  const acceptsLists = follows('takeTopicLists', machine)
   const acceptsMoreForms = applies('acceptMoreForms', machine)
   requireExactlyOne(options, ['topic', 'include'])
-  if (isOwnCommand) refuseIllegalNames(listTopicNames(options, true))
+  if (follows('refuseIllegalNames', machine)) refuseIllegalNames(listTopicNames(options, true))
   const isSelected = hasSelection(options, acceptsMoreForms)
   if (!isSelected) checkPartitionOptions(options)
   if (target.server.kind === 'none') requireOptions(options, 'bootstrap-server')
@@ -79,13 +80,15 @@ export function planConsume(
     throw usageError('Options group and partition cannot be specified together.')
   }
   const isOfSeveral =
-    options.has('include') || (isOwnCommand && listTopicNames(options, true).length > 1)
+    options.has('include') || (acceptsLists && listTopicNames(options, true).length > 1)
   const formatter = formatterChoice(options, presentation.notify, { isOfSeveral })
   const filter = filterOptions.find((name) => options.has(name))
   // A search with an application's settings must not move that application's group.
   const startsAtGroup = hasGroup && filter !== undefined && !properties.isGroupOnCommandLine
   const avoidsGroups =
-    isOwnCommand || isSelected || findReadOnlyProfile(target.server) !== undefined
+    follows('avoidGroups', machine) ||
+    isSelected ||
+    findReadOnlyProfile(target.server) !== undefined
   const isReadOnly = hasGroup ? startsAtGroup : avoidsGroups
   // A profile's choice of records replaces the tool's defaults, but never an option.
   const hasStart = options.has('from-beginning') || selection !== null
@@ -95,11 +98,13 @@ export function planConsume(
   }
   const merged = withDefaults(options, properties.merged, { group, selection }, random)
   if (isReadOnly || ownStart !== undefined) merged.set('enable.auto.commit', 'false')
-  if (isReadOnly || isOwnCommand) merged.set('allow.auto.create.topics', 'false')
+  if (isReadOnly || follows('neverCreateTopics', machine))
+    merged.set('allow.auto.create.topics', 'false')
   const hasIsolation = options.has('isolation-level') || properties.merged.has('isolation.level')
   // Only `pretty` marks aborted records. In any other format they would pass for committed ones.
   // A terminal chooses that format, and must not change what a group commits.
-  if (isOwnCommand && !hasIsolation && (hasGroup || options.text('output') !== 'pretty')) {
+  const marksAborted = !hasGroup && options.text('output') === 'pretty'
+  if (follows('readCommitted', machine) && !hasIsolation && !marksAborted) {
     merged.set('isolation.level', 'read_committed')
   }
   if (options.has('latest-per-key')) merged.set('isolation.level', 'read_committed')
@@ -107,11 +112,10 @@ export function planConsume(
   return {
     // Kafka's tool only reports a repeated --topic after it has created its consumer.
     get topics() {
-      return { names: listTopicNames(options, isOwnCommand), include: options.text('include') }
+      return { names: listTopicNames(options, acceptsLists), include: options.text('include') }
     },
     group,
     properties: merged,
-    isOwnCommand,
     isReadOnly,
     startsAtGroup,
     partition,
@@ -123,7 +127,7 @@ export function planConsume(
     selection,
     filters: parseFilters(options, given),
     explainsItself:
-      presentation.isForPerson || isSelected || filter !== undefined || options.has('timeout'),
+      isForPerson(machine) || isSelected || filter !== undefined || options.has('timeout'),
     groupNote: describeGroupUse(options, { group, filter, isReadOnly, commits }),
   }
 }

@@ -1,6 +1,7 @@
 import { ToolError } from '../../../compat/tool-error.ts'
 import type { Doubt, OnDoubt } from '../../../record-input/doubt.ts'
 import { AdvisedInputError } from '../../../record-input/input-error.ts'
+import { isKafkaScript } from '../../run/audience.ts'
 import type { Invocation } from '../../run/invocation.ts'
 import { applies } from '../../run/terminal-rules.ts'
 import type { ConsoleProducerOption } from './declaration.ts'
@@ -22,7 +23,7 @@ export class Doubts {
   readonly raise: OnDoubt = (doubt) => {
     const { kind, level } = doubt
     // Kafka's tool replaces invalid UTF-8 without a message.
-    if (kind === 'replaced bytes' && this.#invocation.presentation.isKafkaScript) return
+    if (kind === 'replaced bytes' && isKafkaScript(this.#invocation.machine)) return
     // Better evidence replaces what hasn't been shown.
     const known = this.#raised.get(kind)
     if (known !== undefined && known.level !== 'hint' && known.level !== 'remark') return

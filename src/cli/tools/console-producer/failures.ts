@@ -6,7 +6,8 @@ import { KafkaError } from '../../../protocol/errors.ts'
 import { kafkaException } from '../../../record-input/reader.ts'
 import { type Writer, writeRefusal } from '../../connect/write-refusal.ts'
 import { clientTopicsRefusedEvent, logEvent } from '../../output/log.ts'
-import { isForPerson, type Machine } from '../../run/machine.ts'
+import { isForPerson, isKafkaScript } from '../../run/audience.ts'
+import type { Machine } from '../../run/machine.ts'
 
 type Run = {
   readonly topic: string
@@ -17,11 +18,6 @@ type Run = {
 }
 
 export type FailureStyle = {
-  /**
-   * Whether to log failures and to exit as Kafka's tool does. Otherwise each failure is a sentence
-   * with line numbers, and the exit code is 1.
-   */
-  readonly isKafkaScript: boolean
   /** The client id in Kafka's log. */
   readonly clientId: string
   /** The user who writes, if the name is known. */
@@ -68,7 +64,7 @@ export class Failures {
 
   /** Kafka's tool exits with 0 even if records fail, and scripts rely on that. */
   get exitCode(): number {
-    return this.count === 0 || this.#style.isKafkaScript ? 0 : 1
+    return this.count === 0 || isKafkaScript(this.#machine) ? 0 : 1
   }
 
   noteDelivery({ count }: Delivery): void {
@@ -79,7 +75,7 @@ export class Failures {
     let run: Run | null = null
     for (const { number, keySize, valueSize, isBystander, ...each } of records()) {
       const error = isBystander ? kafkaException(each.error.message) : each.error
-      if (this.#style.isKafkaScript || this.#isQuiet) {
+      if (isKafkaScript(this.#machine) || this.#isQuiet) {
         this.record({ topic, line: this.linesBefore + number + 1, keySize, valueSize }, error)
         continue
       }
@@ -122,7 +118,7 @@ export class Failures {
     this.#count(error)
     if (this.#isQuiet) return
     const { stderr } = this.#machine
-    if (this.#style.isKafkaScript) stderr.write(this.#event(record, error))
+    if (isKafkaScript(this.#machine)) stderr.write(this.#event(record, error))
     else {
       const { topic, line } = record
       this.#reportLines({ topic, first: line - 1 - this.linesBefore, count: 1, error })
@@ -157,7 +153,7 @@ export class Failures {
 
   /** Logs what Kafka's producer logs before it throws this error. */
   logBeforeThrow(error: KafkaError): void {
-    if (this.#style.isKafkaScript) this.#machine.stderr.write(this.#before(error))
+    if (isKafkaScript(this.#machine)) this.#machine.stderr.write(this.#before(error))
   }
 
   #count(error: KafkaError | ToolError): void {

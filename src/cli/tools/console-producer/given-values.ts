@@ -4,7 +4,9 @@ import { refused, ToolError } from '../../../compat/tool-error.ts'
 import { isFile, readSmallFile } from '../../../host/files.ts'
 import { rejectLongInput } from '../../../record-input/limits.ts'
 import type { Options } from '../../options/options.ts'
+import { isForPerson } from '../../run/audience.ts'
 import type { Invocation } from '../../run/invocation.ts'
+import { follows } from '../../run/own-command-rules.ts'
 import { applies } from '../../run/terminal-rules.ts'
 import type { ConsoleProducerOption } from './declaration.ts'
 import { namesStdin, readerOptions } from './plan.ts'
@@ -20,8 +22,8 @@ export function listGivenValues(
   call: Omit<Invocation<ConsoleProducerOption>, 'tool' | 'target'>,
   findFileBytesMax: () => number,
 ): GivenValue[] | null {
-  const { options, machine, behaviour, presentation } = call
-  const words = behaviour.isOwnCommand ? options.operands : []
+  const { options, machine, presentation } = call
+  const words = follows('takeValues', machine) ? options.operands : []
   const values = [...options.all('value'), ...words]
   const files = options.all('file')
   const isEmpty = options.has('no-value')
@@ -59,7 +61,7 @@ export function listGivenValues(
       'writing a dash, because standard input is not a pipe or a file; end the command with "-- -" to confirm that',
     )
   }
-  if (values[0] === 'null' && presentation.isForPerson) {
+  if (values[0] === 'null' && isForPerson(machine)) {
     warn('the value is the string "null"; use --no-value to write a tombstone')
   }
   // Node.js decodes arguments as UTF-8, so the original bytes are lost by now.

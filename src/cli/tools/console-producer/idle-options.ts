@@ -1,6 +1,7 @@
 /** Warns of options that won't do what they seem to say. */
 import { plainWord } from '../../../base/shell-word.ts'
-import type { Presentation } from '../../run/invocation.ts'
+import { isKafkaScript } from '../../run/audience.ts'
+import type { Invocation } from '../../run/invocation.ts'
 import type { ProducePlan } from './plan.ts'
 
 const serializerFormats = new Map(
@@ -14,9 +15,9 @@ const neutralTypes = ['String', 'ByteArray', 'ByteBuffer', 'Bytes']
 export function warnOfIdleOptions(
   plan: ProducePlan,
   properties: ReadonlyMap<string, string>,
-  { warn, isKafkaScript }: Presentation,
+  { machine, presentation: { warn } }: Pick<Invocation, 'machine' | 'presentation'>,
 ): void {
-  if (isKafkaScript) return
+  if (isKafkaScript(machine)) return
   const { input } = plan
   const { fixedKey } = input
   if (fixedKey !== undefined && /^\$[.[]\S+$|^\.[a-z_][\w.]*$/i.test(fixedKey)) {

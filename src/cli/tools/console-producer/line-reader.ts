@@ -8,6 +8,7 @@ import type { LateParts, Parts } from '../../../record-input/parts.ts'
 import { readerSettingNames, readerSettings } from '../../../record-input/reader.ts'
 import type { SchemaType } from '../../../schemas/format.ts'
 import { typeOfClass } from '../../connect/schema-classes.ts'
+import { isForPerson } from '../../run/audience.ts'
 import type { Invocation } from '../../run/invocation.ts'
 import type { Machine } from '../../run/machine.ts'
 import { applies } from '../../run/terminal-rules.ts'
@@ -58,7 +59,7 @@ export async function prepareLineReader(
 
 async function prepareSchemaReader(
   type: SchemaType,
-  { options, machine, presentation, target }: Invocation<ConsoleProducerOption>,
+  { options, machine, target }: Invocation<ConsoleProducerOption>,
 ): Promise<LineReader> {
   const [{ schemaParts }, { registryOf }, { ensurePaired }] = await Promise.all([
     import('./reader/schema-parts.ts'),
@@ -66,7 +67,7 @@ async function prepareSchemaReader(
     import('../../connect/registry-owner.ts'),
   ])
   const properties = readerProperties(options)
-  if (presentation.isForPerson) reportEscapes(properties, machine)
+  if (isForPerson(machine)) reportEscapes(properties, machine)
   const chosen = { ...target.options, properties }
   const registry = await registryOf(chosen, machine)
   const parts = await schemaParts({

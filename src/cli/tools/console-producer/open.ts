@@ -8,6 +8,7 @@ import { confirmNewNames } from '../../connect/new-names.ts'
 import { ensureNoTransactions, openProducer } from '../../connect/producer.ts'
 import { userOf } from '../../connect/write-refusal.ts'
 import { shows } from '../../output/display.ts'
+import { isOwnCommand } from '../../run/audience.ts'
 import { type Invocation, suggest } from '../../run/invocation.ts'
 import type { ConsoleProducerOption } from './declaration.ts'
 import { Doubts } from './doubts.ts'
@@ -40,7 +41,7 @@ export async function open(
   plan: ProducePlan,
   invocation: Invocation<ConsoleProducerOption>,
 ): Promise<Job> {
-  const { tool, options, machine, presentation } = invocation
+  const { tool, options, machine } = invocation
   const { server } = invocation.target
   const { topic, input: request } = plan
   const readProperties = once(() => producerProperties(options, server))
@@ -62,7 +63,7 @@ export async function open(
   const { cluster } = producer
   await lineReader.ensurePaired?.(cluster)
   await confirmNewNames('topic', [topic], { cluster, machine })
-  if (lineReader.ensurePaired === undefined) warnOfIdleOptions(plan, readProperties(), presentation)
+  if (lineReader.ensurePaired === undefined) warnOfIdleOptions(plan, readProperties(), invocation)
   explainTyping(plan, invocation)
   if (plan.readsDash) doubts.raise(doubtDash(plan))
 
@@ -82,7 +83,6 @@ export async function open(
   const failures = new Failures(
     machine,
     {
-      isKafkaScript: presentation.isKafkaScript,
       clientId: configs.get('client.id'),
       user: userOf(configs),
       unit: countsLines ? 'line' : 'record',
@@ -98,8 +98,8 @@ function explainTyping(
   { isTyped, input }: ProducePlan,
   invocation: Invocation<ConsoleProducerOption>,
 ): void {
-  const { behaviour, machine } = invocation
-  if (!behaviour.isOwnCommand || !isTyped || !shows('remarks', machine)) return
+  const { machine } = invocation
+  if (!isOwnCommand(machine) || !isTyped || !shows('remarks', machine)) return
   const unit = input.format === 'file' ? 'the whole input is one record' : 'each line is a record'
   const notation = input.format === 'jsonl' ? ' as JSON' : ''
   machine.stderr.write(`${unit}${notation}; press Ctrl-D to finish\n`)

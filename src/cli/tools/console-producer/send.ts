@@ -3,6 +3,7 @@
 import { KafkaError } from '../../../protocol/errors.ts'
 import { shows } from '../../output/display.ts'
 import { Progress } from '../../output/progress.ts'
+import { isKafkaScript } from '../../run/audience.ts'
 import type { Checked } from './check.ts'
 import { Feed } from './feed.ts'
 import { KeyLayoutWarning } from './key-layout.ts'
@@ -19,10 +20,10 @@ export async function send(
 ): Promise<number> {
   const { plan, invocation, producer, failures, doubts } = job
   const { topic, partition } = plan
-  const { warn, isKafkaScript } = invocation.presentation
+  const { warn } = invocation.presentation
   const readRetentionMs = () =>
     job.readRules().then(({ retentionMs }) => retentionMs, ignoreKafkaError)
-  const mayNamePartitions = partition === undefined && !isKafkaScript
+  const mayNamePartitions = partition === undefined && !isKafkaScript(invocation.machine)
   const feed = new Feed(
     {
       plan,

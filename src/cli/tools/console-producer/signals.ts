@@ -5,6 +5,7 @@ import type { Input } from '../../../host/stdio.ts'
 import { rejectTruncatedLines } from '../../../host/typed-input.ts'
 import { describeError } from '../../../protocol/describe-error.ts'
 import { shows } from '../../output/display.ts'
+import { isKafkaScript } from '../../run/audience.ts'
 import { InterruptibleInput } from '../../run/interruptible-input.ts'
 import type { Invocation } from '../../run/invocation.ts'
 import { exitCodeOf } from '../../run/machine.ts'
@@ -42,7 +43,7 @@ export class Signals {
   /** Runs the steps. After a signal, reports what wasn't sent and returns its exit code. */
   async handle(runSteps: () => Promise<number>): Promise<number> {
     const { stdin } = this
-    const { machine, presentation } = this.invocation
+    const { machine } = this.invocation
     machine.onSignal((signal) => {
       stdin.interrupt(signal)
       machine.clock.schedule(silenceMsMax, this.#reportUnconfirmed)
@@ -52,7 +53,7 @@ export class Signals {
       return stdin.signal === null ? code : exitCodeOf[stdin.signal]
     } catch (cause) {
       const isAbandoned = cause instanceof Abandoned
-      if (stdin.signal === null || (presentation.isKafkaScript && !isAbandoned)) throw cause
+      if (stdin.signal === null || (isKafkaScript(machine) && !isAbandoned)) throw cause
       if (this.feed === undefined) this.#reportStop()
       if (isAbandoned) return exitCodeOf[stdin.signal]
       throw new ToolError(describeError(cause), { cause, code: exitCodeOf[stdin.signal] })
@@ -69,15 +70,15 @@ export class Signals {
   readonly #reportUnconfirmed = (): void => {
     const { machine, presentation } = this.invocation
     const isWatched = shows('progress', machine)
-    if (presentation.isKafkaScript && !isWatched) return
+    if (isKafkaScript(machine) && !isWatched) return
     const state = this.feed?.describeUnconfirmed() ?? 'Nothing was sent.'
     const advice = isWatched ? ' Press Ctrl-C again to give up.' : ''
     presentation.warn(`Still waiting for the brokers. ${state}${advice}`)
   }
 
   readonly #reportStop = (): void => {
-    const { isKafkaScript, warn } = this.invocation.presentation
-    if (!isKafkaScript) warn(this.feed?.describeStop() ?? nothingSent)
+    const { machine, presentation } = this.invocation
+    if (!isKafkaScript(machine)) presentation.warn(this.feed?.describeStop() ?? nothingSent)
   }
 }
 

@@ -3,15 +3,16 @@ import { exactText, plural } from '../../../base/format.ts'
 import type { InputOptions } from '../../../record-input/options.ts'
 import type { Reading } from '../../../record-input/reading.ts'
 import { shows } from '../../output/display.ts'
+import { isOwnCommand } from '../../run/audience.ts'
 import type { Job } from './open.ts'
 
 export function reportSummary({ plan, reading, doubts, failures, invocation }: Job): void {
-  const { behaviour, machine } = invocation
+  const { machine } = invocation
   const { deliveredCount, count: failedCount } = failures
   const count = deliveredCount + failedCount
   const noRecords = doubts.find('no records')
   if (count === 0 && noRecords !== undefined) doubts.warn(noRecords)
-  if (!behaviour.isOwnCommand || !shows('remarks', machine)) return
+  if (!isOwnCommand(machine) || !shows('remarks', machine)) return
   const total = plural(count, 'record')
   const records = failedCount === 0 ? total : `${exactText(deliveredCount)} of ${total}`
   const how = count === 0 ? 'the input has none' : describeReading(reading, plan.input)

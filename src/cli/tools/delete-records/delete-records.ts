@@ -12,6 +12,7 @@ import { confirm } from '../../output/confirm.ts'
 import { adminEvent, adminTopicRefusedEvent } from '../../output/log.ts'
 import { type Shown, show } from '../../output/show.ts'
 import { type Act, adminTool, type Run } from '../../run/admin-tool.ts'
+import { isKafkaScript } from '../../run/audience.ts'
 import { failureCode } from '../../run/invocation.ts'
 import type { Machine } from '../../run/machine.ts'
 import { traced } from '../../run/reports.ts'
@@ -73,8 +74,9 @@ async function selectWholeTopic({
 type Results = ReadonlyMap<DeleteBefore, Result<{ lowWatermark: bigint }>>
 
 // Kafka's admin client logs errors that it does not retry. A person finds them in the table.
-function logFailures(results: Results, { stderr, clock, isKafkaScript }: Machine): void {
-  if (!isKafkaScript) return
+function logFailures(results: Results, machine: Machine): void {
+  if (!isKafkaScript(machine)) return
+  const { stderr, clock } = machine
   const nameless = [...results].flatMap(([{ topic }, result]) =>
     !result.ok && result.error.error === 'INVALID_TOPIC_EXCEPTION' ? [topic] : [],
   )

@@ -9,16 +9,14 @@ import { describeError } from '../../../protocol/describe-error.ts'
 import type { KafkaError } from '../../../protocol/errors.ts'
 import { listCandidates } from '../../connect/topic-candidates.ts'
 import { ensureAddresses, requireOptions } from '../../options/checks.ts'
-import type { Options } from '../../options/options.ts'
 import { type Gaps, toMissing } from '../../output/gaps.ts'
 import { logOffsetFault } from '../../output/offset-faults.ts'
 import { show } from '../../output/show.ts'
 import { adminTool } from '../../run/admin-tool.ts'
-import { isKafkaScript } from '../../run/invocation.ts'
+import { isKafkaScript } from '../../run/audience.ts'
 import type { Machine } from '../../run/machine.ts'
 import { traced } from '../../run/reports.ts'
 import { momentOf, reportMoment } from '../../time/moment.ts'
-import type { GetOffsetsOption } from './declaration.ts'
 import { getOffsetsDeclaration } from './declaration.ts'
 import { type PartitionFilter, partitionFilter, terseException } from './filter.ts'
 import { kafkaTime, malformedTime } from './time.ts'
@@ -36,7 +34,7 @@ export const tool = adminTool(getOffsetsDeclaration, {
       )
     }
     return {
-      spec: specOf(options.text('time')!, options, machine),
+      spec: specOf(options.text('time')!, machine),
       filter: partitionFilter(options),
       pattern: options.text('topic'),
       excludeInternal: options.has('exclude-internal-topics'),
@@ -56,10 +54,10 @@ function inOneLine(error: unknown): ToolError {
 }
 
 /** Parses --time: one of Kafka's names, or a time in any other form that people write. */
-function specOf(text: string, options: Options<GetOffsetsOption>, machine: Machine): OffsetSpec {
+function specOf(text: string, machine: Machine): OffsetSpec {
   const spec = kafkaTime(text)
   if (spec !== null) return spec
-  if (isKafkaScript({ options, machine })) throw malformedTime(text)
+  if (isKafkaScript(machine)) throw malformedTime(text)
   const moment = momentOf(text, 'time', machine.clock.now())
   reportMoment(machine, 'time', text, moment)
   return BigInt(moment)

@@ -10,6 +10,7 @@ import type { Options } from '../../options/options.ts'
 import { shows } from '../../output/display.ts'
 import { logEvent } from '../../output/log.ts'
 import { argparse4j } from '../../run/argparse4j.ts'
+import { isKafkaScript } from '../../run/audience.ts'
 import { defineTool } from '../../run/define-tool.ts'
 import type { LazyInvocation } from '../../run/invocation.ts'
 import { failureCode } from '../../run/invocation.ts'
@@ -39,7 +40,7 @@ async function run(invocation: LazyInvocation<MetadataShellOption>): Promise<num
   // Reading harms no running broker, so only scripts get Kafka's refusal.
   if (!isPerson) ensureUnused(dirname(dirname(resolve(path))))
   const loaded = readMetadata(path, (type, offset) => {
-    if (!machine.isKafkaScript) return
+    if (!isKafkaScript(machine)) return
     const logger = 'org.apache.kafka.metadata.util.SnapshotFileReader'
     const text = `Ignoring control record with type ${type} at offset ${offset}`
     stderr.write(logEvent(clock, 'ERROR', text, { logger }))

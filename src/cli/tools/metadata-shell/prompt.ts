@@ -2,7 +2,8 @@
 
 import { terminalText } from '../../../base/terminal-text.ts'
 import { promptedLines } from '../../../host/line-prompt.ts'
-import { isForPerson, type Machine } from '../../run/machine.ts'
+import { isForPerson } from '../../run/audience.ts'
+import type { Machine } from '../../run/machine.ts'
 import { commands, runCommand, type Shell } from './commands.ts'
 import { findNodes, namesIn } from './paths.ts'
 

@@ -18,10 +18,11 @@ import { chosenForm, type Form } from '../../output/form.ts'
 import { clientTopicsRefusedEvent } from '../../output/log.ts'
 import { show } from '../../output/show.ts'
 import { argparse4j } from '../../run/argparse4j.ts'
+import { isForPerson, isKafkaScript } from '../../run/audience.ts'
 import { defineTool } from '../../run/define-tool.ts'
 import type { LazyInvocation } from '../../run/invocation.ts'
 import { suggest } from '../../run/invocation.ts'
-import { exitCodeOf, isForPerson, type Machine, type Signal } from '../../run/machine.ts'
+import { exitCodeOf, type Machine, type Signal } from '../../run/machine.ts'
 import { uncaught } from '../../run/reports.ts'
 import { unlessStuck } from '../../run/unless-stuck.ts'
 import { ThroughputThrottle } from '../../time/throughput-throttle.ts'
@@ -197,7 +198,7 @@ class PerfTest {
       const user = { tool: declaration.name, cluster: producer.cluster, machine }
       return await openTopic(name, user, () => producer.topic(name))
     } catch (error) {
-      if (!(error instanceof KafkaError) || !machine.isKafkaScript) throw error
+      if (!(error instanceof KafkaError) || !isKafkaScript(machine)) throw error
       stderr.write(
         clientTopicsRefusedEvent(clock, error, `Producer clientId=${this.#parts.clientId}`),
       )

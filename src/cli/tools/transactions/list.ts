@@ -3,6 +3,7 @@ import type { Cluster } from '../../../client/cluster.ts'
 import { KafkaError } from '../../../protocol/errors.ts'
 import { adminEvent } from '../../output/log.ts'
 import { type Shown, show } from '../../output/show.ts'
+import { isKafkaScript } from '../../run/audience.ts'
 import type { Command } from '../../run/command-tool.ts'
 import type { Machine } from '../../run/machine.ts'
 import type { TransactionsOption } from './declaration.ts'
@@ -26,16 +27,12 @@ export const list: Command<TransactionsOption> = ({ options, withCluster, form, 
   })
 
 /** In a script for Kafka, logs and reports an invalid pattern as its admin client does. */
-function logInvalidPattern(
-  error: unknown,
-  { cache }: Cluster,
-  { stderr, clock, isKafkaScript }: Machine,
-): unknown {
+function logInvalidPattern(error: unknown, { cache }: Cluster, machine: Machine): unknown {
   if (!(error instanceof KafkaError) || error.error !== 'INVALID_REGULAR_EXPRESSION') return error
-  if (!isKafkaScript) return error
+  if (!isKafkaScript(machine)) return error
   const sent = `sent to broker ${Math.min(...cache.brokers.keys())} failed`
   const event = `The \`ListTransactions\` request ${sent} because of an unexpected error ${error.error}`
-  stderr.write(adminEvent(clock, event, { of: 'ListTransactionsHandler' }))
+  machine.stderr.write(adminEvent(machine.clock, event, { of: 'ListTransactionsHandler' }))
   return new KafkaError(
     error.error,
     `ListTransactions request ${sent} with an unexpected exception`,

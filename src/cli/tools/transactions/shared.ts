@@ -5,6 +5,7 @@ import type { Options } from '../../options/options.ts'
 import { prettyTable } from '../../output/columns.ts'
 import { adminTopicRefusedEvent } from '../../output/log.ts'
 import type { Shown } from '../../output/show.ts'
+import { isKafkaScript } from '../../run/audience.ts'
 import type { Machine } from '../../run/machine.ts'
 import type { TransactionsOption } from './declaration.ts'
 
@@ -51,18 +52,18 @@ export function inOneLine(error: ToolError): ToolError {
  */
 export async function logRefusedTopic<T>(
   topic: string,
-  { stderr, clock, isKafkaScript }: Machine,
+  machine: Machine,
   answer: Promise<T>,
 ): Promise<T> {
   return answer.catch((error: unknown) => {
-    if (!(error instanceof KafkaError) || !isKafkaScript) throw error
+    if (!(error instanceof KafkaError) || !isKafkaScript(machine)) throw error
     const { error: name, message } = error
     const isOfMetadata = message.startsWith('Failed to fetch metadata')
     if (
       name === 'INVALID_TOPIC_EXCEPTION' ||
       (name === 'TOPIC_AUTHORIZATION_FAILED' && isOfMetadata)
     ) {
-      stderr.write(adminTopicRefusedEvent(clock, topic, name))
+      machine.stderr.write(adminTopicRefusedEvent(machine.clock, topic, name))
     }
     throw error
   })

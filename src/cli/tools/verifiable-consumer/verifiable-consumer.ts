@@ -12,6 +12,7 @@ import { fault, serverMissing } from '../../options/argparse.ts'
 import type { Options } from '../../options/options.ts'
 import { logEvent } from '../../output/log.ts'
 import { argparse4j } from '../../run/argparse4j.ts'
+import { isKafkaScript } from '../../run/audience.ts'
 import { defineTool } from '../../run/define-tool.ts'
 import type { LazyInvocation } from '../../run/invocation.ts'
 import { exitCodeOf, type Machine, type Signal } from '../../run/machine.ts'
@@ -159,7 +160,7 @@ class Run {
 
   #logEnd(error: KafkaError | ToolError): void {
     const { stderr, clock } = this.#machine
-    if (!this.#machine.isKafkaScript) {
+    if (!isKafkaScript(this.#machine)) {
       stderr.write(`${declaration.name}: ${error.message}\n`)
       return
     }

@@ -14,6 +14,7 @@ import { serverMissing } from '../../options/argparse.ts'
 import type { Options } from '../../options/options.ts'
 import { logEvent } from '../../output/log.ts'
 import { argparse4j } from '../../run/argparse4j.ts'
+import { isKafkaScript } from '../../run/audience.ts'
 import { defineTool } from '../../run/define-tool.ts'
 import type { LazyInvocation } from '../../run/invocation.ts'
 import { failureCode } from '../../run/invocation.ts'
@@ -208,7 +209,7 @@ class Run {
     const { machine } = this.#parts
     const text = 'Error during processing, terminating share consumer process: '
     machine.stderr.write(
-      !machine.isKafkaScript
+      !isKafkaScript(machine)
         ? `${declaration.name}: ${describeError(error)}\n`
         : logEvent(machine.clock, 'ERROR', text, { logger, error }),
     )

@@ -15,11 +15,11 @@ const failed = (error: ErrorName, ...numbers: number[]): FailedRecord[] =>
 
 const suggest = (words: readonly string[]) => `jackdaw ${words.join(' ')}`
 
-function taken(records: FailedRecord[], style: { isKafkaScript: boolean }) {
-  const machine = scriptedMachine()
+function taken(records: FailedRecord[], { isKafkaScript }: { isKafkaScript: boolean }) {
+  const machine = { ...scriptedMachine(), hasKafkaSyntax: isKafkaScript }
   const failures = new Failures(
     machine,
-    { ...style, suggest, clientId: 'me', user: 'ann' },
+    { suggest, clientId: 'me', user: 'ann' },
     { isQuiet: false },
   )
   const error = records[0]!.error
@@ -40,11 +40,7 @@ test('consecutive lines with the same error are reported in one message', () => 
 
 test('batches that fail one after the other with the same error are reported together', () => {
   const machine = scriptedMachine()
-  const failures = new Failures(
-    machine,
-    { isKafkaScript: false, suggest, clientId: 'me' },
-    { isQuiet: false },
-  )
+  const failures = new Failures(machine, { suggest, clientId: 'me' }, { isQuiet: false })
   const error = new KafkaError('KAFKA_STORAGE_ERROR', 'The disk of the broker is full.')
   for (const first of [4, 6, 8, 20]) {
     const records = () => failed('KAFKA_STORAGE_ERROR', first, first + 1)

@@ -8,11 +8,10 @@ import { scriptedMachine } from '../../machine.ts'
 function written(...words: readonly string[]) {
   const machine = { ...scriptedMachine({ argv: [...words] }), verb: 'produce' }
   const options = parse(['--topic', 't', ...words], consoleProducerDeclaration.options)
-  const call = { options, machine }
   const invocation = {
-    ...call,
-    behaviour: { isOwnCommand: true },
-    presentation: resolvePresentation('console-producer', call),
+    options,
+    machine,
+    presentation: resolvePresentation('console-producer', machine),
   }
   const { bytes } = listGivenValues(invocation, () => 1000)![0]!
   return { value: bytes?.toString() ?? null, said: machine.err() }

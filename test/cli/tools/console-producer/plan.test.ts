@@ -17,8 +17,11 @@ function plan(line: string, input: keyof typeof inputs) {
   const scripted = scriptedMachine({ argv, terminal: input === 'terminal' })
   return planProduce({
     options: parse(argv, consoleProducerDeclaration.options),
-    machine: { ...scripted, stdin: { ...scripted.stdin, ...inputs[input] } },
-    behaviour: { isOwnCommand: command === 'produce' },
+    machine: {
+      ...scripted,
+      stdin: { ...scripted.stdin, ...inputs[input] },
+      ...(command === 'produce' && { verb: command }),
+    },
     target: { server: { kind: 'local' } } as Parameters<typeof planProduce>[0]['target'],
   })
 }

@@ -1,0 +1,27 @@
+/**
+ * Every way in which Jackdaw's own commands and short forms act differently from the Kafka tools
+ * that they run, with or without a terminal. `npm run docs` copies this table to the CLI reference.
+ */
+import { isOwnCommand } from './audience.ts'
+import type { Machine } from './machine.ts'
+
+export const ownCommandRules = {
+  takeValues: '`produce` takes values as arguments, and `-` for standard input',
+  detectInput: '`produce` detects the format of its input instead of assuming plain lines',
+  checkInput: '`produce` checks the start of its input before it sends the first record',
+  drainPipe: '`produce` sends what is already in a pipe when it gets a signal',
+  takeTopicLists: '`consume` and `topics create` take several topics, also separated by commas',
+  refuseIllegalNames: '`consume` refuses a name that no topic can have',
+  avoidGroups: '`consume` only joins a group if you name one',
+  neverCreateTopics: '`consume` never creates a topic',
+  readCommitted: '`consume` leaves out aborted records, unless the output format marks them',
+  findAborted: '`consume` reports the aborted records in its output',
+  readNewPartitions: '`consume` notices a new partition within five seconds, and reads all of it',
+  keepFailedRecord: "`consume` doesn't commit a record that it couldn't print",
+  abandonCommit: "`consume` doesn't wait for an unreachable broker to commit after a signal",
+} as const
+
+export const follows = (
+  _rule: keyof typeof ownCommandRules,
+  machine: Pick<Machine, 'verb'>,
+): boolean => isOwnCommand(machine)
