@@ -53,7 +53,7 @@ const lagOptions = [
   {
     name: 'max-time-lag',
     description:
-      'Exit with code 1 if a group has an unread record older than this, such as 30s or 5m.',
+      'Exit with code 1 if the next unread record of any partition is older than this, such as 30s or 5m.',
     actions: ['describe'],
     argument: { type: 'String', name: 'duration' },
     availableIf: ['describe'],
