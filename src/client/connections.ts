@@ -35,6 +35,8 @@ type Slot = {
 }
 
 export class Connections {
+  /** How often a broker has become silent. */
+  silences = 0
   readonly #settings: ClientSettings
   readonly #slots = new Map<string, Slot>()
   readonly #cache: MetadataCache
@@ -260,6 +262,7 @@ export class Connections {
       const { address } = health
       health.wasListed ||= this.#findId(address) !== undefined
       if (health.check(health.roundTripMs ?? farthestMs)) void this.#probe(health)
+      if (health.silentMs === 0) this.silences++
       this.#warnIfOut(health)
       if (this.isAvoided(address)) this.#abandonReads(health)
       else if (health.silentMs !== null && health.wasListed) this.#onSilence()

@@ -19,6 +19,7 @@ export class Outages {
   /** When each subject of `awaitsFailover` first failed after its last success. */
   readonly #failingSince = new WeakMap<object, number>()
   #jobs = 0
+  #retries = 0
 
   constructor(settings: ClientSettings, cache: MetadataCache, connections: Connections) {
     this.#settings = settings
@@ -46,6 +47,15 @@ export class Outages {
   ): boolean {
     if (error instanceof Unavailable || error instanceof MissingPartition) return false
     return isErrorIn(error.error, ...retriable) || (!isOfItem && error.fate !== 'final')
+  }
+
+  noteRetry(): void {
+    this.#retries++
+  }
+
+  /** How often the client has had to wait for a broker: to retry a call, or because it was silent. */
+  get waits(): number {
+    return this.#retries + this.#connections.silences
   }
 
   /** Whether a failover may still end the errors of a subject, such as a call or a queue. */

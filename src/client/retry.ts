@@ -118,6 +118,7 @@ export async function retryEach<K, V>(
     if (left.length === 0) return
     const error = lastErrors.get(left.at(-1)!)!
     client.noteError(error)
+    outages.noteRetry()
     if (!(await timer.backOff(shard.tries))) return timeOut({ ...shard, items: left }, error)
     return start({ items: left, tries: shard.tries + 1, brokerId: null })
   }

@@ -3,7 +3,7 @@
  * elections, of which every broker hears with its own delay. Time is simulated.
  */
 import { expect, onTestFinished, test } from 'vitest'
-import { listGroups } from '../../src/client/admin/list-groups.ts'
+import { type ListOptions, listGroups } from '../../src/client/admin/list-groups.ts'
 import { Cluster } from '../../src/client/cluster.ts'
 import type { MetadataResponse } from '../../src/client/metadata-cache.ts'
 import { pause } from '../../src/host/clock.ts'
@@ -145,50 +145,124 @@ test.each(seeds)('every list of groups during a rolling restart is complete (%i)
   }
 })
 
-/** In each, broker 1 coordinates every group, whatever Kafka's hash says. */
 interface Situation {
   readonly isUnderReplicated?: true
+  /** Broker 1 coordinates every group, whatever Kafka's hash says. */
+  readonly hasOtherHash?: true
+  readonly isDenied?: true
   readonly probeError?: ErrorName
   readonly topicError?: ErrorName
-  readonly loadMs?: number
+  /** The coordinators of these brokers are ready only after this time. */
+  readonly loadMs?: { readonly [brokerId: number]: number }
+  /** The brokers refuse connections for this long. */
+  readonly downMs?: number
+  /** Partition 1 of the offsets topic has no leader for this long. */
+  readonly offlineMs?: number
 }
 
-const failover = { isUnderReplicated: true } as const
-const failingOver = '__consumer_offsets may be failing over'
-
-// biome-ignore format: one row per line
-test.each<[string, Situation, { probes: boolean; doubt: string | null }]>([
-  ['the cluster is healthy', {}, { probes: false, doubt: null }],
-  ["a new leader hasn't told its coordinator", { ...failover, loadMs: 2000 }, { probes: true, doubt: failingOver }],
-  ['the cluster has another hash', failover, { probes: true, doubt: failingOver }],
-  ['the probes are denied', { ...failover, probeError: 'GROUP_AUTHORIZATION_FAILED' }, { probes: true, doubt: failingOver }],
-  ['the offsets topic is denied', { topicError: 'TOPIC_AUTHORIZATION_FAILED' }, { probes: false, doubt: 'you may not describe __consumer_offsets' }],
-  ['the offsets topic is hidden', { topicError: 'UNKNOWN_TOPIC_OR_PARTITION' }, { probes: false, doubt: "the cluster doesn't describe __consumer_offsets" }],
-])("a client's first list is complete if %s", async (_, situation, expected) => {
-  const { isUnderReplicated, probeError, topicError, loadMs = 0 } = situation
+async function arrange(situation: Situation) {
+  const { hasOtherHash, isDenied, probeError, topicError, loadMs = {} } = situation
   const scripted = await ScriptedCluster.start(ids.length)
-  const { clock, brokers } = scripted
-  scripted.addTopic(offsetsTopic, preferred)
-  scripted.isReplicated = !isUnderReplicated
+  const { clock, brokers, net } = scripted
+  const partitions = scripted.addTopic(offsetsTopic, preferred)
+  scripted.isReplicated = !situation.isUnderReplicated
+  const findOwner = (partition: number) => (hasOtherHash ? 1 : partitions[partition]!.leader)
+  const locate = (name: string) => findOwner(coordinatorPartition(name, preferred.length))
+  const denial = isDenied && 'GROUP_AUTHORIZATION_FAILED'
+  const names: string[] = []
   for (const [id, broker] of brokers) {
-    const isCoordinator = () => id === scripted.coordinator && clock.monotonic() >= loadMs
-    broker.on(describeGroups, ({ groups }) => {
-      const errorCode = code(probeError ?? (isCoordinator() ? 'NONE' : 'NOT_COORDINATOR'))
-      return { groups: groups.map((groupId) => ({ ...deadGroup, groupId, errorCode })) }
-    })
-    broker.on(listGroupsApi, () => ({
+    const isReady = (owner: number) => owner === id && clock.monotonic() >= (loadMs[id] ?? 0)
+    broker.on(findCoordinator, ({ coordinatorKeys }) => ({
+      coordinators: coordinatorKeys.map((key) => {
+        names.push(key)
+        const nodeId = locate(key)
+        const errorCode = code(denial || (nodeId < 0 ? 'COORDINATOR_NOT_AVAILABLE' : 'NONE'))
+        return { key, nodeId, host: `b${nodeId}`, port: 9092, errorCode, errorMessage: null }
+      }),
+    }))
+    broker.on(describeGroups, ({ groups }) => ({
+      groups: groups.map((groupId) => {
+        names.push(groupId)
+        const error = isReady(locate(groupId)) ? 'NONE' : 'NOT_COORDINATOR'
+        return { ...deadGroup, groupId, errorCode: code(denial || probeError || error) }
+      }),
+    }))
+    broker.on(listGroupsApi, ({ statesFilter }) => ({
       errorCode: 0,
-      groups: isCoordinator() ? [{ groupId: 'g', protocolType: '' }] : [],
+      groups: allGroups
+        .filter((_, partition) => isReady(findOwner(partition)) && statesFilter.length === 0)
+        .map((groupId) => ({ groupId, protocolType: '' })),
     }))
     broker.edit(metadata, ({ topics: [topic] }) => {
       if (topic && topicError) Object.assign(topic, { errorCode: code(topicError), partitions: [] })
     })
   }
+  if (situation.downMs) {
+    for (const id of ids) net.unreachable.add(`b${id}:9092`)
+    clock.schedule(situation.downMs, () => net.unreachable.clear())
+  }
+  if (situation.offlineMs) {
+    scripted.move(offsetsTopic, 1, -1)
+    clock.schedule(situation.offlineMs, () => scripted.move(offsetsTopic, 1, 2))
+  }
   const cluster = new Cluster({ ...scripted.options(), caller: 'command' })
   onTestFinished(() => cluster.close())
-  const { groups, errors, doubt } = await play(clock, listGroups(cluster))
-  const probes = [...brokers.values()].some(({ requests }) => requests.includes('DescribeGroups'))
-  expect([groups.map(({ groupId }) => groupId), errors]).toEqual([['g'], []])
-  expect({ probes, doubt }).toEqual(expected)
-  expect(clock.monotonic()).toBeLessThan(loadMs + 2000)
+  const list = (options: ListOptions = {}) => play(clock, listGroups(cluster, options))
+  return { clock, names, list }
+}
+
+const gate = { mustConfirm: true }
+const failover = { isUnderReplicated: true } as const
+const never = 1e9
+const otherHash = "the cluster doesn't assign groups to coordinators as Kafka does"
+const denied =
+  'you may not describe the group jackdaw-probe-0, which shows whether a coordinator is ready'
+
+// biome-ignore format: one row per line
+test.each<[string, Situation, ListOptions, names: number, doubt: string | null]>([
+  ['the cluster is healthy', {}, {}, 0, null],
+  ['a gate lists a healthy cluster', {}, gate, 6, null],
+  ["a gate meets a new leader that hasn't told its coordinator", { loadMs: { 2: 2000 } }, gate, 6, null],
+  ['a gate meets an offline coordinator that comes back', { offlineMs: 2000 }, gate, 6, null],
+  ['an under-replicated partition is loading', { ...failover, loadMs: { 2: 2000 } }, {}, 6, null],
+  ['no coordinator has loaded, so that the first list is empty', { loadMs: { 1: 500, 2: 2000, 3: 500 } }, {}, 6, null],
+  ['the client had to wait for brokers, of which one is loading', { downMs: 500, loadMs: { 2: 2000 } }, {}, 6, null],
+  ['a cluster with another hash is failing over', { ...failover, hasOtherHash: true, loadMs: { 1: 2000 } }, {}, 6, otherHash],
+  ['a gate meets another hash', { hasOtherHash: true }, gate, 1, otherHash],
+  ["a gate's probes are denied", { isDenied: true }, gate, 1, denied],
+  ['the probes of a failover are denied', { ...failover, isDenied: true }, {}, 1, denied],
+  ['the probes of a failover get an unexpected error', { ...failover, probeError: 'INVALID_GROUP_ID' }, {}, 6, null],
+  ['a broker says that the invented groups are missing', { probeError: 'GROUP_ID_NOT_FOUND' }, gate, 6, null],
+  ['the offsets topic is denied', { topicError: 'TOPIC_AUTHORIZATION_FAILED' }, gate, 0, 'you may not describe __consumer_offsets'],
+  ['the offsets topic is hidden', { topicError: 'UNKNOWN_TOPIC_OR_PARTITION' }, gate, 0, "the cluster doesn't describe __consumer_offsets"],
+])("a client's first list is complete if %s", async (_, situation, options, nameCount, reason) => {
+  const { clock, names, list } = await arrange(situation)
+  const { groups, errors, doubt } = await list(options)
+  expect([groups.map(({ groupId }) => groupId).sort(), errors]).toEqual([allGroups, []])
+  expect([new Set(names).size, doubt]).toEqual([nameCount, reason])
+  expect(clock.monotonic()).toBeLessThan(4500)
+})
+
+test.each<[string, Situation, waitMs: number]>([
+  ['keeps loading', { loadMs: { 2: never } }, 8000],
+  ['stays offline', { offlineMs: never }, 3500],
+  ['gives the probe an unexpected error', { probeError: 'UNKNOWN_SERVER_ERROR' }, 0],
+])("a gate's list has an error if a coordinator %s", async (_, situation, waitMs) => {
+  const { clock, list } = await arrange(situation)
+  expect((await list({ ...gate, timeoutMs: 10_000 })).errors).not.toEqual([])
+  expect(clock.monotonic()).toBeGreaterThanOrEqual(waitMs)
+  expect(clock.monotonic()).toBeLessThan(waitMs + 2500)
+})
+
+test('a filter that matches no group is no reason to probe', async () => {
+  const { names, list } = await arrange({})
+  expect([(await list({ states: ['Stable'] })).groups, names]).toEqual([[], []])
+})
+
+test('a client that keeps listing probes once after a wait', async () => {
+  const { names, list } = await arrange({ downMs: 500 })
+  await list()
+  names.length = 0
+  await list()
+  expect(names).toEqual([])
 })

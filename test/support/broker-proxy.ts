@@ -7,6 +7,7 @@ import net from 'node:net'
 import { setTimeout as delay } from 'node:timers/promises'
 import { apiByKey } from '../../src/protocol/apis/index.ts'
 import { decodeFrom, encodeInto, responseHeaderVersion } from '../../src/protocol/codec.ts'
+import { code } from '../../src/protocol/errors.ts'
 import { responseHeader } from '../../src/protocol/headers.ts'
 import { Reader } from '../../src/protocol/reader.ts'
 import type { AnyApi } from '../../src/protocol/schema.ts'
@@ -24,6 +25,11 @@ export interface ProxyOptions {
     /** It works until it gets a request of this API. */
     readonly from?: string
   }
+  /**
+   * Until `repair`, this broker leads its partitions of the offsets topic, but hasn't told its
+   * coordinator. Like Kafka's, it lists no groups and reports no error.
+   */
+  readonly loadingIndex?: number
   readonly hiddenApi?: string
   /** The request with this number reaches its broker, but then its connection is cut. */
   readonly cutAt?: number
@@ -47,6 +53,8 @@ export interface Traffic {
   roundTrips: number
   downloadedBytes: number
   connections: number
+  /** The requests that a loading coordinator has refused. */
+  refusals: number
 }
 
 interface Sent {
@@ -54,6 +62,7 @@ interface Sent {
   readonly version: number
   readonly roundTrip: number
   readonly isCut: boolean
+  readonly isLoading: boolean
   readonly throttleMs: number
   readonly onResponse: () => void
 }
@@ -63,7 +72,14 @@ export async function startBrokerProxy(addresses: readonly string[], options: Pr
   const isSerial = [paused, slow, quota].some((option) => option !== undefined)
   let pauseEnd: Promise<void> | undefined
   let isSlowDue = true
-  const traffic: Traffic = { requests: [], roundTrips: 0, downloadedBytes: 0, connections: 0 }
+  let { loadingIndex } = options
+  const traffic: Traffic = {
+    requests: [],
+    roundTrips: 0,
+    downloadedBytes: 0,
+    connections: 0,
+    refusals: 0,
+  }
   const ports = addresses.map((address) => Number(address.split(':').at(-1)))
   let isBroken = broken?.from === undefined
   const proxyPorts = new Map<number, number>()
@@ -91,7 +107,8 @@ export async function startBrokerProxy(addresses: readonly string[], options: Pr
       const roundTrip = Math.max(traffic.roundTrips, openTrip) + 1
       const forward = (throttleMs = 0) =>
         new Promise<void>((onResponse) => {
-          const sent = { api, version: frame.readInt16BE(2), roundTrip, isCut }
+          const isLoading = index === loadingIndex && apisWithGroups.test(api.name)
+          const sent = { api, version: frame.readInt16BE(2), roundTrip, isCut, isLoading }
           pending.set(frame.readInt32BE(4), { ...sent, throttleMs, onResponse })
           up(() => writeFrame(broker, frame), openAt)
         })
@@ -128,15 +145,20 @@ export async function startBrokerProxy(addresses: readonly string[], options: Pr
     })
   }
 
-  function rewrite(frame: Buffer, { api, version, throttleMs }: Sent): Uint8Array {
+  function rewrite(frame: Buffer, { api, version, throttleMs, isLoading }: Sent): Uint8Array {
     const isVersions = api.name === 'ApiVersions'
     const isChanged = isVersions ? hiddenApi !== undefined : apisWithPorts.includes(api.name)
-    if (!isChanged && throttleMs === 0) return frame
+    if (!isChanged && throttleMs === 0 && !isLoading) return frame
     const reader = new Reader(frame)
     const header = decodeFrom(reader, responseHeader, responseHeaderVersion(api, version))
     // biome-ignore lint/suspicious/noExplicitAny: the response of any of these APIs
     const response: any = decodeFrom(reader, api.response, version)
     if (throttleMs > 0 && 'throttleTimeMs' in response) response.throttleTimeMs = throttleMs
+    if (isLoading && api.name === 'ListGroups') response.groups = []
+    else if (isLoading) {
+      for (const group of response.groups) group.errorCode = code('NOT_COORDINATOR')
+      traffic.refusals++
+    }
     if (isVersions) {
       const isShown = ({ apiKey }: { apiKey: number }) => apiByKey.get(apiKey)?.name !== hiddenApi
       response.apiKeys = response.apiKeys.filter(isShown)
@@ -167,6 +189,7 @@ export async function startBrokerProxy(addresses: readonly string[], options: Pr
     traffic,
     repair(): void {
       isBroken = false
+      loadingIndex = undefined
     },
     close(): void {
       for (const socket of sockets) socket.destroy()
@@ -175,6 +198,7 @@ export async function startBrokerProxy(addresses: readonly string[], options: Pr
   }
 }
 
+const apisWithGroups = /^(ListGroups|DescribeGroups|\w+GroupDescribe|OffsetFetch)$/
 const apisWithPorts = ['Metadata', 'FindCoordinator', 'DescribeCluster']
 
 function readFrames(socket: net.Socket, handle: (frame: Buffer) => void): void {

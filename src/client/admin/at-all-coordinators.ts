@@ -16,11 +16,11 @@ const roundsMax = 10
  * Asks every broker, and returns the results by broker id. A round only counts if the leaders of
  * `topic` were the same before and after it, because a group that moves between two answers is in
  * neither. A script for Kafka gets one round, as with Kafka's admin client. Throws if no broker can
- * be reached, or if no round counts.
+ * be reached, or if no round counts. `call.prepare` runs before each round, once `topic` is cached.
  */
 export async function requestAtAllCoordinators<T>(
   cluster: Cluster,
-  call: Call,
+  call: Call & { readonly prepare?: (anyBroker: Connection) => Promise<void> },
   topic: string,
   request: (connection: Connection, brokerId: number) => Promise<T>,
 ): Promise<Map<number, Result<T>>> {
@@ -69,7 +69,10 @@ export async function requestAtAllCoordinators<T>(
   }
 
   for (let round = 0; round < roundsMax; round++) {
-    await cluster.atAny(call, readTopic)
+    await cluster.atAny(call, async (on) => {
+      await readTopic(on)
+      await call.prepare?.(on)
+    })
     const before = formatLeaders()
     // Outdated metadata may not list a leader that has just restarted.
     const leaders = listPartitions()?.map(({ leaderId }) => leaderId) ?? []
@@ -97,4 +100,24 @@ export function findOfflineCoordinators(
   const brokers = [...new Set(causes.flatMap((cause) => cause.brokers))].sort((a, b) => a - b)
   const text = `${causes.length} of the ${partitions.length} partitions of ${topic} are offline on broker ${brokers.join(', ')}`
   return new Unavailable('leaderless', brokers, text)
+}
+
+/** Waits until every partition of `topic` has a leader, or one has been without for too long. */
+export async function awaitCoordinators(
+  cluster: Cluster,
+  call: Call,
+  topic: string,
+): Promise<void> {
+  try {
+    await cluster.atAny(call, async (on) => {
+      await cluster.metadata([topic], { on })
+      const offline = findOfflineCoordinators(cluster, topic)
+      const isOver = cluster.cache.topics
+        .get(topic)
+        ?.partitions.some(({ partition }) => cluster.outages.findLeaderless({ topic, partition }))
+      if (offline !== null && !isOver) throw new NotYet(offline.message)
+    })
+  } catch (error) {
+    if (!(error instanceof KafkaError && error.cause instanceof NotYet)) throw error
+  }
 }

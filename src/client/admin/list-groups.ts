@@ -6,10 +6,15 @@ import type { Connection } from '../../wire/connection.ts'
 import type { Cluster } from '../cluster.ts'
 import { rememberCoordinator } from '../coordinators.ts'
 import { ensureNone } from '../result.ts'
+import type { Call } from '../retry.ts'
 import { Unavailable } from '../unavailable.ts'
-import { findOfflineCoordinators, requestAtAllCoordinators } from './at-all-coordinators.ts'
+import {
+  awaitCoordinators,
+  findOfflineCoordinators,
+  requestAtAllCoordinators,
+} from './at-all-coordinators.ts'
 import type { Node } from './cluster.ts'
-import { probeCoordinator } from './probe-coordinator.ts'
+import { CoordinatorProbe, type Coverage } from './probe-coordinator.ts'
 import type { TimeoutOption } from './topics.ts'
 
 export type GroupListing = {
@@ -33,27 +38,63 @@ export type GroupList = {
   readonly groups: GroupListing[]
   /** One for each broker that failed, and one for the coordinators that are offline. */
   readonly errors: KafkaError[]
-  /** Why it's unknown whether every coordinator has answered. Null if that was checked. */
+  /** Why it's unknown whether every coordinator has answered. Only exhaustive with `mustConfirm`. */
   readonly doubt: string | null
 }
+
+export type ListOptions = TimeoutOption &
+  GroupFilter & {
+    /** Probes every coordinator although nothing looks wrong, and waits for offline ones. */
+    readonly mustConfirm?: boolean
+  }
+
+/** Each client's `outages.waits` when it last probed every coordinator. */
+const probedAtWaits = new WeakMap<Cluster, number>()
 
 /**
  * Asks every broker, since each knows only the groups that it coordinates. Throws if there is no
  * list at all.
  */
-export async function listGroups(
-  cluster: Cluster,
-  { timeoutMs, states = [], types = [] }: TimeoutOption & GroupFilter = {},
-): Promise<GroupList> {
+export async function listGroups(cluster: Cluster, options: ListOptions = {}): Promise<GroupList> {
+  const { timeoutMs, mustConfirm = false } = options
   const call = { callName: 'listConsumerGroups', timeoutMs }
-  const list = async (connection: Connection, brokerId: number) => {
-    const [isConfirmed, listings] = await Promise.all([
-      cluster.settings.imitatesKafka || probeCoordinator(cluster, connection, brokerId),
-      sendListGroups(connection, { states, types }),
-    ])
-    return { isConfirmed, listings }
+  const list = (coverage: Coverage, filter: GroupFilter = options) =>
+    listOnce(cluster, call, filter, new CoordinatorProbe(cluster, coverage))
+  const hasWaited = () => cluster.outages.waits > (probedAtWaits.get(cluster) ?? 0)
+
+  /** Later lists of this client would notice an election or a wait instead. */
+  async function isOddlyEmpty({ groups }: GroupList): Promise<boolean> {
+    const hasTopic = cluster.cache.topics.get(offsetsTopic)?.error === 'NONE'
+    if (groups.length > 0 || !hasTopic || probedAtWaits.has(cluster)) return false
+    const isFiltered = Boolean(options.states?.length || options.types?.length)
+    return !isFiltered || (await list('unsettled', {})).groups.length === 0
   }
-  const results = await requestAtAllCoordinators(cluster, call, offsetsTopic, list)
+
+  if (cluster.settings.imitatesKafka) return listOnce(cluster, call, options, null)
+  if (!mustConfirm && !hasWaited()) {
+    const first = await list('unsettled')
+    // A list with errors doesn't pass for complete, and another would wait all over again.
+    if (first.errors.length > 0 || !(hasWaited() || (await isOddlyEmpty(first)))) return first
+  }
+  let probed = await list(mustConfirm ? 'strict' : 'all')
+  if (mustConfirm && findOfflineCoordinators(cluster, offsetsTopic) !== null) {
+    await awaitCoordinators(cluster, call, offsetsTopic)
+    probed = await list('strict')
+  }
+  probedAtWaits.set(cluster, cluster.outages.waits)
+  return probed
+}
+
+async function listOnce(
+  cluster: Cluster,
+  call: Call,
+  filter: GroupFilter,
+  probe: CoordinatorProbe | null,
+): Promise<GroupList> {
+  const prepare = async (connection: Connection) => probe?.tryOneName(connection)
+  const list = async (connection: Connection, id: number) =>
+    (await Promise.all([probe?.check(connection, id), sendListGroups(connection, filter)]))[1]
+  const results = await requestAtAllCoordinators(cluster, { ...call, prepare }, offsetsTopic, list)
   const groups = new Map<string, GroupListing>()
   const errors: KafkaError[] = []
   for (const [id, result] of results) {
@@ -62,16 +103,14 @@ export async function listGroups(
       const broker = cluster.cache.brokers.get(id)
       errors.push(error instanceof Unavailable || !broker ? error : errorOf(broker, error))
     }
-    for (const listing of result.ok ? result.value.listings : []) {
+    for (const listing of result.ok ? result.value : []) {
       groups.set(listing.groupId, listing)
       rememberCoordinator(cluster, listing.groupId, id)
     }
   }
   const offline = findOfflineCoordinators(cluster, offsetsTopic)
   if (offline !== null) errors.push(offline)
-  const doubt = [...results.values()].some((result) => result.ok && !result.value.isConfirmed)
-    ? `${offsetsTopic} may be failing over`
-    : explainUnchecked(cluster, groups.size > 0)
+  const doubt = probe?.doubt ?? explainUnchecked(cluster, groups.size > 0)
   return { groups: [...groups.values()], errors, doubt }
 }
 

@@ -80,10 +80,11 @@ export async function openSite({ isApache = false, isReplicated = false }) {
   }
 
   /** A coordinator may not have heard of a new topic yet. */
-  const commit = (group: string, topic: string) => until(() => tryCommit(group, topic))
+  const commit = (group: string, topic: string, offset = 1n) =>
+    until(() => tryCommit(group, topic, offset))
 
-  async function tryCommit(group: string, topic: string) {
-    const offsets = partitions.map((partition) => ({ topic, partition, offset: 1n }))
+  async function tryCommit(group: string, topic: string, offset: bigint) {
+    const offsets = partitions.map((partition) => ({ topic, partition, offset }))
     const results = [
       await alterGroupOffsets(admin, group, offsets),
       await alterShareGroupOffsets(admin, `${group}-share`, offsets),
@@ -106,6 +107,7 @@ export async function openSite({ isApache = false, isReplicated = false }) {
     direct,
     addresses: kafka.bootstrap.split(','),
     listReplicas,
+    commit,
     stopBroker: (id = 2) => kafka.stopBroker(id),
     startBroker: (id = 2) => kafka.startBroker(id),
     killBroker: () => ('socket' in kafka ? kafka.kill(2) : kafka.killBroker(2)),

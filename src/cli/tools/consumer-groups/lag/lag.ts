@@ -36,7 +36,7 @@ import {
 import { formatWarnings, lagText, lagTextWithin } from './text.ts'
 
 type Measurement = { readonly report: LagReport; readonly scope: LagScope }
-type Measure = () => Promise<Measurement>
+type Measure = (options: { mustConfirm: boolean }) => Promise<Measurement>
 
 export async function lag(request: Run): Promise<number> {
   const { options, machine } = request
@@ -44,7 +44,7 @@ export async function lag(request: Run): Promise<number> {
   if (options.has('watch')) return watch(request, measure)
   if (options.has('until-lag')) return until(request, measure)
   const limits = limitsOf(options)
-  const measurement = await measure()
+  const measurement = await measure({ mustConfirm: isGate(request) })
   const { groups } = measurement.report
   machine.stdout.write(shown(measurement, request))
   const violations = listViolations(measurement, limits, request)
@@ -70,8 +70,8 @@ function createMeasure(request: Run): Measure {
   const sampler = new LagSampler(admin, { readsRetention: true })
   const tracker = new LagTracker()
   let hasReportedTopic = false
-  return async () => {
-    const { scope, sample } = await sampleScope(request, sampler)
+  return async (options) => {
+    const { scope, sample } = await sampleScope(request, sampler, options)
     const { groupIds, isTopicName, topics } = scope
     if (isTopicName && topics.length > 0 && groupIds.length > 0 && !hasReportedTopic) {
       hasReportedTopic = true
@@ -232,9 +232,9 @@ function listenForSignal({ onSignal }: Machine): <T>(work: Promise<T>) => Promis
 type Look = ({ readonly ok: true } & Measurement) | { readonly ok: false; readonly why: string }
 
 /** A retriable error, such as a broker that is down, does not end `--watch` and `--until-lag`. */
-async function lookOnce(measure: Measure): Promise<Look> {
+async function lookOnce(measure: Measure, { mustConfirm = false } = {}): Promise<Look> {
   try {
-    return { ok: true, ...(await measure()) }
+    return { ok: true, ...(await measure({ mustConfirm })) }
   } catch (error) {
     for (let cause = error; cause instanceof Error; cause = cause.cause) {
       if (cause instanceof KafkaError && cause.fate !== 'final') {
@@ -252,21 +252,25 @@ async function until(request: Run, measure: Measure): Promise<number> {
   const intervalMs = intervalOf(options)
   const deadline = clock.monotonic() + admin.timeoutMs
   const untilSignal = listenForSignal(machine)
+  // Confirming costs a name for each partition of the offsets topic, so the polls do without.
+  let mustConfirm = false
   for (;;) {
-    const look = await untilSignal(lookOnce(measure))
+    const look: Look | Signal = await untilSignal(lookOnce(measure, { mustConfirm }))
     if (typeof look === 'string') return exitCodeOf[look]
     // Waiting doesn't help against a denied permission.
     const errors = look.ok ? look.report.groups.flatMap((group) => [group, ...group.rows]) : []
     const denial = errors.find(({ error }) => error && isErrorIn(error.error, 'denied'))?.error
     if (denial) throw failureOf(admin, denial, 'offsets')
     const left = deadline - clock.monotonic()
-    const found = look.ok
+    const found: string[] = look.ok
       ? [
           ...listViolations(look, limits, request),
           ...listStartingGroups(look.report),
           ...listGaps(look),
         ]
       : [look.why]
+    mustConfirm = found.length === 0 && look.ok && look.scope.isProvisional === true
+    if (mustConfirm) continue
     if (found.length === 0 || left <= 0) {
       if (look.ok) stdout.write(shown(look, request))
       warn(found, machine)

@@ -24,6 +24,8 @@ export type LagScope = {
   readonly unlisted: readonly Missing[]
   /** Why the list of all groups couldn't be confirmed. */
   readonly doubt?: string | null
+  /** The groups come from a list that wasn't taken with `mustConfirm`, so no gate may pass on it. */
+  readonly isProvisional?: boolean
 }
 
 export type Measurement = { readonly scope: LagScope; readonly sample: LagSample }
@@ -36,10 +38,15 @@ export const isGate = ({ options }: Run): boolean => gates.some((gate) => option
  * As in `jackdaw why`, the name after `jackdaw lag` can be a group or a topic. The group wins.
  * A gate only takes a group: until that has started, the lag of others must not open the gate.
  */
-export async function sampleScope(run: Run, sampler: LagSampler): Promise<Measurement> {
+export async function sampleScope(
+  run: Run,
+  sampler: LagSampler,
+  { mustConfirm = false } = {},
+): Promise<Measurement> {
   const { options, admin } = run
   const topics = options.all('topic')
-  if (options.has('all-groups')) return sampleAll(run, sampler, { topics, isTopicName: false })
+  if (options.has('all-groups'))
+    return sampleAll(run, sampler, { topics, isTopicName: false, mustConfirm })
   const groupIds = options.all('group')
   const includes = buildFilter(topics)
   const sample = await sampler.sample(groupIds, { includes })
@@ -69,10 +76,14 @@ export async function selectScope(run: Run): Promise<LagScope> {
 async function sampleAll(
   { options, admin }: Run,
   sampler: LagSampler,
-  { topics, isTopicName }: Pick<LagScope, 'topics' | 'isTopicName'>,
+  {
+    topics,
+    isTopicName,
+    mustConfirm = false,
+  }: Pick<LagScope, 'topics' | 'isTopicName'> & { readonly mustConfirm?: boolean },
 ): Promise<Measurement> {
   const { cluster, timeoutMs } = admin
-  const { groups, errors, doubt } = await listGroups(cluster, { timeoutMs })
+  const { groups, errors, doubt } = await listGroups(cluster, { timeoutMs, mustConfirm })
   const isWanted = (group: GroupListing) => {
     if (options.has('any-type')) return readsTopics(group) && !isToolGroup(group)
     return isOfAnyType(options) ? readsTopics(group) : isConsumerGroup(group)
@@ -95,7 +106,15 @@ async function sampleAll(
   const unlisted = errors.map((error) => toMissing({ part: 'some groups' }, error))
   return {
     sample: { ...all, groups: sampled },
-    scope: { groupIds, topics, includes, isTopicName, unlisted, doubt },
+    scope: {
+      groupIds,
+      topics,
+      includes,
+      isTopicName,
+      unlisted,
+      doubt,
+      isProvisional: !mustConfirm,
+    },
   }
 }
 
