@@ -27,6 +27,8 @@ export type OptionDeclaration = {
   readonly isRefusedElsewhere?: true
   /** Actions that would change more than the user asked for if they ignored the option. */
   readonly unsafeWith?: readonly string[]
+  /** Actions that the user expects it to narrow, or to keep a copy for. Short forms refuse it. */
+  readonly mistakenWith?: readonly string[]
   /** Options that leave this one without effect, if the action uses them. */
   readonly overriddenBy?: readonly string[]
   /** Options that `refuseMisplaced` rejects together with this one. */

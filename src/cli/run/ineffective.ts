@@ -4,6 +4,7 @@ import { isUsedBy, type OptionDeclaration, type ToolDeclaration } from '../optio
 import { respell } from '../options/words.ts'
 import { isKafkaScript } from './audience.ts'
 import type { LazyInvocation } from './invocation.ts'
+import { follows } from './own-command-rules.ts'
 
 /**
  * Warns about each such option, or throws if going on would change more than the user asked for.
@@ -20,10 +21,11 @@ export function reportIneffective(
   const action = command ?? spell(chosen[0]!)
   const given = declarations.filter(({ name }) => options.given.includes(name))
   const isUsed = (option: OptionDeclaration) => chosen.some((name) => isUsedBy(option, name))
+  const isChosen = (names: readonly string[] = []) => chosen.some((name) => names.includes(name))
   const unsafe = given.find(
-    ({ name, unsafeWith = [] }) =>
-      chosen.some((chosenName) => unsafeWith.includes(chosenName)) &&
-      (name === 'dry-run' || !isKafkaScript(machine)),
+    ({ name, unsafeWith, mistakenWith }) =>
+      (isChosen(unsafeWith) && (name === 'dry-run' || !isKafkaScript(machine))) ||
+      (isChosen(mistakenWith) && follows('refuseMistaken', machine)),
   )
   if (unsafe !== undefined) {
     const problem = `${action} doesn't support ${spell(unsafe.name)}, so nothing was changed`

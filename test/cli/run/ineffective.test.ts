@@ -18,9 +18,9 @@ test.each(declarations)('each option of $name names its actions, if it has sever
   const others = options.filter(({ name }) => !actions.includes(name))
   expect(others.length).toBe(options.length - actions.length)
   expect(others.filter((option) => option.actions === undefined)).toEqual([])
-  for (const { name, actions: named, unsafeWith = [], overriddenBy = [] } of others) {
+  for (const { name, actions: named, unsafeWith = [], mistakenWith = [], overriddenBy = [] } of others) {
     expect(all, name).toEqual(
-      expect.arrayContaining([...(named === 'all' ? [] : named!), ...unsafeWith]),
+      expect.arrayContaining([...(named === 'all' ? [] : named!), ...unsafeWith, ...mistakenWith]),
     )
     expect(
       others.map((other) => other.name),
@@ -51,6 +51,13 @@ test.each([
   [`consumer-groups --delete-offsets --group g --topic t --dry-run ${kafka}`, /^refused/],
   [`share-groups --delete --all-groups --dry-run ${kafka}`, /^refused/],
   ['topics delete t --delete-config retention.ms', /^refused: delete doesn't support --delete-c/],
+  ['groups delete g --export', /^refused: delete doesn't support --export/],
+  ['groups delete --all-groups --from-file f', /^refused: delete doesn't support --from-file/],
+  ['topics delete t --topic-id x', /^refused: delete doesn't support --topic-id/],
+  ['topics alter t -p 2 --topic-id x', /^refused: alter doesn't support --topic-id/],
+  ['groups reset g --topic t --all-topics --to-latest -y', /^refused: --topic can't be used with/],
+  ['consumer-groups --delete --group g --export', /^[^:]*: --export has no effect on --delete\n$/],
+  [`consumer-groups --reset-offsets --group g --topic t --all-topics --to-latest --execute ${kafka}`, /^$/],
   ['acls --remove --topic t --operation Read --force', /^refused: --operation only selects/],
   ['acls --remove --topic t --operation All --force', /^$/],
   ['topics list --partitions 3', /^refused: --partitions and --list cannot be used together/],

@@ -209,6 +209,7 @@ export const consumerGroupsDeclaration = {
       name: 'export',
       description: 'Print the plan as CSV, for --from-file.',
       actions: ['reset-offsets'],
+      mistakenWith: ['delete'],
     },
     {
       name: 'to-offset',
@@ -251,6 +252,7 @@ export const consumerGroupsDeclaration = {
       name: 'from-file',
       description: 'Reset to the offsets in this CSV file.',
       actions: ['reset-offsets'],
+      mistakenWith: ['delete'],
       argument: { type: 'String', name: 'path to CSV file', completes: 'file' },
     },
     ...helpAndVersion,

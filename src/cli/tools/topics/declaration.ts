@@ -32,6 +32,7 @@ export const topicsDeclaration = {
       name: 'topic-id',
       description: 'Describe the topic with this ID.',
       actions: ['describe'],
+      mistakenWith: ['alter', 'delete'],
       argument: { type: 'String', name: 'topic-id' },
     },
     // Kafka's tool checks the conflicts of these options in this order.
