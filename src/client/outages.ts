@@ -53,7 +53,7 @@ export class Outages {
     this.#retries++
   }
 
-  /** How often the client has had to wait for a broker: to retry a call, or because it was silent. */
+  /** How often the client has waited for a broker: to retry a call, or because it was silent. */
   get waits(): number {
     return this.#retries + this.#connections.silences
   }

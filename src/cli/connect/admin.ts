@@ -4,8 +4,9 @@ import { adminConfigs } from '../../protocol/configs/admin.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import type { Options } from '../options/options.ts'
 import { withSpinner } from '../output/spinner.ts'
-import { adminContact } from '../output/warnings.ts'
+import { warnAsAdmin } from '../output/warnings.ts'
 import type { Machine } from '../run/machine.ts'
+import { contactSettings } from './contact.ts'
 import { findAddresses, isOfParser, type Server, withSettingsOf } from './server.ts'
 import { ClientConfigs } from './settings/client-configs.ts'
 import { clusterOptions } from './settings/cluster-options.ts'
@@ -23,6 +24,8 @@ type AdminOptions = {
   /** The client's properties, if they don't come from --command-config. */
   readonly file?: string | undefined
   readonly isReadOnly?: boolean
+  /** The timeout for each call, if the user has set it with an option. */
+  readonly userTimeoutMs?: number | undefined
 }
 
 /** Creates a client from the addresses and --command-config. It does not connect yet. */
@@ -34,6 +37,7 @@ export async function openAdmin(
     machine,
     file = options.text('command-config'),
     isReadOnly = false,
+    userTimeoutMs,
   }: AdminOptions,
 ): Promise<Cluster> {
   const properties = withSettingsOf(server, file === undefined ? new Map() : readProperties(file))
@@ -51,11 +55,10 @@ export async function openAdmin(
         bootstrap: addresses,
         machine,
         server,
-        contact: adminContact(
-          tool,
-          { options, machine },
-          configs.get('client.id') || 'adminclient-1',
-        ),
+        contact: {
+          ...contactSettings(tool, machine, userTimeoutMs),
+          warn: warnAsAdmin(tool, machine, configs.get('client.id') || 'adminclient-1'),
+        },
       })),
       defaultApiTimeoutMs: configs.get('default.api.timeout.ms'),
       retries: configs.get('retries'),

@@ -4,7 +4,6 @@ import { Consumer } from '../../client/consumer.ts'
 import { illegalArgument, javaError } from '../../compat/exceptions.ts'
 import { javaPattern } from '../../compat/java/regex/pattern.ts'
 import type { Options } from '../options/options.ts'
-import { contactSettings } from '../output/warnings.ts'
 import type { Machine } from '../run/machine.ts'
 import {
   type ConsumerConfigs,
@@ -13,6 +12,7 @@ import {
   ensureMember,
   throwConsumerConstruction,
 } from './consumer-options.ts'
+import { contactSettings } from './contact.ts'
 import {
   ensureAddressText,
   ensureWritable,
@@ -55,7 +55,7 @@ export async function openConsumer(
   const wanted = consumerOptions(configs, { isAssigned })
   if (wanted.groupId !== null) ensureMember(configs)
   await warnOfIgnoredConfigs(configs, 'consumer.ConsumerConfig', machine)
-  const contact = contactSettings(tool, { options, machine })
+  const contact = contactSettings(tool, machine)
   const connecting = await clusterOptions(configs, { bootstrap, contact, machine, server }).catch(
     throwConsumerConstruction,
   )

@@ -3,8 +3,8 @@ import type { ProducerSettings } from '../../client/producer/settings.ts'
 import { Producer } from '../../client/producer.ts'
 import { javaError } from '../../compat/exceptions.ts'
 import type { Options } from '../options/options.ts'
-import { contactSettings } from '../output/warnings.ts'
 import type { Machine } from '../run/machine.ts'
+import { contactSettings } from './contact.ts'
 import {
   type ProducerConfigs,
   producerConfigsOf,
@@ -44,7 +44,7 @@ export async function openProducer(
   const configs = producerConfigsOf(withSettingsOf(server, properties), machine)
   await warnOfIgnoredConfigs(configs, 'producer.ProducerConfig', machine)
   const bootstrap = await findAddresses(server, options, machine).catch(throwProducerConstruction)
-  const contact = contactSettings(tool, { options, machine })
+  const contact = contactSettings(tool, machine)
   const connecting = await clusterOptions(configs, { bootstrap, contact, machine, server }).catch(
     throwProducerConstruction,
   )

@@ -3,7 +3,6 @@ import type { ShareOptions, ShareSettings } from '../../client/share/settings.ts
 import { ShareConsumer } from '../../client/share-consumer.ts'
 import { configError, illegalArgument } from '../../compat/exceptions.ts'
 import type { Options } from '../options/options.ts'
-import { contactSettings } from '../output/warnings.ts'
 import { suggest } from '../run/invocation.ts'
 import type { Machine } from '../run/machine.ts'
 import {
@@ -11,6 +10,7 @@ import {
   consumerConfigsOf,
   throwConsumerConstruction,
 } from './consumer-options.ts'
+import { contactSettings } from './contact.ts'
 import {
   ensureAddressText,
   ensureWritable,
@@ -56,7 +56,7 @@ export async function openShareConsumer(
   const bootstrap = await findAddresses(server, options, machine).catch(throwConsumerConstruction)
   const wanted = shareOptions(configs)
   await warnOfIgnoredConfigs(configs, 'consumer.ShareConsumerConfig', machine)
-  const contact = contactSettings(tool, { options, machine })
+  const contact = contactSettings(tool, machine)
   const connecting = await clusterOptions(configs, { bootstrap, contact, machine, server }).catch(
     throwConsumerConstruction,
   )

@@ -39,6 +39,10 @@ export function adminOf(cluster: Cluster, timeoutMs: number, gaps?: Gaps): Admin
   }
 }
 
+/** 0 unless the user has set `--timeout`. An invalid value is reported later, in Kafka's order. */
+export const readUserTimeoutMs = (options: Options): number =>
+  options.has('timeout') ? Number(options.text('timeout')) || 0 : 0
+
 /** The arguments of each action. */
 export type Run = {
   readonly options: Options

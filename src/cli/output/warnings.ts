@@ -7,58 +7,28 @@ import { addressText } from '../../wire/address.ts'
 import { HungUp } from '../../wire/hung-up.ts'
 import { reasonOf } from '../../wire/reasons.ts'
 import { isKafkaScript } from '../run/audience.ts'
-import type { Call } from '../run/invocation.ts'
-import { commandName } from '../run/machine.ts'
-import { applies } from '../run/terminal-rules.ts'
+import { commandName, type Machine } from '../run/machine.ts'
 import { adminEvent, logEvent } from './log.ts'
 
 const logger = 'org.apache.kafka.clients.NetworkClient'
 
-export type Contact = Pick<
-  ClientSettings,
-  'warn' | 'firstContactTimeoutMs' | 'missingTimeoutMs' | 'caller' | 'userTimeoutMs'
->
+type Warn = ClientSettings['warn']
 
-/**
- * How long tools retry for a person at a terminal. Kafka's tools retry for a minute or for ever.
- */
-const terminalTimeoutsMs = {
-  firstContact: 5000,
-  // A new topic takes a moment to reach all brokers.
-  missing: 1000,
-}
-
-/**
- * How a client reports connection problems and when it gives up. A script for Kafka gets Kafka's
- * log events, and everyone else a sentence.
- */
-export function contactSettings(tool: string, call: Call): Contact {
-  const { options, machine } = call
-  const isForKafka = isKafkaScript(machine)
+/** Reports connection problems. A script for Kafka gets log events, and others a sentence. */
+export function warnOfConnections(tool: string, machine: Machine): Warn {
   const { stderr, clock } = machine
-  // The group tools have an option for the timeout of each call.
-  const hasTimeout = tool.endsWith('-groups') && options.has('timeout')
-  const givesUpEarly = applies('giveUpEarly', machine)
-  return {
-    warn(message, cause, address) {
-      const isOurs = cause instanceof Unavailable
-      if (isForKafka && !isOurs) {
-        stderr.write(logEvent(clock, 'WARN', message, { logger }))
-        return
-      }
-      // The tool ends with this error, and then prints it.
-      if (cause instanceof KafkaError && cause.fate === 'final') return
-      const why = isOurs
-        ? message
-        : (reasonOf(cause) ?? silence(cause, address) ?? hangUp(cause, address) ?? message)
-      stderr.write(`${commandName(tool, machine)}: ${why}\n`)
-    },
-    firstContactTimeoutMs: givesUpEarly
-      ? terminalTimeoutsMs.firstContact
-      : Number.POSITIVE_INFINITY,
-    missingTimeoutMs: givesUpEarly ? terminalTimeoutsMs.missing : Number.POSITIVE_INFINITY,
-    caller: isForKafka ? 'kafka-script' : 'command',
-    userTimeoutMs: hasTimeout ? Number(options.text('timeout')) || 0 : 0,
+  return (message, cause, address) => {
+    const isOurs = cause instanceof Unavailable
+    if (isKafkaScript(machine) && !isOurs) {
+      stderr.write(logEvent(clock, 'WARN', message, { logger }))
+      return
+    }
+    // The tool ends with this error, and then prints it.
+    if (cause instanceof KafkaError && cause.fate === 'final') return
+    const why = isOurs
+      ? message
+      : (reasonOf(cause) ?? silence(cause, address) ?? hangUp(cause, address) ?? message)
+    stderr.write(`${commandName(tool, machine)}: ${why}\n`)
   }
 }
 
@@ -75,24 +45,20 @@ function hangUp(cause: unknown, address: Address | undefined): string | null {
 }
 
 /** Adds the messages that Kafka's admin client logs after a refused login. */
-export function adminContact(tool: string, call: Call, clientId: string): Contact {
-  const { machine } = call
-  const contact = contactSettings(tool, call)
+export function warnAsAdmin(tool: string, machine: Machine, clientId: string): Warn {
+  const warn = warnOfConnections(tool, machine)
   const { stderr, clock } = machine
-  return {
-    ...contact,
-    warn(message, cause, address) {
-      const isRefused = /\.S\w+AuthenticationException$/.test(exceptionOf(cause))
-      if (!isKafkaScript(machine) || !isRefused || address === undefined) {
-        return contact.warn(message, cause, address)
-      }
-      const node = `node -1 (${javaAddress(address)})`
-      const why = `Connection to ${node} failed authentication due to: ${textOf(cause)}`
-      stderr.write(adminEvent(clock, why, { of: logger, clientId }))
-      const fatal = `[AdminClient clientId=${clientId}] Fatal error during metadata update`
-      const about = { logger: `${adminInternals}AdminMetadataManager`, error: cause }
-      stderr.write(logEvent(clock, 'WARN', fatal, about))
-    },
+  return (message, cause, address) => {
+    const isRefused = /\.S\w+AuthenticationException$/.test(exceptionOf(cause))
+    if (!isKafkaScript(machine) || !isRefused || address === undefined) {
+      return warn(message, cause, address)
+    }
+    const node = `node -1 (${javaAddress(address)})`
+    const why = `Connection to ${node} failed authentication due to: ${textOf(cause)}`
+    stderr.write(adminEvent(clock, why, { of: logger, clientId }))
+    const fatal = `[AdminClient clientId=${clientId}] Fatal error during metadata update`
+    const about = { logger: `${adminInternals}AdminMetadataManager`, error: cause }
+    stderr.write(logEvent(clock, 'WARN', fatal, about))
   }
 }
 

@@ -43,6 +43,7 @@ export function adminTool<Declaration extends ToolDeclaration, Wanted = void>(
     callFailure,
     parserFailure,
     countBrokers,
+    userTimeoutMs,
     configFile = (options: Options) => options.text('command-config'),
   }: {
     /** Checks the command line in the order of Kafka's tool, before there is a client. */
@@ -58,6 +59,8 @@ export function adminTool<Declaration extends ToolDeclaration, Wanted = void>(
     parserFailure?: (error: ToolError) => ToolError
     /** How many brokers the command needs, in case it creates the local cluster. */
     countBrokers?: (options: Options<Declared<Declaration>>, wanted: Wanted) => number
+    /** The timeout for each call, if the user has set it with an option. */
+    userTimeoutMs?: (options: Options) => number
     configFile?: (options: Options<Declared<Declaration>>, machine: Machine) => string | undefined
   },
 ): Tool {
@@ -75,7 +78,13 @@ export function adminTool<Declaration extends ToolDeclaration, Wanted = void>(
     const { options, machine, presentation, target } = invocation
     const server = { ...target.server, brokers: countBrokers?.(options, wanted) }
     const form = chosenForm(options, machine)
-    const at = { tool: declaration.name, server, machine, file: configFile(options, machine) }
+    const at = {
+      tool: declaration.name,
+      server,
+      machine,
+      file: configFile(options, machine),
+      userTimeoutMs: userTimeoutMs?.(options),
+    }
     const gaps = new Gaps(isKafkaScript(machine))
     const code = await withCluster(options, at, (cluster, quiet) =>
       act({ ...invocation, cluster, machine: quiet, form, wanted, gaps }),

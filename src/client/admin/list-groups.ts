@@ -38,7 +38,7 @@ export type GroupList = {
   readonly groups: GroupListing[]
   /** One for each broker that failed, and one for the coordinators that are offline. */
   readonly errors: KafkaError[]
-  /** Why it's unknown whether every coordinator has answered. Only exhaustive with `mustConfirm`. */
+  /** Why the list couldn't be confirmed. Null only proves it complete with `mustConfirm`. */
   readonly doubt: string | null
 }
 

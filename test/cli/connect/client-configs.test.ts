@@ -4,6 +4,7 @@
  */
 import { afterEach, describe, expect, test, vi } from 'vitest'
 import { consumerConfigsOf, consumerOptions } from '../../../src/cli/connect/consumer-options.ts'
+import { contactSettings } from '../../../src/cli/connect/contact.ts'
 import { producerConfigsOf, producerOptions } from '../../../src/cli/connect/producer-options.ts'
 import { ClientConfigs } from '../../../src/cli/connect/settings/client-configs.ts'
 import { clusterOptions } from '../../../src/cli/connect/settings/cluster-options.ts'
@@ -11,8 +12,6 @@ import {
   ignoredConfigs,
   warnOfIgnoredConfigs,
 } from '../../../src/cli/connect/settings/ignored-configs.ts'
-import { Options } from '../../../src/cli/options/options.ts'
-import { contactSettings } from '../../../src/cli/output/warnings.ts'
 import { adminConfigs } from '../../../src/protocol/configs/admin.ts'
 import { consumerConfigs } from '../../../src/protocol/configs/consumer.ts'
 import { producerConfigs } from '../../../src/protocol/configs/producer.ts'
@@ -49,7 +48,7 @@ const security = {
 }
 const at = {
   bootstrap: [],
-  contact: contactSettings('', { options: new Options(new Map(), []), machine: scriptedMachine() }),
+  contact: contactSettings('', scriptedMachine()),
 }
 
 /** The names that are read while a client of this kind is created. */

@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest'
-import { Options } from '../../../src/cli/options/options.ts'
-import { contactSettings } from '../../../src/cli/output/warnings.ts'
+import { warnOfConnections } from '../../../src/cli/output/warnings.ts'
 import { KafkaError } from '../../../src/protocol/errors.ts'
 import { HungUp } from '../../../src/wire/hung-up.ts'
 import { scriptedMachine } from '../machine.ts'
@@ -22,18 +21,14 @@ test.each([
   'at a terminal, the first failed connection gets the right message for $what',
   ({ cause, says }) => {
     const machine = scriptedMachine({ terminal: true })
-    contactSettings('topics', { options: new Options(new Map(), []), machine }).warn(
-      message,
-      cause,
-      { host: 'b', port: 9092 },
-    )
+    warnOfConnections('topics', machine)(message, cause, { host: 'b', port: 9092 })
     expect(machine.err()).toBe(says)
   },
 )
 
 test('a script gets Kafka’s warning', () => {
   const machine = { ...scriptedMachine(), hasKafkaSyntax: true }
-  contactSettings('topics', { options: new Options(new Map(), []), machine }).warn(message, lost, {
+  warnOfConnections('topics', machine)(message, lost, {
     host: 'b',
     port: 9092,
   })

@@ -18,7 +18,13 @@ test.each(declarations)('each option of $name names its actions, if it has sever
   const others = options.filter(({ name }) => !actions.includes(name))
   expect(others.length).toBe(options.length - actions.length)
   expect(others.filter((option) => option.actions === undefined)).toEqual([])
-  for (const { name, actions: named, unsafeWith = [], mistakenWith = [], overriddenBy = [] } of others) {
+  for (const {
+    name,
+    actions: named,
+    unsafeWith = [],
+    mistakenWith = [],
+    overriddenBy = [],
+  } of others) {
     expect(all, name).toEqual(
       expect.arrayContaining([...(named === 'all' ? [] : named!), ...unsafeWith, ...mistakenWith]),
     )
@@ -57,7 +63,10 @@ test.each([
   ['topics alter t -p 2 --topic-id x', /^refused: alter doesn't support --topic-id/],
   ['groups reset g --topic t --all-topics --to-latest -y', /^refused: --topic can't be used with/],
   ['consumer-groups --delete --group g --export', /^[^:]*: --export has no effect on --delete\n$/],
-  [`consumer-groups --reset-offsets --group g --topic t --all-topics --to-latest --execute ${kafka}`, /^$/],
+  [
+    `consumer-groups --reset-offsets --group g --topic t --all-topics --to-latest --execute ${kafka}`,
+    /^$/,
+  ],
   ['acls --remove --topic t --operation Read --force', /^refused: --operation only selects/],
   ['acls --remove --topic t --operation All --force', /^$/],
   ['topics list --partitions 3', /^refused: --partitions and --list cannot be used together/],

@@ -3,7 +3,7 @@ import { describeError } from '../../../protocol/describe-error.ts'
 import { chooseDeletable, deleteAll, plainDeletions } from '../../groups/delete.ts'
 import { failureOf, failureOfCall, suggestGroup } from '../../groups/failures.ts'
 import { list } from '../../groups/list-by-type.ts'
-import { adminOf, type Run } from '../../groups/requests.ts'
+import { adminOf, type Run, readUserTimeoutMs } from '../../groups/requests.ts'
 import { chosenForm } from '../../output/form.ts'
 import { jsonLine } from '../../output/json.ts'
 import { adminTool } from '../../run/admin-tool.ts'
@@ -18,6 +18,7 @@ import { resetOffsets } from './reset.ts'
 
 export const tool = adminTool(shareGroupsDeclaration, {
   check: validateOptions,
+  userTimeoutMs: readUserTimeoutMs,
   async act({ options, cluster, machine, wanted, gaps }) {
     const isReport = wanted === 'list' || wanted === 'describe'
     const admin = adminOf(cluster, Number(options.long('timeout')), isReport ? gaps : undefined)

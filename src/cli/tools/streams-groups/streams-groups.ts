@@ -2,7 +2,7 @@ import { exceptionOf } from '../../../compat/exceptions.ts'
 import { deleteOffsets as deleteOffsetsIn } from '../../groups/delete-offsets.ts'
 import { failureOf, suggestGroup } from '../../groups/failures.ts'
 import { list } from '../../groups/list-by-type.ts'
-import { adminOf, type Run } from '../../groups/requests.ts'
+import { adminOf, type Run, readUserTimeoutMs } from '../../groups/requests.ts'
 import { readScenarioValues } from '../../groups/reset/scenarios.ts'
 import { adminTool } from '../../run/admin-tool.ts'
 import { isForPerson } from '../../run/audience.ts'
@@ -16,6 +16,7 @@ import { resetOffsets } from './reset.ts'
 
 export const tool = adminTool(streamsGroupsDeclaration, {
   check: validateOptions,
+  userTimeoutMs: readUserTimeoutMs,
   async act({ options, cluster, machine, wanted, gaps }) {
     readScenarioValues(options)
     const isReport = wanted === 'list' || wanted === 'describe'

@@ -24,7 +24,7 @@ export type LagScope = {
   readonly unlisted: readonly Missing[]
   /** Why the list of all groups couldn't be confirmed. */
   readonly doubt?: string | null
-  /** The groups come from a list that wasn't taken with `mustConfirm`, so no gate may pass on it. */
+  /** The groups were listed without `mustConfirm`, so no gate may pass on them. */
   readonly isProvisional?: boolean
 }
 
