@@ -2,6 +2,7 @@
  * The lock of a log directory between containers, which do not see each other's processes, and
  * after its holder was killed.
  */
+import { spawnSync } from 'node:child_process'
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -106,7 +107,8 @@ test('a copy of a locked directory is free', () => {
   lock.release()
 })
 
-test('the start time of a process can be found without /proc', () => {
+test('the start time of a process can be found without /proc', ({ skip }) => {
+  skip(spawnSync('ps', ['-o', 'lstart=']).status !== 0, 'ps has no lstart, as with BusyBox')
   const startedAt = Date.now() - process.uptime() * 1000
   expect(Math.abs(startOf(process.pid)! - startedAt)).toBeLessThan(5000)
   expect(startOf(2 ** 22 + 1)).toBeNull()
