@@ -1,11 +1,20 @@
 /**
  * Tells whether a process is still the broker that a file names. The lock on its log directory
- * decides, and the process table only where the lock doesn't tell.
+ * decides, and the process table only where the lock doesn't tell. Where neither can see the
+ * broker, as in a sandbox or an emulator, its socket has the last word.
  */
 import type { BrokerProcess } from '../broker/status-file.ts'
-import { type Clock, pollUntil } from '../host/clock.ts'
-import { findInode, findLockHolder, type LockHolder } from '../host/lock-holder.ts'
-import { checkProcess, type Liveness, type Processes } from '../host/processes.ts'
+import { type Clock, pollUntil, systemClock } from '../host/clock.ts'
+import { isListening } from '../host/listener-probe.ts'
+import { findInode, findLockHolder, type LockFile, readLockFile } from '../host/lock-holder.ts'
+import { isWrittenHere, patienceMs } from '../host/lock-mark.ts'
+import {
+  checkProcess,
+  exists,
+  isAttachedChild,
+  type Liveness,
+  type Processes,
+} from '../host/processes.ts'
 
 interface Host {
   readonly clock: Clock
@@ -16,24 +25,53 @@ interface Host {
 const renewalWaitMs = 2500
 const renewalPollMs = 50
 
-const findHolder = ({ directories, dataDirectory }: BrokerProcess): LockHolder | null =>
-  findLockHolder(directories?.[0]?.path ?? dataDirectory ?? '')
+/** What `probeBroker` has learned, for the checks that can't wait for a connection. */
+const answerTimes = new Map<string, number>()
+const refusals = new Set<string>()
+const identify = ({ pid, startedAt }: BrokerProcess): string => `${pid} ${startedAt}`
 
-function findOwnLock(broker: BrokerProcess): LockHolder | null {
-  const holder = findHolder(broker)
-  return holder?.identity === broker.identity ? holder : null
+const findDirectory = ({ directories, dataDirectory }: BrokerProcess): string =>
+  directories?.[0]?.path ?? dataDirectory ?? ''
+
+function findOwnLock(broker: BrokerProcess): LockFile | null {
+  const lock = readLockFile(findDirectory(broker))
+  return lock?.mark.identity === broker.identity ? lock : null
 }
 
-export function checkBroker(
-  { processes }: Pick<Host, 'processes'>,
-  broker: BrokerProcess,
-): Liveness {
-  const holder = findHolder(broker)
+export function checkBroker(host: Pick<Host, 'processes'>, broker: BrokerProcess): Liveness {
+  if (hasRefused(broker)) return 'ended'
+  const liveness = checkRecords(host, broker)
+  const answeredAt = answerTimes.get(identify(broker))
+  if (liveness !== 'ended' || answeredAt === undefined) return liveness
+  // Like a holder in another container, it lives for as long as it renews its lock.
+  const lock = findOwnLock(broker)
+  const isSilent = !lock || systemClock.now() - Math.max(answeredAt, lock.renewedAt) > patienceMs
+  return isSilent ? 'ended' : 'unknown'
+}
+
+function checkRecords({ processes }: Pick<Host, 'processes'>, broker: BrokerProcess): Liveness {
+  const holder = findLockHolder(findDirectory(broker))
   if (holder?.identity === broker.identity) return holder.liveness
   const liveness = checkProcess(processes, broker)
   const hasSuccessor = holder !== null && holder.pid !== broker.pid && !isDisplaced(broker)
   return liveness === 'unknown' && hasSuccessor ? 'ended' : liveness
 }
+
+/** Tries the socket of a broker that the lock and the process table don't show to be alive. */
+export async function probeBroker(host: Host, broker: BrokerProcess): Promise<void> {
+  const liveness = checkRecords(host, broker)
+  if (liveness === 'alive' || !broker.socket) return
+  if (findOwnLock(broker)?.mark.hasFileLock !== false) return
+  // The other threads of a zombie keep its socket open for a moment.
+  if (exists(broker.pid) && host.processes.identity(broker.pid) === null) return
+  const answers = await isListening(broker.socket)
+  if (answers && liveness === 'ended') answerTimes.set(identify(broker), systemClock.now())
+  // Until a broker runs, the socket may be its predecessor's.
+  if (answers === false && broker.state === 'running') refusals.add(identify(broker))
+}
+
+/** Whether `probeBroker` has found the broker's socket without a listener. */
+export const hasRefused = (broker: BrokerProcess): boolean => refusals.has(identify(broker))
 
 /** Its directory was deleted, moved or replaced. It exits as soon as it gets to run. */
 export const isDisplaced = ({ directories = [] }: BrokerProcess): boolean =>
@@ -43,12 +81,27 @@ export const isDisplaced = ({ directories = [] }: BrokerProcess): boolean =>
 export const isConfirmed = (host: Pick<Host, 'processes'>, broker: BrokerProcess): boolean =>
   checkBroker(host, broker) === 'alive' && checkProcess(host.processes, broker) !== 'ended'
 
-/** Confirms a broker without the kernel's lock or a start time: only it renews its `.lock`. */
-export async function isRenewing({ clock }: Host, broker: BrokerProcess): Promise<boolean> {
-  const before = findOwnLock(broker)?.text
-  if (before === undefined) return false
-  const hasChanged = () => (findOwnLock(broker)?.text ?? before) !== before
-  return pollUntil(clock, hasChanged, { timeoutMs: renewalWaitMs, intervalMs: renewalPollMs })
+/**
+ * The evidence that the broker's process ID is still the broker's:
+ *
+ * - `lasting`: it can be found again while the broker is suspended.
+ * - `active`: the broker has to run to provide it.
+ * - `foreign`: none, because the ID may be one of another container or sandbox.
+ */
+export async function findEvidence(
+  host: Host,
+  broker: BrokerProcess,
+): Promise<'lasting' | 'active' | 'foreign' | null> {
+  if (isConfirmed(host, broker)) return 'lasting'
+  if (checkBroker(host, broker) === 'ended') return null
+  if (isAttachedChild(broker.pid)) return 'lasting'
+  const lock = findOwnLock(broker)
+  if (lock === null) return null
+  if (!isWrittenHere(lock.mark) || !exists(broker.pid)) return 'foreign'
+  if (broker.socket && (await isListening(broker.socket))) return 'lasting'
+  const hasChanged = () => (findOwnLock(broker) ?? lock).text !== lock.text
+  const limits = { timeoutMs: renewalWaitMs, intervalMs: renewalPollMs }
+  return (await pollUntil(host.clock, hasChanged, limits)) ? 'active' : null
 }
 
 /** What the lock on its log directory tells about a broker that has no status file. */

@@ -13,7 +13,14 @@ import type { Ports } from '../host/ports.ts'
 import { isAlive, type Processes } from '../host/processes.ts'
 import type { Random } from '../host/random.ts'
 import { isSocketMissing } from '../host/socket-files.ts'
-import { checkBroker, findByLock, isConfirmed, isDisplaced, isRenewing } from './broker-identity.ts'
+import {
+  checkBroker,
+  findByLock,
+  findEvidence,
+  hasRefused,
+  isDisplaced,
+  probeBroker,
+} from './broker-identity.ts'
 import { dataPath, type Home, statusFilePath, supervisorPath } from './home.ts'
 import { awaitPreviousBrokers } from './previous-brokers.ts'
 
@@ -64,8 +71,15 @@ export function statusOf(host: ClusterHost, home: Home): BrokerStatus[] {
   })
 }
 
+/** Makes `statusOf` and the other checks find the brokers that only their sockets reveal. */
+export async function probeBrokers(host: ClusterHost, home: Home): Promise<void> {
+  const recorded = brokerIds(host, home).flatMap((id) => readStatus(host, home, id) ?? [])
+  await Promise.all(recorded.map((broker) => probeBroker(host, broker)))
+}
+
 /** Like `statusOf`, but gives brokers time to restore a deleted status file or socket. */
 export async function settledStatusOf(host: ClusterHost, home: Home): Promise<BrokerStatus[]> {
+  await probeBrokers(host, home)
   let brokers: BrokerStatus[] = []
   const isSettled = () => {
     brokers = statusOf(host, home)
@@ -118,6 +132,7 @@ export function runningProcess(host: ClusterHost, home: Home, id: number): Broke
     recorded !== null && checkBroker(host, recorded) !== 'ended' && !isDisplaced(recorded)
   if (isServing && !isCopied(host, path, recorded)) return recorded
   const holder = findByLock(id, dataPath(home, id))
+  if (holder !== null && holder.pid === recorded?.pid && hasRefused(recorded)) return null
   // A symbolic link in the copy may lead to the log directory of the original.
   return isServing && holder?.pid === recorded.pid ? null : holder
 }
@@ -141,11 +156,23 @@ export async function signalBroker(
   ...signals: NodeJS.Signals[]
 ): Promise<boolean> {
   const { id, pid } = broker
-  if (!isConfirmed(host, broker) && !(await isRenewing(host, broker))) {
-    if (checkBroker(host, broker) === 'ended') return false
+  const evidence = await findEvidence(host, broker)
+  if (evidence === 'foreign') {
     throw new ClusterError(
-      `can't confirm that process ${pid} is broker ${id}, so it was left alone\n` +
-        `Repeat the command in a shell that can run ps, or check the process and run "kill ${pid}".`,
+      `broker ${id} was started in another container or sandbox, so it was left alone\n` +
+        'Repeat the command there.',
+    )
+  }
+  if (evidence === null || (evidence === 'active' && signals.includes('SIGSTOP'))) {
+    if (checkBroker(host, broker) === 'ended') return false
+    const problem =
+      evidence === null
+        ? `can't confirm that process ${pid} is broker ${id}`
+        : `nothing here could confirm that process ${pid} is broker ${id} once it's paused`
+    const commands = signals.map((signal) => `kill -${signal.slice('SIG'.length)} ${pid}`)
+    throw new ClusterError(
+      `${problem}, so it was left alone\n` +
+        `Repeat the command in a shell that can run ps, or check the process and run "${commands.join('; ')}".`,
     )
   }
   const reached = []
@@ -177,6 +204,7 @@ export async function stopBrokers(
   ids: readonly number[],
   signal: StopSignal = 'SIGTERM',
 ): Promise<number[]> {
+  await probeBrokers(host, home)
   // Otherwise the supervisor would take the end for a crash.
   for (const id of ids) leaveAlone(host, home, id)
   const running = ids.flatMap((id) => runningProcess(host, home, id) ?? [])

@@ -11,10 +11,11 @@ import type { AttachedStart } from '../broker/main.ts'
 import type { NewQuorum } from '../broker/quorum/format.ts'
 import { openingPartitions } from '../broker/status-file.ts'
 import { pause, pollUntil } from '../host/clock.ts'
-import { DirectoryLocked } from '../host/directory-lock.ts'
+import { DirectoryLocked, DirectoryMaybeLocked } from '../host/directory-lock.ts'
 import { makePrivateFolder } from '../host/private-folder.ts'
 import type { Detached, DetachedProcess } from '../host/processes.ts'
 import { addressIn, ownListeners } from './addresses.ts'
+import { findEvidence } from './broker-identity.ts'
 import {
   answeringBrokers,
   type BrokerProcess,
@@ -389,6 +390,9 @@ async function startBroker(
 ): Promise<BrokerProcess> {
   const there = runningProcess(host, home, id)
   if (there?.hasNoStatusFile) {
+    if ((await findEvidence(host, there)) === null) {
+      throw new ClusterError(new DirectoryMaybeLocked(there.dataDirectory, there.pid).message)
+    }
     throw new ClusterError(
       `${there.dataDirectory} is in use by process ${there.pid}, which has no status file in ` +
         `${home.run}\nRun "jackdaw stop ${id}" first.`,

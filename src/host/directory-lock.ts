@@ -20,7 +20,15 @@ import { hostname } from 'node:os'
 import { join } from 'node:path'
 import { takeFileLock } from './file-lock.ts'
 import { checkMark } from './lock-holder.ts'
-import { findOwnPlace, formatMark, lockFileName, parseMark, readText } from './lock-mark.ts'
+import {
+  findOwnPlace,
+  formatMark,
+  isWrittenHere,
+  lockFileName,
+  parseMark,
+  readText,
+  patienceMs as usualPatienceMs,
+} from './lock-mark.ts'
 import { PinnedFile } from './pinned-file.ts'
 import { isWindows } from './platform.ts'
 import { exists, systemProcesses } from './processes.ts'
@@ -51,6 +59,15 @@ export class DirectoryLocked extends Error {
   }
 }
 
+/** `.lock` names a process that exists, but nothing shows whether that one wrote the file. */
+export class DirectoryMaybeLocked extends DirectoryLocked {
+  constructor(directory: string, pid: number) {
+    super(directory, pid)
+    const path = join(directory, lockFileName)
+    this.message = `can't tell whether ${directory} is in use: its lock names process ${pid}, which this system doesn't describe. If no Jackdaw process uses the directory, delete ${path}`
+  }
+}
+
 /** The path no longer leads to the directory that this process has locked. */
 export class DirectoryReplaced extends Error {
   override name = 'DirectoryReplaced'
@@ -67,7 +84,6 @@ export interface LockOptions {
   /** Processes in the same place see each other's ids and abstract sockets. */
   readonly place?: string
   readonly renewalMs?: number
-  /** The holder in another place counts as dead if its `.lock` has not changed for this long. */
   readonly patienceMs?: number
 }
 
@@ -110,7 +126,7 @@ class MarkedLock implements DirectoryLock {
 
   constructor(
     directory: string,
-    { onLost, place = findOwnPlace(), renewalMs = 1000, patienceMs = 4000 }: LockOptions,
+    { onLost, place = findOwnPlace(), renewalMs = 1000, patienceMs = usualPatienceMs }: LockOptions,
   ) {
     const { dev, ino } = fs.statSync(directory)
     this.#directory = directory
@@ -227,8 +243,13 @@ class MarkedLock implements DirectoryLock {
     const isCopied = theirs !== null && theirs.place !== null && theirs.inode !== inode
     if (theirs !== null && theirs.pid !== process.pid && !isCopied) {
       const liveness = checkMark(path, theirs)
-      const isHeld = isForeign ? liveness === 'alive' : liveness !== 'ended'
-      if (isHeld) throw new DirectoryLocked(this.#directory, theirs.pid)
+      if (liveness === 'alive') throw new DirectoryLocked(this.#directory, theirs.pid)
+      if (liveness === 'unknown' && !isForeign) {
+        const Refusal = changesWithin(path, before, patienceMs)
+          ? DirectoryLocked
+          : DirectoryMaybeLocked
+        throw new Refusal(this.#directory, theirs.pid)
+      }
     }
     const kafka = this.#fileLock === null ? findPosixLockHolder(path) : null
     if (kafka !== null) throw new DirectoryLocked(this.#directory, kafka)
@@ -262,8 +283,8 @@ class MarkedLock implements DirectoryLock {
 
   #describeHolder(): DirectoryLocked {
     const mark = parseMark(readText(this.#path))
-    // Apache Kafka leaves the mark of a killed broker in the file.
-    const isStale = mark?.hasFileLock === true && !exists(mark.pid)
+    // Apache Kafka leaves the mark of a killed broker in the file, and so does a start at first.
+    const isStale = mark !== null && (mark.hasFileLock || isWrittenHere(mark)) && !exists(mark.pid)
     return new DirectoryLocked(this.#directory, isStale ? null : (mark?.pid ?? null))
   }
 

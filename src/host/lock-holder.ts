@@ -9,8 +9,23 @@ export interface LockHolder {
   readonly pid: number
   readonly identity: string
   readonly liveness: Liveness
+}
+
+export interface LockFile {
+  readonly mark: Mark
   /** Changes with each renewal. */
   readonly text: string
+  readonly renewedAt: number
+}
+
+/** Null if `.lock` names no process or is a copy. */
+export function readLockFile(directory: string): LockFile | null {
+  const path = join(directory, lockFileName)
+  if (!fs.existsSync(path)) return null
+  const text = readText(path)
+  const mark = parseMark(text)
+  if (mark === null || (mark.place !== null && mark.inode !== findInode(directory))) return null
+  return { mark, text, renewedAt: findModified(path) }
 }
 
 /**
@@ -18,19 +33,17 @@ export interface LockHolder {
  * Windows, where nobody else can read the file.
  */
 export function findLockHolder(directory: string): LockHolder | null {
+  const mark = readLockFile(directory)?.mark
+  if (mark === undefined) return null
   const path = join(directory, lockFileName)
-  if (!fs.existsSync(path)) return null
-  const text = readText(path)
-  const mark = parseMark(text)
-  if (mark === null || (mark.place !== null && mark.inode !== findInode(directory))) return null
   const { pid, identity, place, hasFileLock } = mark
-  if (!exists(pid)) return { pid, identity, text, liveness: 'ended' }
+  if (!exists(pid)) return { pid, identity, liveness: 'ended' }
   const lock = hasFileLock ? probeFileLock(path) : 'unknown'
-  if (lock === 'free') return { pid, identity, text, liveness: 'ended' }
-  if (lock === 'held') return { pid, identity, text, liveness: 'alive' }
+  if (lock === 'free') return { pid, identity, liveness: 'ended' }
+  if (lock === 'held') return { pid, identity, liveness: 'alive' }
   const liveness = checkMark(path, mark)
   const isHere = liveness === 'alive' || place === null || place === findOwnPlace()
-  return isHere ? { pid, identity, text, liveness } : null
+  return isHere ? { pid, identity, liveness } : null
 }
 
 /** What the process table says about the process that wrote this file. */
@@ -39,9 +52,11 @@ export function checkMark(path: string, mark: Mark): Liveness {
   if (liveness !== 'unknown') return liveness
   // A process can't have written the file before it started.
   const startedAt = startOf(mark.pid)
-  const writtenAt = fs.statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0
-  return startedAt !== null && startedAt > writtenAt ? 'ended' : 'unknown'
+  return startedAt !== null && startedAt > findModified(path) ? 'ended' : 'unknown'
 }
+
+const findModified = (path: string): number =>
+  fs.statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0
 
 /** Null if nothing has this path. */
 export function findInode(path: string): number | null {

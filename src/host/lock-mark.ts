@@ -11,6 +11,8 @@ import fs from 'node:fs'
 import { hostname } from 'node:os'
 
 export const lockFileName = '.lock'
+/** A holder in another place counts as dead if its `.lock` has not changed for this long. */
+export const patienceMs = 4000
 const fileLockSuffix = ' (flock)'
 
 export interface Mark {
@@ -54,6 +56,12 @@ export function findOwnPlace(): string {
   } catch {
     return hostname().replaceAll(/\s/g, '-')
   }
+}
+
+/** Whether the mark's process ID means the same to this process. The network doesn't matter. */
+export function isWrittenHere({ place }: Mark): boolean {
+  const withoutNetwork = (text: string) => text.replace(/\/net:.*/, '')
+  return place === null || withoutNetwork(place) === withoutNetwork(findOwnPlace())
 }
 
 /** Empty if the file can't be read. */

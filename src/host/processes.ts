@@ -1,5 +1,5 @@
 import { type ChildProcess, type StdioOptions, spawn, spawnSync } from 'node:child_process'
-import { closeSync, openSync, readFileSync } from 'node:fs'
+import { closeSync, existsSync, openSync, readFileSync } from 'node:fs'
 import type { Socket } from 'node:net'
 import tty from 'node:tty'
 import { isWindows } from './platform.ts'
@@ -164,6 +164,10 @@ function holdOpen(child: ChildProcess): void {
   ;(child.stdin as Socket).unref()
 }
 
+/** No other process can get the ID of a child until this one has seen its exit. */
+export const isAttachedChild = (pid: number): boolean =>
+  [...attached].some((child) => child.pid === pid)
+
 /** `unknown`: a process has the id, but nothing tells whether it's the recorded one. */
 export type Liveness = 'alive' | 'ended' | 'unknown'
 
@@ -252,8 +256,12 @@ export const canPollProcesses = (): boolean => isWindows || statOf(process.pid) 
 /** Null on systems without /proc. */
 export function statOf(pid: number): { state: string; group: number; startTime: string } | null {
   try {
+    // QEMU's user mode makes up a process's own file, with another start time than others read. It
+    // leaves the main thread's alone (open_self_stat in linux-user/syscall.c).
+    const thread = `/proc/${pid}/task/${pid}/stat`
+    const path = pid === process.pid && existsSync(thread) ? thread : `/proc/${pid}/stat`
     // Idle brokers poll this, and Node reads UTF-8 without allocating a buffer.
-    const stat = readFileSync(`/proc/${pid}/stat`, 'utf8')
+    const stat = readFileSync(path, 'utf8')
     // The name is in brackets and may contain blanks. The start time is the 20th field after it.
     const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ')
     return { state: fields[0]!, group: Number(fields[2]), startTime: fields[19]! }

@@ -249,6 +249,15 @@ test('a suspended holder that is visible from another container keeps its direct
   expect(take).toThrow(byParent)
 })
 
+test('a holder without a start time is reported once it renews its mark', async () => {
+  const { take } = await load('linux')
+  writeMark({ identity: `${process.ppid}` })
+  fs.utimesSync(path, 0, new Date(Date.now() + 86_400_000))
+  expect(take).toThrow("can't tell whether")
+  onSleep = () => fs.appendFileSync(path, '0')
+  expect(take).toThrow(byParent)
+})
+
 test('a start yields to a process that creates the lock file just before it', async () => {
   const { take } = await load('linux')
   interceptWrite((write) => {

@@ -104,21 +104,25 @@ test('a released lock leaves a copy of its directory alone and ignores the next 
   expect(lock.verify!()).toBeNull()
 })
 
-test.each<[string, Partial<Mark>, 'held' | 'ended' | null]>([
-  ['a running process', {}, 'held'],
-  ['a running earlier release', { place: null }, 'held'],
-  ['a process without a start time', { identity: `${process.ppid}` }, 'held'],
-  ['an earlier release without a start time', { identity: `${process.ppid}`, place: null }, 'held'],
+test.each<[string, Partial<Mark>, 'alive' | 'unknown' | 'ended' | null]>([
+  ['a running process', {}, 'alive'],
+  ['a running earlier release', { place: null }, 'alive'],
+  ['a process without a start time', { identity: `${process.ppid}` }, 'unknown'],
+  [
+    'an earlier release without a start time',
+    { identity: `${process.ppid}`, place: null },
+    'unknown',
+  ],
   ['an ended process', { identity: endedIdentity }, 'ended'],
   ['the holder of another directory', { inode: 0 }, null],
 ])('the mark of %s decides whether a directory is free', (_why, mark, expected) => {
   writeMark(mark)
   // The start time from `ps` is inexact.
   fs.utimesSync(join(directory, '.lock'), 0, new Date(Date.now() + 86_400_000))
-  const holder = findLockHolder(directory)
-  expect(holder && (holder.liveness === 'ended' ? 'ended' : 'held')).toBe(expected)
-  const take = () => lockDirectory(directory).release()
-  if (expected === 'held') expect(take).toThrow(`in use by process ${process.ppid} (`)
+  expect(findLockHolder(directory)?.liveness ?? null).toBe(expected)
+  const take = () => lockDirectory(directory, { patienceMs: 0 }).release()
+  if (expected === 'alive') expect(take).toThrow(`in use by process ${process.ppid} (`)
+  else if (expected === 'unknown') expect(take).toThrow(`can't tell whether ${directory} is in use`)
   else expect(take).not.toThrow()
 })
 

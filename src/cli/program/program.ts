@@ -1,6 +1,7 @@
 /** Runs one of Jackdaw's own commands, or prints help. A command loads its code when it runs. */
 
 import { UserError } from '../../base/user-error.ts'
+import { probeBrokers } from '../../cluster/brokers.ts'
 import { type Command, isShorthand, type Shorthand } from '../options/command.ts'
 import { respell } from '../options/words.ts'
 import { context } from '../run/context.ts'
@@ -74,6 +75,8 @@ async function runCommand(
     return 1
   }
   const at = context(machine, values)
+  // A command that needs the cluster directory reports it if it's unreadable.
+  await probeBrokers(at.host, at.home).catch(() => {})
   try {
     const code = await command.run(at, values)
     return typeof code === 'number' ? code : 0

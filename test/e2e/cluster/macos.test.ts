@@ -1,6 +1,6 @@
 /** The macOS code paths: simulated on Linux, and for real on a Mac. */
 import { once } from 'node:events'
-import { readFileSync, writeFileSync } from 'node:fs'
+import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import net from 'node:net'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
@@ -86,7 +86,8 @@ describe.skipIf(!canRunAsMacOs)('on macOS', () => {
     }
     expect((await sh(`${sandbox} jackdaw stop`)).stdout).toContain('no broker is running')
 
-    // An earlier release took no lock that could prove its end.
+    // An earlier release took no lock, so only its abandoned socket could prove its end.
+    rmSync(join(home, 'run/1.sock'))
     const lock = join(home, 'data/1/.lock')
     const mark = readFileSync(lock, 'utf8')
     writeFileSync(lock, mark.replace(' (flock)', ''))
