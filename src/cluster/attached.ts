@@ -2,6 +2,7 @@
  * A private cluster for a test or a command. It uses free ports, and ends with the process that
  * started it.
  */
+import { exemptIfDenied } from '../host/unix-sockets.ts'
 import { withoutSyncs } from '../host/unsynced-disk.ts'
 import { keepPorts } from './addresses.ts'
 import {
@@ -48,6 +49,7 @@ export class AttachedCluster {
   static async start(host: ClusterHost, options: AttachedOptions): Promise<AttachedCluster> {
     const cluster = new AttachedCluster(host, options)
     try {
+      if (cluster.#isTemporary) await exemptIfDenied(cluster.home.root)
       await cluster.startBrokers([], options.interrupted)
     } catch (error) {
       await cluster.end()

@@ -3,6 +3,7 @@
  * decides, and the process table only where the lock doesn't tell. Where neither can see the
  * broker, as in a sandbox or an emulator, its socket has the last word.
  */
+import { dirname } from 'node:path'
 import type { BrokerProcess } from '../broker/status-file.ts'
 import { type Clock, pollUntil, systemClock } from '../host/clock.ts'
 import { isListening } from '../host/listener-probe.ts'
@@ -15,6 +16,7 @@ import {
   type Liveness,
   type Processes,
 } from '../host/processes.ts'
+import { isExempt } from '../host/unix-sockets.ts'
 
 interface Host {
   readonly clock: Clock
@@ -98,7 +100,10 @@ export async function findEvidence(
   const lock = findOwnLock(broker)
   if (lock === null) return null
   if (!isWrittenHere(lock.mark) || !exists(broker.pid)) return 'foreign'
-  if (broker.socket && (await isListening(broker.socket))) return 'lasting'
+  if (broker.socket && (await isListening(broker.socket))) {
+    // A suspended broker can't complete the handshake of a loopback port.
+    return isExempt(dirname(broker.socket)) ? 'active' : 'lasting'
+  }
   const hasChanged = () => (findOwnLock(broker) ?? lock).text !== lock.text
   const limits = { timeoutMs: renewalWaitMs, intervalMs: renewalPollMs }
   return (await pollUntil(host.clock, hasChanged, limits)) ? 'active' : null

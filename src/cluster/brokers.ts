@@ -13,6 +13,7 @@ import type { Ports } from '../host/ports.ts'
 import { isAlive, type Processes } from '../host/processes.ts'
 import type { Random } from '../host/random.ts'
 import { isSocketMissing } from '../host/socket-files.ts'
+import { isConnectingDenied } from '../host/unix-sockets.ts'
 import {
   checkBroker,
   findByLock,
@@ -77,7 +78,10 @@ export async function probeBrokers(host: ClusterHost, home: Home): Promise<void>
   await Promise.all(recorded.map((broker) => probeBroker(host, broker)))
 }
 
-/** Like `statusOf`, but gives brokers time to restore a deleted status file or socket. */
+/**
+ * Like `statusOf`, but gives brokers time to restore a deleted status file or socket. Throws if
+ * this process may not use their sockets.
+ */
 export async function settledStatusOf(host: ClusterHost, home: Home): Promise<BrokerStatus[]> {
   await probeBrokers(host, home)
   let brokers: BrokerStatus[] = []
@@ -86,6 +90,13 @@ export async function settledStatusOf(host: ClusterHost, home: Home): Promise<Br
     return !brokers.some(lacksRunFiles)
   }
   await pollUntil(host.clock, isSettled, { timeoutMs: restoreTimeoutMs, intervalMs: restorePollMs })
+  const running = brokers.find(({ state }) => state === 'running')?.brokerProcess
+  if (running && (await isConnectingDenied(running.socket))) {
+    throw new ClusterError(
+      `the cluster in ${home.root} is running, but this system doesn't permit Unix sockets\n` +
+        `Connect with --bootstrap-server ${running.address}, or use a temporary cluster with "jackdaw run -- COMMAND".`,
+    )
+  }
   return brokers
 }
 

@@ -11,6 +11,9 @@
  * holder waits to see whether the file still changes. A holder that is suspended for longer than
  * that may lose the directory.
  *
+ * Where Linux denies Unix sockets, a new temporary directory has only that file, and any other
+ * directory is refused.
+ *
  * The lock is on the directory, not on its path. It's lost if the path leads somewhere else.
  */
 
@@ -32,6 +35,7 @@ import {
 import { PinnedFile } from './pinned-file.ts'
 import { isWindows } from './platform.ts'
 import { exists, systemProcesses } from './processes.ts'
+import { isExempt, UnixSocketsDenied } from './unix-sockets.ts'
 import { lockFile } from './windows/lock.ts'
 
 export interface DirectoryLock {
@@ -115,8 +119,8 @@ class MarkedLock implements DirectoryLock {
   readonly #host = hostname()
   readonly #onLost: LockOptions['onLost']
   readonly #pins: PinnedFile[] = []
-  readonly #socket: net.Server | null
   readonly #renewal: NodeJS.Timeout
+  #socket: net.Server | null = null
   #fileLock: PinnedFile | null = null
   #forbidden: string | null = null
   #renewals = 0
@@ -136,13 +140,15 @@ class MarkedLock implements DirectoryLock {
     if (held.has(this.#name)) throw new DirectoryLocked(directory, process.pid)
     const identity = systemProcesses.identity(process.pid) ?? String(process.pid)
     this.#owner = { identity, place, inode: ino }
-    const socket = takeSocket(this.#name)
-    if (socket === 'taken') throw this.#describeHolder()
-    this.#socket = socket
     try {
       this.#pins.push(new PinnedFile(directory))
+      const socket = takeSocket(this.#name)
+      if (socket === 'taken') throw this.#describeHolder()
+      if (socket === 'denied' && !isExempt(directory)) throw new UnixSocketsDenied()
+      if (socket !== 'denied') this.#socket = socket
       if (!this.#lockFile()) throw this.#describeHolder()
-      this.#take(patienceMs)
+      if (socket === 'denied') this.#takeUnguarded(patienceMs)
+      else this.#take(patienceMs)
     } catch (error) {
       this.#close()
       throw error
@@ -260,10 +266,32 @@ class MarkedLock implements DirectoryLock {
       this.#take(patienceMs)
       return
     }
-    if (!isForeign) return
-    // If another process replaces the same dead holder, the last one to write gets the directory.
+    if (isForeign) this.#settle()
+  }
+
+  /** Without the kernel's lock, several processes can get here at once. */
+  #takeUnguarded(patienceMs: number): void {
+    try {
+      this.#write('wx')
+      return
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error
+    }
+    // Its creator is about to fill an empty file, and a holder that exits removes its own.
+    const before = readText(this.#path)
+    const theirs = parseMark(before)
+    if (theirs !== null && checkMark(this.#path, theirs) === 'alive') throw this.#describeHolder()
     sleep(settleMs)
-    if (readText(path) !== this.#written) throw this.#describeHolder()
+    if (fs.existsSync(this.#path) && readText(this.#path) === before) {
+      this.#take(patienceMs)
+      this.#settle()
+    } else this.#takeUnguarded(patienceMs)
+  }
+
+  /** If another process replaces the same dead holder, the last one to write gets the directory. */
+  #settle(): void {
+    sleep(settleMs)
+    if (readText(this.#path) !== this.#written) throw this.#describeHolder()
   }
 
   #write(flag: 'w' | 'wx' | 'r+'): void {
@@ -311,15 +339,22 @@ function sleep(ms: number): void {
 }
 
 /** Null if the system has no abstract sockets. */
-function takeSocket(name: string): net.Server | 'taken' | null {
+function takeSocket(name: string): net.Server | 'taken' | 'denied' | null {
   if (process.platform !== 'linux') return null
+  const server = bindAbstract(name)
+  if (server !== null) return server
+  // A failure only proves a holder if a name that nobody holds can be bound.
+  const spare = bindAbstract(`${name}-${process.pid}-${process.hrtime.bigint()}`)
+  spare?.close()
+  return spare === null ? 'denied' : 'taken'
+}
+
+function bindAbstract(name: string): net.Server | null {
   const server = net.createServer((connection) => connection.destroy())
   // `listening` tells at once whether the socket is ours. The error event comes later.
   server.on('error', () => {})
   server.listen({ path: `\0jackdaw-directory-${name}`, exclusive: true })
-  if (!server.listening) return 'taken'
-  server.unref()
-  return server
+  return server.listening ? server.unref() : null
 }
 
 /** `12: POSIX  ADVISORY  WRITE 4711 08:01:1835045 0 EOF` */

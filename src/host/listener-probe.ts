@@ -4,8 +4,8 @@ import { systemNet } from './net.ts'
 const timeoutMs = 2000
 
 /**
- * Whether a process listens on a control socket, even a suspended one. False only for the socket of
- * a process that died, because an orderly stop removes it. Null if the attempt proves neither.
+ * Whether a process listens on a control socket. False only for the socket of a process that died,
+ * because an orderly stop removes it. Null if the attempt proves neither.
  */
 export function isListening(path: string): Promise<boolean | null> {
   return new Promise((resolve) => {

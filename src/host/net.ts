@@ -1,4 +1,6 @@
+import { existsSync } from 'node:fs'
 import net from 'node:net'
+import { dirname } from 'node:path'
 import type { Duplex } from 'node:stream'
 import { CorkedWriter, writeNow } from './corked-writer.ts'
 import { openFilesFault } from './open-files.ts'
@@ -7,8 +9,12 @@ import type { PortHolder } from './ports.ts'
 import { receiveFor, receivingInstead } from './receive-buffers.ts'
 import { refuseShadowing } from './shadowed-port.ts'
 import { correctRefusal, SocketFile } from './socket-files.ts'
+import { isDenial, isExempt, listingPath, UnixSocketsDenied } from './unix-sockets.ts'
 
-/** The path of a control socket (a unix socket, or a named pipe on Windows), or a host and port. */
+/**
+ * The path of a control socket, or a host and port. A control socket is a unix socket, a named pipe
+ * on Windows, or a loopback port in a temporary cluster that may not use unix sockets.
+ */
 export type Address =
   | { readonly path: string }
   | {
@@ -98,8 +104,8 @@ export const systemNet: Net = {
 }
 
 function connect(address: Address, events: SocketEvents): Promise<Socket> {
-  if (isWindows && 'path' in address)
-    return connectToPipe(address).then((raw) => attach(raw, () => events))
+  const standIn = connectToStandIn(address)
+  if (standIn !== null) return standIn.then((raw) => attachStandIn(raw, () => events))
   return new Promise((resolve, reject) => {
     const raw = net.connect({ ...address, onread: receiveFor(() => events) })
     const fail = (error: Error) =>
@@ -114,6 +120,7 @@ function connect(address: Address, events: SocketEvents): Promise<Socket> {
 
 function listen(address: Address, accept: (socket: Socket) => SocketEvents): Promise<ServerSocket> {
   if (isWindows && 'path' in address) return listenOnPipe(address, accept)
+  if ('path' in address && isExempt(dirname(address.path))) return listenOnLoopback(address, accept)
   const take = (accepted: net.Socket) => {
     let events: SocketEvents | undefined
     const raw = receivingInstead(
@@ -129,8 +136,26 @@ function listen(address: Address, accept: (socket: Socket) => SocketEvents): Pro
   return listenRaw(address, take, { pauseOnConnect: true })
 }
 
-export const connectToPipe = async ({ path }: { readonly path: string }): Promise<net.Socket> =>
-  (await import('./windows/pipes.ts')).connectToPipe(path)
+/** Connects to what stands in for a unix socket. Null if the address is to be used as it is. */
+export function connectToStandIn(address: Address): Promise<net.Socket> | null {
+  if (!('path' in address)) return null
+  const { path } = address
+  if (isWindows) return import('./windows/pipes.ts').then((pipes) => pipes.connectToPipe(path))
+  if (!existsSync(listingPath(path)) && (existsSync(path) || !isExempt(dirname(path)))) return null
+  return import('./loopback-sockets.ts').then((sockets) => sockets.connectOverLoopback(path))
+}
+
+const attachStandIn = (raw: net.Socket, accept: (socket: Socket) => SocketEvents): Socket =>
+  attach(raw, (socket) => accept({ ...socket, remoteHost: '' }))
+
+async function listenOnLoopback(
+  address: { readonly path: string },
+  accept: (socket: Socket) => SocketEvents,
+): Promise<ServerSocket> {
+  const sockets = await import('./loopback-sockets.ts')
+  const file = await sockets.listenOnLoopback(address.path, (raw) => attachStandIn(raw, accept))
+  return { address, close: () => new Promise((resolve) => file.close(resolve)) }
+}
 
 async function listenOnPipe(
   address: { readonly path: string },
@@ -165,6 +190,8 @@ export async function listenRaw(
     })
     // A worker of node:cluster would otherwise share its primary's listener.
     server.listen({ ...address, exclusive: true })
+  }).catch((error) => {
+    throw 'path' in address && isDenial(error) ? new UnixSocketsDenied(error) : error
   })
   const file = 'path' in address ? new SocketFile(server, address.path) : null
   const bound = server.address()

@@ -3,8 +3,7 @@
 import net from 'node:net'
 import type { Duplex } from 'node:stream'
 import tls from 'node:tls'
-import { type Address, connectToPipe } from './net.ts'
-import { isWindows } from './platform.ts'
+import { type Address, connectToStandIn } from './net.ts'
 import { type Dial, RouteFailed } from './routes/dial.ts'
 
 /**
@@ -23,7 +22,8 @@ function dial(address: Address, timeoutMs: number): Promise<net.Socket> {
       socket?.destroy()
       reject(Object.assign(new Error('timed out'), { code: 'ETIMEDOUT', ...address }))
     }, timeoutMs)
-    if (isWindows && 'path' in address) connectToPipe(address).then(resolve, reject)
+    const standIn = connectToStandIn(address)
+    if (standIn !== null) standIn.then(resolve, reject)
     else socket = net.connect(address, () => resolve(socket!)).on('error', reject)
   }).finally(() => clearTimeout(timer))
 }

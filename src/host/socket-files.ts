@@ -8,17 +8,20 @@ import { probeFileLock, takeFileLock } from './file-lock.ts'
 import { readText } from './lock-mark.ts'
 import { isMacOs, isWindows } from './platform.ts'
 import { exists } from './processes.ts'
+import { listingPath } from './unix-sockets.ts'
 
 const listening = new Set<SocketFile>()
 
 export class SocketFile {
   readonly path: string
   readonly #server: net.Server
+  readonly #publish: (() => void) | undefined
   #inode: string | null = null
   #lock: number | null = null
 
-  /** The server must be listening on the path. */
-  constructor(server: net.Server, path: string) {
+  /** The server must be listening on the path, or `publish` must have written its listing there. */
+  constructor(server: net.Server, path: string, publish?: () => void) {
+    this.#publish = publish
     this.#server = server
     this.path = path
     this.#claim()
@@ -32,9 +35,9 @@ export class SocketFile {
   /** Open connections stay open. */
   listenAgain(): void {
     this.#unlock()
-    this.#server.close()
+    if (this.#publish !== undefined) this.#publish()
     // Binds before it returns.
-    this.#server.listen({ path: this.path, exclusive: true })
+    else this.#server.close().listen({ path: this.path, exclusive: true })
     this.#claim()
   }
 
@@ -88,7 +91,8 @@ function identify(path: string): string | null {
 }
 
 /** A named pipe has no file. */
-export const isSocketMissing = (path: string): boolean => !isWindows && !fs.existsSync(path)
+export const isSocketMissing = (path: string): boolean =>
+  !isWindows && !fs.existsSync(path) && !fs.existsSync(listingPath(path))
 
 export const findMissingSockets = (): SocketFile[] =>
   [...listening].filter(({ isMissing }) => isMissing)

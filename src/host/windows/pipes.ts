@@ -2,18 +2,19 @@
  * Control sockets as named pipes. libuv creates pipes with the default security descriptor
  * (pipe_alloc_accept in src/win/pipe.c), and any user can take a free pipe name. So each listener
  * picks a random name and secret, and publishes them in the user's profile, under the path that a
- * unix socket would have. Both sides prove that they know the secret before any data flows:
- *
- *   client ──▶ its nonce
- *   server ──▶ its nonce, HMAC(secret, "server" + nonces)
- *   client ──▶ HMAC(secret, "client" + nonces)
+ * unix socket would have. Both sides then authenticate with that secret.
  */
 
-import { createHash, createHmac, randomBytes, timingSafeEqual } from 'node:crypto'
+import { createHash, randomBytes } from 'node:crypto'
 import fs from 'node:fs'
 import net from 'node:net'
 import { basename, dirname, join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
+import {
+  authenticateServer,
+  createAuthenticatingServer,
+  socketError,
+} from '../mutual-authentication.ts'
 import { readableWhileHeld } from './held-files.ts'
 import { isPaused } from './identity.ts'
 import { runtimeDirectory } from './profile.ts'
@@ -39,16 +40,12 @@ interface Listing {
   readonly pid: number
 }
 
-const nonceBytes = 32
-const proofBytes = 32
 /**
  * The pipe of an elevated process is read-only for others. libuv then opens it for reading, and the
  * first write fails (open_named_pipe in src/win/pipe.c).
  */
 const deniedCodes = ['EPERM', 'EACCES', 'EPIPE']
 const resumePollMs = 100
-/** Only for servers. A client has its own timeouts, and may wait for a paused broker. */
-const handshakeTimeoutMs = 60_000
 
 const windowsPipes = (): PipeSystem => ({
   directory: runtimeDirectory(),
@@ -70,14 +67,7 @@ export async function listenOnPipe(
     retry(() => fs.rmSync(file, { force: true }))
   }
   const name = system.namePrefix + randomBytes(16).toString('hex')
-  const secret = randomBytes(32).toString('hex')
-  const server = net.createServer({ allowHalfOpen: true }, (socket) => {
-    socket.on('error', () => {})
-    authenticateClient(socket, secret).then(
-      () => accept(socket.resume()),
-      () => socket.destroy(),
-    )
-  })
+  const { server, secret } = createAuthenticatingServer(accept)
   await new Promise<void>((resolve, reject) => server.on('error', reject).listen(name, resolve))
   let descriptor: number
   try {
@@ -136,50 +126,3 @@ function findListing(path: string, { directory }: PipeSystem): string {
 
 const readListing = (path: string, system: PipeSystem): Listing =>
   JSON.parse(fs.readFileSync(findListing(path, system), 'utf8'))
-
-async function authenticateServer(socket: net.Socket, secret: string): Promise<void> {
-  const clientNonce = randomBytes(nonceBytes)
-  socket.write(clientNonce)
-  const reply = await readExactly(socket, nonceBytes + proofBytes)
-  const nonces = Buffer.concat([clientNonce, reply.subarray(0, nonceBytes)])
-  verify(reply.subarray(nonceBytes), prove(secret, 'server', nonces))
-  socket.write(prove(secret, 'client', nonces))
-}
-
-async function authenticateClient(socket: net.Socket, secret: string): Promise<void> {
-  const timer = setTimeout(() => socket.destroy(), handshakeTimeoutMs).unref()
-  try {
-    const serverNonce = randomBytes(nonceBytes)
-    const nonces = Buffer.concat([await readExactly(socket, nonceBytes), serverNonce])
-    socket.write(Buffer.concat([serverNonce, prove(secret, 'server', nonces)]))
-    verify(await readExactly(socket, proofBytes), prove(secret, 'client', nonces))
-  } finally {
-    clearTimeout(timer)
-  }
-}
-
-const prove = (secret: string, role: 'client' | 'server', nonces: Buffer): Buffer =>
-  createHmac('sha256', secret).update(role).update(nonces).digest()
-
-function verify(proof: Buffer, expected: Buffer): void {
-  if (!timingSafeEqual(proof, expected)) throw new Error("the other side doesn't know the secret")
-}
-
-/** Leaves the socket paused, with any further bytes in its buffer. */
-function readExactly(socket: net.Socket, size: number): Promise<Buffer> {
-  return new Promise((resolve, reject) => {
-    let received = Buffer.alloc(0)
-    const fail = () => reject(new Error('the pipe was closed during the handshake'))
-    const take = (chunk: Buffer) => {
-      received = Buffer.concat([received, chunk])
-      if (received.length < size) return
-      socket.pause().off('data', take).off('end', fail).off('close', fail)
-      if (received.length > size) socket.unshift(received.subarray(size))
-      resolve(received.subarray(0, size))
-    }
-    socket.on('data', take).on('end', fail).on('close', fail).resume()
-  })
-}
-
-const socketError = (syscall: string, code: string, address: string, cause?: unknown): Error =>
-  Object.assign(new Error(`${syscall} ${code} ${address}`, { cause }), { syscall, code, address })
