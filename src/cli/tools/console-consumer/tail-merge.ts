@@ -7,7 +7,9 @@ import type { RecordRun } from '../../../client/consumer/record-run.ts'
 import type { Consumer } from '../../../client/consumer.ts'
 import { comparePartitions, keyOf, type TopicPartition } from '../../../client/topic-partition.ts'
 import type { RecordCursor } from '../../../protocol/batch/cursor.ts'
+import { sliceMs } from './consume.ts'
 import { describePartition } from './ledger.ts'
+import type { RunSource } from './run-source.ts'
 import type { Bounds } from './select/bounds.ts'
 
 /** A run whose cursor is at its oldest record that hasn't been printed. */
@@ -17,11 +19,24 @@ interface Head {
   timestamp: bigint
 }
 
-/** After `next()`, this is a view of the current record, like a run. */
-export class TailMerge {
+/** How long the other partitions are held back for one that delivers nothing. */
+const waitMsMax = 5000
+
+interface Options {
+  readonly warn: (text: string) => void
+  /** How long the read waits for a record. Negative for no limit. */
+  readonly timeoutMs: number
+}
+
+/** The merge is also its own run, which ends where a partition has to deliver more. */
+export class TailMerge implements RunSource<TailMerge> {
+  /** The bytes that the last poll has added. */
+  size = 0
   readonly #consumer: Consumer
   readonly #bounds: Bounds
   readonly #warn: (text: string) => void
+  readonly #waitMs: number
+  #heldMs = 0
   /** The oldest is last. */
   readonly #heads: Head[] = []
   /** The partitions without a head, whose next record may be the oldest. */
@@ -31,19 +46,28 @@ export class TailMerge {
   #current: Head | null = null
 
   /** The consumer must already have its partitions. */
-  constructor(consumer: Consumer, bounds: Bounds, warn: (text: string) => void) {
+  constructor(consumer: Consumer, bounds: Bounds, { warn, timeoutMs }: Options) {
     this.#consumer = consumer
     this.#bounds = bounds
     this.#warn = warn
+    this.#waitMs = timeoutMs < 0 ? waitMsMax : Math.min(waitMsMax, timeoutMs)
     for (const at of consumer.assignment()) this.#awaited.set(keyOf(at), at)
   }
 
-  /** Whether fetched records are waiting to be printed. */
   get isHolding(): boolean {
     return this.#heads.length > 0
   }
 
-  add(run: RecordRun): void {
+  take(fetched: RecordRun | null): TailMerge | null {
+    if (fetched === null && !this.isHolding) return null
+    this.size = fetched?.size ?? 0
+    this.#heldMs = fetched === null ? this.#heldMs + sliceMs : 0
+    if (fetched !== null) this.#add(fetched)
+    else if (this.#heldMs >= this.#waitMs) this.#stopWaiting()
+    return this
+  }
+
+  #add(run: RecordRun): void {
     this.#awaited.delete(keyOf(run))
     if (this.#late.delete(keyOf(run))) {
       this.#warn(`${describePartition(run)} responded late, so the output isn't sorted by time`)
@@ -65,20 +89,29 @@ export class TailMerge {
     return this.#current !== null
   }
 
-  /** Undoes the last `next`. */
-  putBack(): void {
+  /** `next` never passes the end of a range. */
+  findEnd(): null {
+    return null
+  }
+
+  finish(_run: TailMerge, unprocessed: bigint | null): void {
+    if (unprocessed === null) return
     this.#heads.push(this.#current!)
     this.#current = null
   }
 
   /** Goes on without the awaited partitions, so that one outage doesn't hold back the others. */
-  stopWaiting(): void {
+  #stopWaiting(): void {
+    this.#heldMs = 0
     for (const key of this.#awaited.keys()) this.#late.add(key)
     this.#awaited.clear()
   }
 
+  /** A merge never commits, so a failure has nothing to undo. */
+  abort(): void {}
+
   /** Moves the consumer's positions back to the records that weren't printed. */
-  rewind(): void {
+  close(): void {
     for (const { run } of this.#heads.splice(0)) this.#consumer.seek(run, run.offset())
   }
 

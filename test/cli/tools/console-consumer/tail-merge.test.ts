@@ -66,7 +66,7 @@ test.each([
     const machine = { ...scriptedMachine(), clock: cluster.clock }
     const consumption = new Consumption({
       ...{ consumer, bounds, timeoutMs, machine },
-      merge: new TailMerge(consumer, bounds, (text) => warnings.push(text)),
+      source: new TailMerge(consumer, bounds, { warn: (text) => warnings.push(text), timeoutMs }),
       formatter: { write: ({ cursor }, out) => out.text(String(cursor.timestamp())) },
       messagesMax: -1,
       accepts: null,
