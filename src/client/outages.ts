@@ -1,7 +1,7 @@
 /** Decides whether a call retries, does without a broker or a leader, or fails, and says why. */
 import { type ErrorClass, isErrorIn, type KafkaError } from '../protocol/errors.ts'
 import { coordinatorPartition } from '../protocol/names.ts'
-import type { Connections } from './connections.ts'
+import type { Connections, Purpose } from './connections.ts'
 import { silenceMs } from './health.ts'
 import type { MetadataCache } from './metadata-cache.ts'
 import type { ClientSettings } from './settings.ts'
@@ -73,6 +73,20 @@ export class Outages {
   isResponsive(id: number): boolean {
     const address = this.#cache.addressOf(id)
     return address !== null && !this.#connections.findHealth(address).isTroubled
+  }
+
+  /** Whether any address is free of trouble, including those that haven't been tried. */
+  get hasWorkingBroker(): boolean {
+    return this.#connections.hasWorkingAddress
+  }
+
+  /** Null unless the broker is silent, or has no connection for this purpose and refuses one. */
+  findOutage(id: number, purpose: Purpose): Unavailable | null {
+    const address = this.#cache.addressOf(id)
+    if (address === null) return this.explain(id)
+    const { silentMs, failure } = this.#connections.findHealth(address)
+    const isRefusing = failure !== null && this.#connections.ifOpen(address, purpose) === null
+    return silentMs !== null || isRefusing ? this.explain(id) : null
   }
 
   /** Whether a live in-sync replica could take over from the partition's leader. */
