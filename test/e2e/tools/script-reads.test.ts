@@ -52,6 +52,7 @@ describe.concurrent('a read', () => {
       /0 of 1 record, after looking at 3\n.*none matches/,
     ],
     ['-n 1 --timeout 3s', 1, '', /timed out after 3s/],
+    ['-g never-seen -n 1 --timeout 8s', 1, '', /group never-seen is new to events/],
     ['-e -n 5', 0, '012', /^$/],
     ['-e --grep paid', 0, '', /^$/],
     ["-e --where '$.levl!=x'", 0, '012', /^$/],

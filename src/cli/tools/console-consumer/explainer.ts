@@ -47,19 +47,19 @@ export class Explainer {
     this.#invocation = invocation
   }
 
-  /** Explains a start at the end, and a wait, while the read goes on. */
+  /** Explains a start at the end, and a wait, while the read goes on, unless it's quiet. */
   watch(): Cancel {
     const { group, selection } = this.#plan
     const { machine, options } = this.#invocation
     const { consumer, ledger } = this.#parts
-    this.#isWatching = true
+    this.#isWatching = !options.has('quiet')
     if (group !== undefined && consumer.settings.autoOffsetReset === 'latest') {
       ledger.onStart = () => void this.#announceNewGroup()
     }
     // For a script, waiting is normal, unless it has asked for the old records.
     const isOverridden = group !== undefined && options.has('from-beginning')
-    if ((selection?.follows ?? true) && (shows('remarks', machine) || isOverridden))
-      this.#awaitIdle()
+    const isNoted = this.#isWatching && (shows('remarks', machine) || isOverridden)
+    if ((selection?.follows ?? true) && isNoted) this.#awaitIdle()
     return () => {
       this.#isWatching = false
       this.#cancel()
@@ -87,8 +87,8 @@ export class Explainer {
     const { consumer } = this.#parts
     // The first position is the last moment at which this consumer can't have committed yet.
     this.#newTopics ??= this.#listNewTopics()
-    if (this.#hasStarted || consumer.assignment().some((at) => consumer.position(at) === null))
-      return
+    if (!this.#isWatching || this.#hasStarted) return
+    if (consumer.assignment().some((at) => consumer.position(at) === null)) return
     this.#hasStarted = true
     if ((await this.#newTopics).size === 0) return
     const unseen = await this.#findUnseen()
