@@ -53,6 +53,7 @@ describe.concurrent('a read', () => {
     ],
     ['-n 1 --timeout 3s', 1, '', /timed out after 3s/],
     ['-g never-seen -n 1 --timeout 8s', 1, '', /group never-seen is new to events/],
+    ['--from 1d -n 5 --timeout 1m', 1, '012', /3 of 5 records; to wait .* add --follow\n$/],
     ['-e -n 5', 0, '012', /^$/],
     ['-e --grep paid', 0, '', /^$/],
     ["-e --where '$.levl!=x'", 0, '012', /^$/],

@@ -78,6 +78,12 @@ export const hasSelection = (
   rangeOptions.some((name) => options.has(name)) ||
   (acceptsMoreForms && (options.has('offset') || options.has('partition')))
 
+/** For a read that stops at the end: whether no option has asked for that, so `--follow` fits. */
+export const hasImpliedEnd = (options: Options<ConsoleConsumerOption>): boolean =>
+  !options.has('to') &&
+  !options.has('latest-per-key') &&
+  !readGiven(options, 'offset')?.endsWith(':end')
+
 /** Ignores the option's default. */
 const readGiven = (options: Options<ConsoleConsumerOption>, name: ConsoleConsumerOption) =>
   options.has(name) ? options.text(name) : undefined
