@@ -236,6 +236,49 @@ test('--latest-per-key warns about records without a key, and a key in two parti
   })
 })
 
+test('--latest-per-key counts the keys in several partitions, and names a printed one', async () => {
+  await session.sh('jackdaw topics create moved -p 3')
+  const write = (keys: string, partition: number, value: string | null) =>
+    [...keys].map((key) => ({ key, value, partition }))
+  await produce('moved', [
+    ...write('abcd', 0, 'v'),
+    ...write('abc', 1, null),
+    ...write('a', 2, null),
+  ])
+  for (const key of 'abc') {
+    const { stdout, stderr } = await session.sh(
+      `jackdaw consume moved --latest-per-key --key ${key} -q -f %k`,
+    )
+    expect(stdout).toBe(key)
+    expect(stderr).toContain(
+      `3 keys are in more than one partition, such as "${key}" in partitions 0`,
+    )
+  }
+})
+
+test('--latest-per-key --to says how many keys changed later', async () => {
+  const write = (key: string, value: string | null, hours: number) => {
+    return { key, value, partition: 0, timestamp: Date.now() - hours * 3_600_000 }
+  }
+  const old = ['tea', 'jam', 'oil'].map((key) => write(key, 'old', 5))
+  await produce('prices', [
+    ...old,
+    write('tea', '4', 2),
+    write('tea', '5', 1),
+    write('oil', null, 1),
+  ])
+  const read = (options: string) =>
+    session.sh(`jackdaw consume prices --latest-per-key -q -f %k ${options}`)
+  expect(await read('--to 3h')).toEqual({
+    code: 0,
+    stdout: 'jam',
+    stderr: expect.stringContaining('--to left out 2 keys that changed later'),
+  })
+  expect((await read('--to 3h --key tea')).stderr).toContain('left out 1 key that')
+  expect(await read('--to 3h --key jam')).toEqual({ code: 0, stdout: 'jam', stderr: '' })
+  expect((await read('--to 1m')).stderr).toBe('')
+})
+
 test('--latest-per-key refuses --tail, which would hide keys', async () => {
   const refused = await session.sh('jackdaw consume events --latest-per-key --tail 1')
   expect(refused).toMatchObject({ stdout: '', stderr: expect.stringContaining('with --tail') })

@@ -7,6 +7,7 @@ import { keyOf, type TopicPartition } from '../../../client/topic-partition.ts'
 import { ToolError } from '../../../compat/tool-error.ts'
 import { recordKey } from '../../../protocol/batch/reader.ts'
 import type { RecordView } from '../../../record-json/record-view.ts'
+import type { Condition } from '../../../record-json/where.ts'
 import { type ConsumeOptions, Consumption, type Ending } from './consume.ts'
 import { keysMax, LatestOffsets } from './latest-offsets.ts'
 import { describePartition, type Ledger } from './ledger.ts'
@@ -22,11 +23,18 @@ interface Partition extends TopicPartition {
   found: number
 }
 
+interface SplitKey {
+  readonly key: string
+  readonly place: string
+}
+
 interface Given {
   readonly ledger: Pick<Ledger, 'noteSkipped'>
   readonly warn: (text: string) => void
   /** A random number, so that nobody can choose keys with colliding hashes. */
   readonly seed: number
+  /** Whether `--to` rejects a record that the user is looking for. Null without a time. */
+  readonly isLate: Condition | null
 }
 
 const shownKeyLengthMax = 60
@@ -39,10 +47,14 @@ export class LatestPerKey {
   readonly #given: Given
   readonly #partitions = new Map<string, Partition>()
   readonly #topics: string[] = []
+  /** Null once it's no longer needed, because it can be large. */
   #latest: LatestOffsets | null = new LatestOffsets()
   #current: Partition | null = null
+  /** The record of the second pass, before it's decoded. */
+  #selected: RecordView | null = null
   #keylessCount = 0
-  #splitKey: string | null = null
+  /** An example of a key that is in several partitions, preferably a printed one. */
+  #splitKey: SplitKey | null = null
 
   constructor(options: ConsumeOptions, given: Given) {
     this.#options = options
@@ -53,7 +65,12 @@ export class LatestPerKey {
       progress: null,
       selects: (record) => this.#note(record),
     })
-    this.printing = new Consumption({ ...options, selects: (record) => this.#isLatest(record) })
+    const { accepts } = options
+    this.printing = new Consumption({
+      ...options,
+      selects: (record) => this.#isLatest(record),
+      accepts: (record) => (accepts === null || accepts(record)) && this.#notePrinted(),
+    })
   }
 
   stop(reason: 'stopped' | 'deadline'): void {
@@ -70,9 +87,15 @@ export class LatestPerKey {
     if (this.#keylessCount > 0) {
       warn(`--latest-per-key left out ${plural(this.#keylessCount, 'record')} without a key`)
     }
-    if (this.#splitKey !== null) warn(this.#splitKey)
+    const { lateCount, splitCount } = this.#latest!
+    if (lateCount > 0) {
+      warn(
+        `--to left out ${plural(lateCount, 'key')} that changed later; --latest-per-key doesn't ` +
+          'show the values that keys had at that time',
+      )
+    }
     const lists = this.#latest!.listOffsets(this.#partitions.size)
-    this.#latest = null
+    if (splitCount === 0) this.#latest = null
     for (const at of this.#partitions.values()) {
       at.offsets = lists[at.index]!
       if (at.offsets.length === 0) continue
@@ -80,6 +103,7 @@ export class LatestPerKey {
       consumer.resume([at])
     }
     const ending = await this.printing.run()
+    if (this.#splitKey !== null) warn(describeSplitKeys(splitCount, this.#splitKey))
     if (ending.kind !== 'enough' || this.printing.count === this.#options.messagesMax) return ending
     for (const at of this.#partitions.values()) {
       if (at.found === at.offsets.length) continue
@@ -100,8 +124,9 @@ export class LatestPerKey {
     }
     const latest = this.#latest!
     const { seed, index } = this.#getPartition(record)
-    latest.put(cursor, seed, index, cursor.valueStart < 0 ? null : Number(cursor.offset()))
-    if (latest.otherPartition >= 0) this.#splitKey ??= this.#describeSplitKey(record)
+    const offset = cursor.valueStart < 0 ? null : Number(cursor.offset())
+    latest.put(cursor, seed, index, offset, this.#given.isLate?.(record))
+    if (latest.otherPartition >= 0) this.#splitKey ??= this.#toSplitKey(record)
     if (latest.size > keysMax) {
       throw new ToolError(`--latest-per-key can't track more than ${exactText(keysMax)} keys`, {
         hint: 'Read fewer partitions at a time with --partition.',
@@ -117,6 +142,18 @@ export class LatestPerKey {
     if (at.offsets[at.next] !== offset) return false
     at.next++
     at.found++
+    this.#selected = record
+    return true
+  }
+
+  /** Looks for a printed example. The table is asked with the key's bytes, not a decoded key. */
+  #notePrinted(): true {
+    const [latest, record] = [this.#latest, this.#selected!]
+    if (latest === null) return true
+    const { seed, index } = this.#getPartition(record)
+    if (latest.findOtherPartition(record.cursor, seed, index) < 0) return true
+    this.#splitKey = this.#toSplitKey(record)
+    this.#latest = null
     return true
   }
 
@@ -140,13 +177,20 @@ export class LatestPerKey {
     return this.#current
   }
 
-  #describeSplitKey({ topic, partition, cursor }: RecordView): string {
+  #toSplitKey({ topic, partition, cursor }: RecordView): SplitKey {
     const other = [...this.#partitions.values()][this.#latest!.otherPartition]!.partition
     const key = Buffer.from(recordKey(cursor)!).toString().slice(0, shownKeyLengthMax)
-    return (
-      `the key ${JSON.stringify(key)} is in partitions ${Math.min(other, partition)} and ` +
-      `${Math.max(other, partition)} of ${topic}; as in compaction, each partition keeps its own ` +
-      'last record of such a key'
-    )
+    return {
+      key: JSON.stringify(key),
+      place: `partitions ${Math.min(other, partition)} and ${Math.max(other, partition)} of ${topic}`,
+    }
   }
+}
+
+function describeSplitKeys(count: number, { key, place }: SplitKey): string {
+  const subject =
+    count === 1
+      ? `the key ${key} is in ${place}`
+      : `${plural(count, 'key')} are in more than one partition, such as ${key} in ${place}`
+  return `${subject}; as in compaction, each partition keeps its own last record of such a key`
 }
