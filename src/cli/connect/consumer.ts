@@ -12,7 +12,7 @@ import {
   ensureMember,
   throwConsumerConstruction,
 } from './consumer-options.ts'
-import { contactSettings } from './contact.ts'
+import { contactSettings, terminalTimeoutsMs } from './contact.ts'
 import {
   ensureAddressText,
   ensureWritable,
@@ -30,6 +30,8 @@ type Use = {
   /** Whether the consumer chooses its partitions itself. */
   readonly isAssigned?: boolean
   readonly isReadOnly?: boolean
+  /** How long the user wants to wait for a record. It also limits the wait for a first broker. */
+  readonly idleTimeoutMs?: number | undefined
   /** Properties that both the user's and the cluster profile's override. */
   readonly defaults?: readonly (readonly [string, string])[]
 }
@@ -43,7 +45,12 @@ export async function openConsumer(
     machine,
   }: { tool: string; server: Server; options: Options; machine: Machine },
   properties: ReadonlyMap<string, string>,
-  { isAssigned = false, isReadOnly = false, defaults = [] }: Use = {},
+  {
+    isAssigned = false,
+    isReadOnly = false,
+    defaults = [],
+    idleTimeoutMs = Number.POSITIVE_INFINITY,
+  }: Use = {},
 ): Promise<OpenConsumer> {
   ensureAddressText(server)
   if (!isReadOnly) ensureWritable(server, 'no group was joined')
@@ -56,6 +63,10 @@ export async function openConsumer(
   if (wanted.groupId !== null) ensureMember(configs)
   await warnOfIgnoredConfigs(configs, 'consumer.ConsumerConfig', machine)
   const contact = contactSettings(tool, machine)
+  contact.firstContactTimeoutMs = Math.min(
+    contact.firstContactTimeoutMs,
+    Math.max(idleTimeoutMs, terminalTimeoutsMs.firstContact),
+  )
   const connecting = await clusterOptions(configs, { bootstrap, contact, machine, server }).catch(
     throwConsumerConstruction,
   )

@@ -13,7 +13,7 @@ export type Contact = Pick<
 /**
  * How long tools retry for a person at a terminal. Kafka's tools retry for a minute or for ever.
  */
-const terminalTimeoutsMs = {
+export const terminalTimeoutsMs = {
   firstContact: 5000,
   // A new topic takes a moment to reach all brokers.
   missing: 1000,

@@ -19,6 +19,8 @@ export const ownCommandRules = {
   readNewPartitions: '`consume` notices a new partition within five seconds, and reads all of it',
   keepFailedRecord: "`consume` doesn't commit a record that it couldn't print",
   abandonCommit: "`consume` doesn't wait for an unreachable broker to commit after a signal",
+  limitFirstContact:
+    '`consume --timeout-ms` waits that long for the first broker, but at least five seconds',
   refuseMistaken:
     '`groups` and `topics` refuse an ignored option that would have narrowed a change or kept a copy',
 } as const

@@ -7,6 +7,7 @@ import { parseBootstrap } from '../../../src/client/bootstrap.ts'
 import { Cluster } from '../../../src/client/cluster.ts'
 import { Producer } from '../../../src/client/producer.ts'
 import { runsAll } from '../../support/level.ts'
+import { freePorts } from '../../support/ports.ts'
 import { which } from '../../support/project.ts'
 import { newSession, type Session } from '../session.ts'
 
@@ -53,7 +54,7 @@ describe.concurrent('a read', () => {
     ],
     ['-n 1 --timeout 3s', 1, '', /timed out after 3s/],
     ['-g never-seen -n 1 --timeout 8s', 1, '', /group never-seen is new to events/],
-    ['--from 1d -n 5 --timeout 1m', 1, '012', /3 of 5 records; to wait .* add --follow\n$/],
+    ['--from 1d -n 5 --timeout 1m', 1, '012', /3 of 5 records.*, add --follow\n$/],
     ['-e -n 5', 0, '012', /^$/],
     ['-e --grep paid', 0, '', /^$/],
     ["-e --where '$.levl!=x'", 0, '012', /^$/],
@@ -277,6 +278,15 @@ test('--latest-per-key --to says how many keys changed later', async () => {
   expect((await read('--to 3h --key tea')).stderr).toContain('left out 1 key that')
   expect(await read('--to 3h --key jam')).toEqual({ code: 0, stdout: 'jam', stderr: '' })
   expect((await read('--to 1m')).stderr).toBe('')
+})
+
+test('--timeout-ms also limits the wait for a first broker', async () => {
+  const [port] = await freePorts(1)
+  const line = `jackdaw consume events --timeout-ms 2000 -b 127.0.0.1:${port}`
+  expect(await session.sh(line)).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining('no broker could be reached within 5 s'),
+  })
 })
 
 test('--latest-per-key refuses --tail, which would hide keys', async () => {
