@@ -12,6 +12,7 @@ import type { Slices } from '../protocol/batch/spans.ts'
 import { KafkaError } from '../protocol/errors.ts'
 import { retryWaitMs } from './backoff.ts'
 import { Cluster } from './cluster.ts'
+import { describeLastAttempt } from './last-attempt.ts'
 import { PartitionQueue, ProducerBuffer } from './producer/partition-queue.ts'
 import { Partitioner, type TopicPartitions } from './producer/partitioner.ts'
 import { Sender } from './producer/sender.ts'
@@ -167,7 +168,11 @@ export class Producer {
       if (clock.monotonic() + waitMs >= deadline) {
         this.cluster.unwatch([name])
         const text = `Topic ${name} not present in metadata after ${maxBlockMs} ms.`
-        throw new KafkaError('REQUEST_TIMED_OUT', text, cause === null ? undefined : { cause })
+        if (cause === null) throw new KafkaError('REQUEST_TIMED_OUT', text)
+        const sentence = this.cluster.settings.imitatesKafka
+          ? text
+          : `${text.slice(0, -1)}; ${describeLastAttempt(cause)}`
+        throw new KafkaError('REQUEST_TIMED_OUT', sentence, { cause })
       }
       await pause(clock, waitMs)
     }

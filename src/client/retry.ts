@@ -2,16 +2,18 @@
  * The retry loop of all calls. A call has items, which may belong to different brokers. Each
  * broker's items are retried by themselves, so that none waits for another broker.
  */
+import { plural } from '../base/format.ts'
 import { groupBy } from '../base/group-by.ts'
 import { pause } from '../host/clock.ts'
 import { describeError } from '../protocol/describe-error.ts'
-import { type ErrorClass, isErrorIn, KafkaError } from '../protocol/errors.ts'
+import { type ErrorClass, KafkaError } from '../protocol/errors.ts'
 import { LostWrite } from '../wire/lost-write.ts'
 import { retryWaitMs } from './backoff.ts'
+import { describeLastAttempt, isAnswer } from './last-attempt.ts'
 import type { Outages } from './outages.ts'
 import { failed, type Result, type Results } from './result.ts'
 import type { ClientSettings } from './settings.ts'
-import { NotYet } from './unavailable.ts'
+import { Unavailable } from './unavailable.ts'
 import { within } from './within.ts'
 
 export type Call = {
@@ -126,15 +128,22 @@ export async function retryEach<K, V>(
   function timeOut({ items, tries, brokerId }: Shard<K>, error: KafkaError | null): void {
     const cause = error ?? lastErrors.get(items[0]!) ?? null
     const api = steps.apis?.[brokerId === null ? 'locate' : 'send']
-    const timeout = timer.createTimeout(call.callName + (api ? `(api=${api})` : ''), tries, cause)
+    const isExhausted = error !== null && timer.isLastAttempt(tries)
+    const callName = call.callName + (api ? `(api=${api})` : '')
+    const timeout = timer.createTimeout(callName, { tries, isExhausted }, cause)
     const options = {
       ...(cause !== null && { cause }),
       ...(settings.imitatesKafka && { javaText: timeout.message }),
     }
-    const isUnanswered =
-      error === null || (isErrorIn(error.error, 'noResponse') && !(error instanceof NotYet))
-    const isOut = brokerId !== null && isUnanswered && !settings.imitatesKafka
-    const fallback = isOut ? outages.explain(brokerId, options) : timeout
+    // The deadline may interrupt an attempt at a broker that has answered all the others.
+    const hasAnswered = (id: number) =>
+      cause !== null && isAnswer(cause) && (error !== null || outages.isResponsive(id))
+    const isOut = brokerId !== null && !hasAnswered(brokerId) && !settings.imitatesKafka
+    let fallback = isOut ? outages.explain(brokerId, options) : timeout
+    if (isOut && isExhausted) {
+      const text = `${fallback.message}; ${timeout.message}`
+      fallback = new Unavailable('unreachable', [brokerId], text, options)
+    }
     for (const item of items) settle(item, failed(steps.explain?.(item, options) ?? fallback))
   }
 
@@ -196,23 +205,36 @@ class CallTimer {
     return new KafkaError(cause.error, text, { cause })
   }
 
+  isLastAttempt(tries: number): boolean {
+    return tries > this.#retries
+  }
+
   /** Waits after this number of attempts. Returns false at once if no other may follow. */
   async backOff(tries: number): Promise<boolean> {
     const { host } = this.#settings
     const waitMs = retryWaitMs(this.#settings, tries - 1)
-    if (tries > this.#retries || host.clock.monotonic() + waitMs >= this.#deadline) return false
+    if (this.isLastAttempt(tries) || host.clock.monotonic() + waitMs >= this.#deadline) return false
     await pause(host.clock, waitMs)
     return true
   }
 
-  /** `cause` is the error of the last attempt. */
-  createTimeout(callName: string, tries: number, cause: KafkaError | null): KafkaError {
+  /** `cause` is the error of the last attempt. `isExhausted` means the retries, not the time. */
+  createTimeout(
+    callName: string,
+    { tries, isExhausted }: { tries: number; isExhausted: boolean },
+    cause: KafkaError | null,
+  ): KafkaError {
     const { host, imitatesKafka, retryBackoffMs } = this.#settings
     const now = host.clock.now()
     const javaText = this.#isConnected
       ? `Call(callName=${callName}, deadlineMs=${this.#deadlineMs}, tries=${tries}, nextAllowedTryMs=${now + retryBackoffMs}) timed out at ${now} after ${tries} attempt(s)`
       : `Timed out waiting for a node assignment. Call: ${callName}`
-    const sentence = `the cluster didn't answer within ${this.#timeoutMs} ms`
+    const limit = isExhausted
+      ? `the retries ran out after ${plural(tries, 'attempt')}`
+      : cause !== null && isAnswer(cause)
+        ? `the time ran out after ${this.#timeoutMs} ms`
+        : `the cluster didn't answer within ${this.#timeoutMs} ms`
+    const sentence = cause === null ? limit : `${limit}; ${describeLastAttempt(cause)}`
     const options = cause === null ? {} : { cause }
     return new KafkaError('REQUEST_TIMED_OUT', imitatesKafka ? javaText : sentence, options)
   }

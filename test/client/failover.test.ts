@@ -60,6 +60,27 @@ test.each([
   if (outcome === 'stored') expect(partition.values).toEqual(['a', 'b'])
 })
 
+// biome-ignore format: one row per line
+test.each([
+  ['its retries', { retries: 1 }, 'command', /^Messages are rejected.*required; the retries ran out$/],
+  ['its time', { deliveryTimeoutMs: 3000 }, 'command', /^the time ran out after 3000 ms.* got NOT_ENOUGH_REPLICAS/],
+  ['its retries in a script for Kafka', { retries: 1 }, 'kafka-script', /^Messages are rejected.*required\.$/],
+  ['its time in a script for Kafka', { deliveryTimeoutMs: 3000 }, 'kafka-script', /^Expiring 1 record/],
+])("a record's error says what it got when it has used up %s", async (_, limit, caller, text) => {
+  const { scripted, cluster, clock } = await begin({ caller })
+  scripted.produceFault = () => refused('NOT_ENOUGH_REPLICAS')
+  const errors: string[] = []
+  const producer = new Producer(cluster, {
+    requestTimeoutMs: 1500,
+    ...limit,
+    onFailure: ({ error }) => void errors.push(error.message),
+  })
+  const topic = await play(clock, producer.topic('t'))
+  topic.append(1, null, Buffer.from('a'))
+  await play(clock, producer.close())
+  expect(errors).toEqual([expect.stringMatching(text)])
+})
+
 test('a record is delivered although another broker denies knowing its new topic', async () => {
   const { scripted, cluster, clock, broker } = await begin()
   broker.edit(produce, () => pause(clock, 500))
