@@ -37,6 +37,25 @@ test.each([
   ['the user has set the retries', unanswered, 8000, { awaitsFailover: false }, 3, 'failed'],
   ['a retry could duplicate it', unanswered, 8000, { idempotence: false }, 3, 'failed'],
   ['there is one replica', unanswered, 8000, {}, 1, 'failed'],
+  ['its sole replica is still opening', refused('NOT_LEADER_OR_FOLLOWER'), 15_000, {}, 1, 'stored'],
+  [
+    "its leader doesn't know it yet",
+    refused('UNKNOWN_TOPIC_OR_PARTITION'),
+    15_000,
+    {},
+    1,
+    'stored',
+  ],
+  ["its leader doesn't know the ID yet", refused('UNKNOWN_TOPIC_ID'), 15_000, {}, 3, 'stored'],
+  ['its sole replica never opens', refused('NOT_LEADER_OR_FOLLOWER'), 30_000, {}, 1, 'failed'],
+  [
+    'the user has set them, and it is opening',
+    refused('UNKNOWN_TOPIC_ID'),
+    3000,
+    { awaitsFailover: false },
+    1,
+    'failed',
+  ],
   ['no failover explains the error', refused('NOT_ENOUGH_REPLICAS'), 3000, {}, 3, 'failed'],
 ])('a record has three retries, and %s', async (_, fault, forMs, settings, brokers, outcome) => {
   const { scripted, cluster, clock, partition } = await begin({}, brokers)
