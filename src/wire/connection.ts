@@ -247,6 +247,8 @@ export class Connection {
         data: (chunk: Uint8Array) => this.#receive(chunk),
         room: () => this.#frames.room(),
         drain: () => {},
+        // No response can follow, and a request written before `close` would be lost.
+        ended: () => this.#lost(undefined),
         close: (cause?: Error) => this.#lost(cause),
       }
       net.connect(address, events).then(

@@ -292,3 +292,16 @@ test('a connection authenticates after ApiVersions and before all other requests
   expect(broker.requests).toEqual(['ApiVersions', 'ListGroups', 'Heartbeat'])
   expect(connection.version(fetch)).toBeNull()
 })
+
+test('a connection ends as soon as the broker has shut down its side', async () => {
+  const { net, open } = await world()
+  const connect = net.connect.bind(net)
+  let hangUp = () => {}
+  net.connect = (to, events) => {
+    hangUp = () => events.ended?.()
+    return connect(to, events)
+  }
+  const connection = await open()
+  hangUp()
+  expect([connection.isOpen, connection.isLost]).toEqual([false, true])
+})
