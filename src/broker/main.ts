@@ -52,6 +52,8 @@ export interface RunOptions extends Pick<AttachedStart, 'format'> {
   readonly onRunning?: OnRunning | undefined
   /** Whether the broker ends with the process that started it. */
   readonly isAttached?: boolean
+  /** Resolves when that process asks for a clean stop. It doesn't count as a signal. */
+  readonly stopRequest?: Promise<void>
   /** The directory that is deleted when that process ends. */
   readonly temporaryHome?: string | undefined
   /** Gets the lines of the log instead of standard output. */
@@ -88,10 +90,10 @@ function reportFailure(error: Error): void {
 async function serve(
   properties: Properties,
   loggers: Loggers,
-  { onRunning, isAttached = false, temporaryHome }: RunOptions,
+  { onRunning, isAttached = false, temporaryHome, stopRequest }: RunOptions,
 ): Promise<number> {
   const logger = loggers.get('node')
-  const signalled = signal()
+  const signalled = signal(stopRequest)
   await receiveSignals()
   const statusFile = own(properties, 'jackdaw.card.file')
   const startedAt = systemClock.now()
@@ -206,8 +208,9 @@ function pausedPeers(statusFile: string): (nodeId: number) => boolean {
 }
 
 /** Resolves with the first signal, which asks for a clean stop. A second one ends the process. */
-function signal(): Promise<NodeJS.Signals> {
+function signal(stopRequest?: Promise<void>): Promise<NodeJS.Signals> {
   return new Promise((resolve) => {
+    void stopRequest?.then(() => resolve('SIGTERM'))
     for (const name of ['SIGINT', 'SIGTERM'] as const) {
       process.once(name, () => {
         process.once(name, () => process.exit(name === 'SIGINT' ? 130 : 143))

@@ -13,6 +13,7 @@
  *   <root>/graduation/             how far `jackdaw graduate` is, and the listeners that it opened
  *   <run>/1.json, 1.quorum         its status while it runs, and the socket for its peers
  *   <run>/1.supervisor             the process that restarts it after a crash, if any
+ *   <run>/start.sock               the socket of `jackdaw start --foreground`, while it runs
  *   <run>/registry                 the process that holds the port of the schema registry
  *   <run>/registry-token           the secret with which the owner's tools use the registry
  *   <run>/registry-ids             the highest ids that it has given out
@@ -89,6 +90,7 @@ export const socketPath = (home: Home, id: number): string => join(home.sockets,
 export const quorumSocketPattern = (home: Home): string => join(home.run, '{id}.quorum')
 export const statusFilePath = (home: Home, id: number): string => join(home.run, `${id}.json`)
 export const supervisorPath = (home: Home, id: number): string => join(home.run, `${id}.supervisor`)
+export const foregroundSocketPath = (home: Home): string => join(home.run, 'start.sock')
 export const registryPath = (home: Home): string => join(home.run, 'registry')
 export const registryIdsPath = (home: Home): string => join(home.run, 'registry-ids')
 /** The properties file and others may hold passwords, so no other user may read them. */

@@ -24,6 +24,9 @@ const steadyMs = 60_000
 /** The exit codes of an orderly stop, and of a second SIGINT or SIGTERM during one. */
 const orderlyExitCodes = [0, 130, 143]
 
+export const isOrderlyExit = (code: number | null): boolean =>
+  code !== null && orderlyExitCodes.includes(code)
+
 /**
  * Returns null if the broker should not be restarted. If it fails before it answers clients,
  * another start would not help.
@@ -35,7 +38,7 @@ export function restartAfter({
   ranMs,
   failures,
 }: BrokerEnd): Restart | null {
-  if (!isWanted || (code !== null && orderlyExitCodes.includes(code))) return null
+  if (!isWanted || isOrderlyExit(code)) return null
   if (failures === 0 && !hasRun) return null
   const before = ranMs >= steadyMs ? 0 : failures
   return { delayMs: Math.min(delayMaxMs, delayFirstMs * 2 ** before), failures: before + 1 }

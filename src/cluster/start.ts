@@ -30,6 +30,7 @@ import {
   settledStatusOf,
   statusOf,
 } from './brokers.ts'
+import { type ForegroundLink, foregroundGoneText, withForeground } from './foreground-link.ts'
 import { assertNotGone, assertNotMoving } from './graduation.ts'
 import {
   checkpointPath,
@@ -64,6 +65,8 @@ export interface Start extends Preparation {
   readonly restart?: boolean
   /** The brokers end with this process, however it ends, and may remove their home then. */
   readonly attached?: Attached | undefined
+  /** Whether the caller runs the cluster in the foreground, and stops it if the start fails. */
+  readonly isForeground?: boolean | undefined
   /** Whether to go on without the voters that don't run, if the others are no majority. */
   readonly forcesQuorum?: boolean | undefined
   /** The start fails if this rejects. */
@@ -106,7 +109,8 @@ export function startBrokers(
   const { onWarning = () => {}, interrupted } = start
   // No other process knows a temporary home before its first start.
   const isUnknown = attached?.removesHome === true && host.disk.stat(home.run) === null
-  const launch = async () => {
+  const launch = async (link: ForegroundLink | null) => {
+    if (start.isForeground && link === null) throw new ClusterError(foregroundGoneText)
     assertNotGone(host, home)
     const plan = await readPlan(host, home)
     const planned = plan.ids
@@ -158,6 +162,7 @@ export function startBrokers(
       const common = {
         restart,
         attached,
+        link,
         waiting,
         newQuorum,
         onWarning,
@@ -194,7 +199,7 @@ export function startBrokers(
       const isExpected = error instanceof ClusterError || 'syscall' in Object(error)
       if (all.length === 1 || starts.length === 0 || !isExpected) throw error
       // Attached brokers end with this process, but others outlive a failed start.
-      const detached = attached === undefined ? starting : []
+      const detached = attached === undefined && !start.isForeground ? starting : []
       throw await describeFailedStart(host, home, { ids, starts, detached })
     } finally {
       // A process that never got its arguments would wait forever. A temporary home is deleted
@@ -203,9 +208,11 @@ export function startBrokers(
       await Promise.all(unwanted.map((child) => killChild(host, child)))
     }
   }
+  const launchLocked = () =>
+    attached === undefined ? withForeground(host, home, launch) : launch(null)
   const started = isUnknown
-    ? launch()
-    : makeRoom(host, home).then(() => withHome(host, home, launch))
+    ? launch(null)
+    : makeRoom(host, home).then(() => withHome(host, home, launchLocked))
   return started.catch(async (error) => {
     throw (await import('./start-failure.ts')).explainFullDisk(error, home)
   })
@@ -373,6 +380,7 @@ async function startBroker(
     overrides,
     restart,
     attached,
+    link,
     waiting,
     newQuorum,
     onWarning,
@@ -382,6 +390,7 @@ async function startBroker(
     overrides: readonly string[]
     restart: boolean
     attached: Attached | undefined
+    link: ForegroundLink | null
     waiting: WaitingProcesses
     newQuorum: NewQuorum | undefined
     onWarning: (message: string) => void
@@ -415,9 +424,12 @@ async function startBroker(
   leaveAlone(host, home, id)
   const previous = readStatus(host, home, id)
   let child: DetachedProcess
-  if (attached === undefined) {
-    const commandOf = restart ? supervisorCommand : brokerCommand
-    child = await host.processes.startDetached(commandOf(host, home, id, overrides))
+  if (restart) {
+    const supervisor = supervisorCommand(host, home, { id, overrides, isForeground: link !== null })
+    child = await host.processes.startDetached(supervisor)
+  } else if (attached === undefined) {
+    child = await (link?.launch(id, overrides) ??
+      host.processes.startDetached(brokerCommand(host, home, id, overrides)))
   } else {
     child = waiting.get(id) ?? (await launchAttached(host, home, id, attached))
     waiting.delete(id)
@@ -549,7 +561,7 @@ type WaitingProcesses = Map<number, DetachedProcess>
  * Starts the process of an attached broker, which loads its code and then waits for its arguments.
  * Loading takes longer than preparing the home, and both can happen at the same time.
  */
-function launchAttached(
+export function launchAttached(
   host: ClusterHost,
   home: Home,
   id: number,
@@ -565,10 +577,14 @@ function launchAttached(
 function supervisorCommand(
   host: ClusterHost,
   home: Home,
-  id: number,
-  overrides: readonly string[],
+  {
+    id,
+    overrides,
+    isForeground,
+  }: { id: number; overrides: readonly string[]; isForeground: boolean },
 ): Detached {
   const options = ['--home', home.root, ...overrides.flatMap((each) => ['--override', each])]
+  if (isForeground) options.push('--foreground')
   return command(home, id, [bundle(host, 'jackdaw'), 'supervise', String(id), ...options])
 }
 

@@ -8,6 +8,7 @@ import { pause, pollUntil } from '../host/clock.ts'
 import { type PinnedFile, pinPath } from '../host/pinned-file.ts'
 import type { DetachedProcess } from '../host/processes.ts'
 import { type BrokerProcess, type ClusterHost, pollMs, runningProcess } from './brokers.ts'
+import { ForegroundLink } from './foreground-link.ts'
 import { type Home, supervisorPath } from './home.ts'
 import { withFolders } from './prepare.ts'
 import { noteBroker } from './previous-brokers.ts'
@@ -18,6 +19,8 @@ export interface Supervised {
   readonly id: number
   readonly overrides: readonly string[]
   readonly pid: number
+  /** Whether the broker and this supervisor end with a `jackdaw start --foreground`. */
+  readonly isForeground: boolean
   /** Writes a line to the broker's log. */
   readonly say: (line: string) => void
 }
@@ -28,7 +31,9 @@ export async function supervise(
   home: Home,
   supervised: Supervised,
 ): Promise<void> {
-  const { id, overrides, pid, say } = supervised
+  const { id, overrides, pid, isForeground, say } = supervised
+  const link = isForeground ? await ForegroundLink.open(host, home) : null
+  if (isForeground && link === null) return
   const { clock, disk, processes } = host
   const usable = withFolders(host, home)
   const path = supervisorPath(home, id)
@@ -36,14 +41,15 @@ export async function supervise(
   const isNamed = () => disk.stat(path) !== null && textOf(host, path) === mark
   let pin: PinnedFile | null = null
   // A restart would create an empty cluster, or open a backup that is still being copied.
-  const isWanted = () => isNamed() && pin?.isInPlace() !== false
+  const isWanted = () => isNamed() && pin?.isInPlace() !== false && link?.isOpen !== false
   disk.replaceFile(path, Buffer.from(mark))
   let failures = 0
   try {
     for (;;) {
       const startedAt = clock.monotonic()
       const command = brokerCommand(host, usable, id, overrides)
-      const child = await processes.startDetached({ ...command, keepAlive: true })
+      const child = await (link?.launch(id, overrides) ??
+        processes.startDetached({ ...command, keepAlive: true }))
       const broker = await waitUntilRunning(host, usable, id, child)
       const hasRun = broker !== null
       if (hasRun) pin ??= pinLogDirectory(broker)
@@ -63,6 +69,7 @@ export async function supervise(
   } finally {
     if (isNamed()) disk.remove(path)
     pin?.close()
+    link?.close()
   }
 }
 

@@ -2,6 +2,8 @@ import { closeSync, readSync, rmSync } from 'node:fs'
 import { isWindows } from './platform.ts'
 
 const readyDescriptor = 3
+/** A later line of the starter, which asks for an orderly stop. */
+export const stopLine = 'stop'
 
 /** Resolves the starter's `DetachedProcess.ready`. */
 export function reportReady(): void {
@@ -14,7 +16,7 @@ export function reportReady(): void {
  *
  * Resolves with the first line that the starter sends.
  */
-export function endWithStarter(folder: string): Promise<string> {
+export function endWithStarter(folder: string, onStop: () => void): Promise<string> {
   const { stdin } = process
   const end = async () => {
     try {
@@ -42,7 +44,9 @@ export function endWithStarter(folder: string): Promise<string> {
     let text = ''
     stdin.setEncoding('utf8').on('data', (chunk) => {
       text += chunk
-      if (text.includes('\n')) resolve(text.trimEnd())
+      const [first, ...later] = text.split('\n')
+      if (later.length > 0) resolve(first!)
+      if (later.includes(stopLine)) onStop()
     })
   })
 }

@@ -29,6 +29,8 @@ export interface StartOptions {
   readonly registry?: boolean
   /** Go on without the voters that don't run. */
   readonly forceQuorum?: boolean
+  /** This process runs the cluster in the foreground. */
+  readonly foreground?: boolean
 }
 
 /**
@@ -72,6 +74,7 @@ export async function start(
     secure,
     registry,
     forcesQuorum: options.forceQuorum,
+    isForeground: options.foreground,
     port: port === undefined ? undefined : portOf(port, all.length),
     onChanged: warn,
     onWarning: warn,

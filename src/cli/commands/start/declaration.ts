@@ -37,6 +37,11 @@ export const startCommand = defineCommand({
       description: 'Disable the schema registry (persists across restarts)',
     },
     {
+      flags: '--foreground',
+      description: "Print the brokers' logs, and run the cluster until Ctrl-C or SIGTERM",
+      conflicts: ['--attached', '--existing'],
+    },
+    {
       flags: '--restart',
       description: 'Restart brokers that crash, but not those that you stop or kill',
       conflicts: ['--attached'],
@@ -77,6 +82,8 @@ export const startCommand = defineCommand({
   async run(context, { ids, ...options }) {
     if (options.attached || options.existing !== undefined)
       return (await import('./start-attached.ts')).startAttached(context, options, ids)
+    if (options.foreground)
+      return (await import('./start-foreground.ts')).startForeground(context, options, ids)
     return (await import('../../local/start.ts')).start(context, options, ids)
   },
 })
@@ -85,7 +92,10 @@ export const superviseCommand = defineCommand({
   name: 'supervise',
   summary: 'Restart a broker when it crashes',
   arguments: [{ syntax: '<id>', description: 'Broker ID' }],
-  options: [overrideOption],
+  options: [
+    overrideOption,
+    { flags: '--foreground', description: 'End with the foreground process' },
+  ],
   shared: localOptions,
   examples: [],
   run: async (context, values) =>

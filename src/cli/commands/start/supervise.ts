@@ -8,11 +8,17 @@ import type { Context } from '../../run/context.ts'
 export function superviseBroker(
   { machine, host, home }: Context,
   id: string,
-  { override = [] }: { override?: readonly string[] },
+  { override = [], foreground = false }: { override?: readonly string[]; foreground?: boolean },
 ): Promise<void> {
   const say = (msg: string) => {
     const time = new Date(machine.clock.now()).toISOString()
     machine.stdout.write(`${JSON.stringify({ level: 'warn', time, node: Number(id), msg })}\n`)
   }
-  return supervise(host, home, { id: Number(id), overrides: override, pid: process.pid, say })
+  return supervise(host, home, {
+    id: Number(id),
+    overrides: override,
+    pid: process.pid,
+    isForeground: foreground,
+    say,
+  })
 }

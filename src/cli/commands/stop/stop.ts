@@ -1,11 +1,12 @@
 import { brokerIds, isSupervised, statusOf, stopBrokers } from '../../../cluster/brokers.ts'
+import { stopOnPurpose, withForeground } from '../../../cluster/foreground-link.ts'
 import { brokersNamed } from '../../local/ids.ts'
 import { start } from '../../local/start.ts'
 import type { Context } from '../../run/context.ts'
 
 export async function stop(context: Context, named: readonly string[] = []): Promise<void> {
   const { machine, host, home } = context
-  const stopped = await stopBrokers(host, home, brokersNamed(brokerIds(host, home), named))
+  const stopped = await stopOnPurpose(host, home, brokersNamed(brokerIds(host, home), named))
   machine.stdout.write(
     stopped.length === 0
       ? `no broker is running in ${home.root}\n`
@@ -14,7 +15,11 @@ export async function stop(context: Context, named: readonly string[] = []): Pro
 }
 
 /** Restarts only the brokers that were running. */
-export async function restart(context: Context): Promise<void> {
+export function restart(context: Context): Promise<void> {
+  return withForeground(context.host, context.home, () => stopAndStart(context))
+}
+
+async function stopAndStart(context: Context): Promise<void> {
   const { host, home } = context
   const running = statusOf(host, home).filter(({ state }) => state !== 'stopped')
   const ids = running.map(({ id }) => id)
