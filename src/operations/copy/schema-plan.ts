@@ -9,7 +9,9 @@ import { parseSubject } from '../../registry/core/subject-name.ts'
 import type { Reporter } from '../reporter.ts'
 import type { Part } from './id-rules.ts'
 import { type IdContext, type PartFacts, RecordIds } from './record-ids.ts'
+import { sampledOffsets, seemsToUseSchemas } from './refused-schemas.ts'
 import {
+  findRefusal,
   isShared,
   type Registries,
   rejectRegistry,
@@ -49,8 +51,6 @@ type Request = {
 }
 
 const parts = ['key', 'value'] as const
-/** Without a source registry, this many offsets of each range are checked in advance. */
-const sampledOffsets = 1000n
 
 const nothing: SchemaPlan = {
   ...{ subjects: [], mayBringMore: false, place: '', translated: [], warnings: [], ids: new Map() },
@@ -69,8 +69,28 @@ export async function withSchemaPlan<T>(
   if (registries === null || isShared(registries)) return work(nothing)
   const { from, to } = registries
   const warn = (text: string) => reporter.warn(text)
+  /** A user with rights to one topic can copy it, unless something suggests that it has schemas. */
+  const doWithout = async (refusal: string, hasSubjects = false) => {
+    const isNeeded =
+      hasSubjects ||
+      request.one === null ||
+      (await seemsToUseSchemas(sides.source, topics, options.keepIds ?? []))
+    if (isNeeded) rejectRegistry(new Error(refusal))
+    warn(`no schemas are copied: ${refusal}`)
+    return work(nothing)
+  }
+  const names = topics.map(({ origin }) => origin.name)
+  const sourceRefusal = await findRefusal(sides.source, from, names)
+  if (sourceRefusal !== null) return doWithout(sourceRefusal)
   return withReadOnlyRegistry(sides.source, from, warn, async (registry) => {
     const source = registry && (await readCatalog(registry).catch(rejectRegistry))
+    const targetRefusal = source && (await findRefusal(sides.target, to, []))
+    if (source !== null && targetRefusal !== null) {
+      const subjects = parts.map((part) => `${names[0]}-${part}`)
+      const isOfTopic = ({ subject }: SchemaVersion) =>
+        subjects.includes(parseSubject(subject).name)
+      return doWithout(targetRefusal, source.versions.some(isOfTopic))
+    }
     const target = await withReadOnlyRegistry(sides.target, to, warn, readCatalog).catch(
       (error) => {
         if (source !== null) return rejectRegistry(error)

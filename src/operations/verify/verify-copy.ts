@@ -10,7 +10,7 @@ import { orThrow } from '../../client/result.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import { schemaTopicName } from '../../protocol/names.ts'
 import type { CopyRequest } from '../copy/copy.ts'
-import { isShared, withReadOnlyRegistry } from '../copy/registries.ts'
+import { findRefusal, isShared, type Registries, withReadOnlyRegistry } from '../copy/registries.ts'
 import type { Side, Sides } from '../copy/sides.ts'
 import { isJournal } from '../journal-topic.ts'
 import { compareAcls } from './acls.ts'
@@ -71,20 +71,35 @@ export function verifyCopy(sides: Sides, request: VerifyRequest): Promise<boolea
   })
 }
 
-function withInventories<T>(
+async function withInventories<T>(
   { source, target }: Sides,
-  { registries, reporter }: VerifyRequest,
+  { registries, reporter, one }: VerifyRequest,
   work: (inventories: Inventories | null) => Promise<T>,
 ): Promise<T> {
   if (registries === null || isShared(registries)) return work(null)
   const warn = (text: string) => reporter.warn(text)
-  return withReadOnlyRegistry(source, registries.from, warn, (original) =>
-    original === null
-      ? work(null)
-      : withReadOnlyRegistry(target, registries.to, warn, async (copy) =>
-          work(await readInventories(original, copy)),
-        ),
+  const topics = one === null ? await listUserTopics(source) : [one]
+  const ensureShown = async (side: Side, servers: Registries['from'], names: string[]) => {
+    const refusal = await findRefusal(side, servers, names)
+    if (refusal === null) return
+    throw new UserError(`${refusal}\nUse --no-schemas to compare only the records.`)
+  }
+  await ensureShown(
+    source,
+    registries.from,
+    topics.map(({ topic }) => topic),
   )
+  return withReadOnlyRegistry(source, registries.from, warn, async (original) => {
+    if (original === null) return work(null)
+    await ensureShown(
+      target,
+      registries.to,
+      topics.map(({ name }) => name),
+    )
+    return withReadOnlyRegistry(target, registries.to, warn, async (copy) =>
+      work(await readInventories(original, copy)),
+    )
+  })
 }
 
 /** Returns what was compared, such as `3 topics`. */

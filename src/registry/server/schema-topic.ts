@@ -38,6 +38,13 @@ const fetchBytesMax = 8 * 1024 * 1024
 /** A record that comes later than this could meet those of another registry. */
 const writeTimeoutMs = 10_000
 
+/** A broker refuses a topic whether or not it exists, so the schemas are unknown. */
+export const refuseSchemaTopic = (): KafkaError =>
+  new KafkaError(
+    'TOPIC_AUTHORIZATION_FAILED',
+    `you aren't authorized to describe ${name}, where the cluster keeps its schemas`,
+  )
+
 export class SchemaTopic {
   readonly #cluster: Cluster
   readonly #warn: (text: string) => void
@@ -114,7 +121,9 @@ export class SchemaTopic {
 
   async #exists(): Promise<boolean> {
     await knowTopics({ cluster: this.#cluster }, [place])
-    return this.#cluster.cache.topics.get(name)?.error === 'NONE'
+    const { error } = this.#cluster.cache.topics.get(name) ?? {}
+    if (error === 'TOPIC_AUTHORIZATION_FAILED') throw refuseSchemaTopic()
+    return error === 'NONE'
   }
 
   /** Returns false at the end. */

@@ -4,13 +4,14 @@ import type { Cluster } from '../../../client/cluster.ts'
 import type { ConnectOptions } from '../../../inspect/connect-options.ts'
 import { type ExportedTopics, exportCluster } from '../../../operations/export/export.ts'
 import { readTopicSchemas, type TopicSchemas } from '../../../operations/export/export-schemas.ts'
-import { KafkaError } from '../../../protocol/errors.ts'
+import { isErrorIn, KafkaError } from '../../../protocol/errors.ts'
+import { RegistryError } from '../../../registry/client/registry-error.ts'
 import { withReadOnlyCluster } from '../../connect/cluster.ts'
 import { withRegistryOf } from '../../connect/cluster-registry.ts'
 import { isOfThisMachine, isRegistryNamed } from '../../connect/find-registry.ts'
 import type { TargetOptions } from '../../connect/target.ts'
 import { warnAboutData } from '../../output/data-warning.ts'
-import { reportMissing, toMissing } from '../../output/gaps.ts'
+import { type Missing, reportMissing, toMissing } from '../../output/gaps.ts'
 import type { Context } from '../../run/context.ts'
 
 export interface ExportOptions extends ConnectOptions {
@@ -23,19 +24,18 @@ export interface ExportOptions extends ConnectOptions {
 
 const command = 'jackdaw export'
 
-const hiddenSchemasGap = toMissing(
-  { part: 'schemas' },
-  new KafkaError(
-    'TOPIC_AUTHORIZATION_FAILED',
-    "the schema registry's user may neither read nor write the topic",
-  ),
+const hiddenByRegistry = new KafkaError(
+  'TOPIC_AUTHORIZATION_FAILED',
+  "the schema registry's user may neither read nor write the topic",
 )
 
 export async function exportTopics(context: Context, options: ExportOptions): Promise<number> {
   const { machine } = context
   return withReadOnlyCluster(machine, options, async (cluster) => {
-    const hiddenSchemas: string[] = []
-    const onHidden = (topics: readonly string[]) => hiddenSchemas.push(...topics)
+    const unread: Missing[] = []
+    const onHidden = (topics: readonly string[], error: KafkaError) => {
+      for (const topic of topics) unread.push(toMissing({ topic, part: 'schemas' }, error))
+    }
     const { text, missing, hidesTopics } = await exportCluster(cluster, {
       includesSettings: options.all ?? false,
       format: options.json ? 'json' : 'yaml',
@@ -45,7 +45,6 @@ export async function exportTopics(context: Context, options: ExportOptions): Pr
     if (hidesTopics) {
       warnAboutData(machine, command, 'only the topics that this user may describe were exported')
     }
-    const unread = hiddenSchemas.map((topic) => ({ topic, ...hiddenSchemasGap }))
     return reportMissing(machine, command, [...missing, ...unread])
   })
 }
@@ -54,7 +53,7 @@ interface Exported extends ExportedTopics {
   readonly options: TargetOptions
   readonly context: Context
   /** Receives the topics whose schemas the registry may have left out. */
-  readonly onHidden: (topics: readonly string[]) => void
+  readonly onHidden: (topics: readonly string[], error: KafkaError) => void
 }
 
 /** By topic. Topics without a schema are missing. */
@@ -70,14 +69,22 @@ async function readSchemas(
     return await withRegistryOf(cluster, options, context, async (registry) => {
       if (registry === null) return new Map()
       const schemas = await readTopicSchemas(registry, names)
-      onHidden(await registry.listHiddenTopics(names.filter((name) => !schemas.has(name))))
+      const others = names.filter((name) => !schemas.has(name))
+      onHidden(await registry.listHiddenTopics(others), hiddenByRegistry)
       return schemas
     })
   } catch (error) {
     // Only who names a registry relies on it.
     const isForeseen = error instanceof UserError || error instanceof KafkaError
     if (address !== undefined || !isForeseen) throw error
-    machine.stderr.write(`jackdaw: exported without schemas: ${error.message}\n`)
+    if (isRefusal(error))
+      onHidden(names, new KafkaError('TOPIC_AUTHORIZATION_FAILED', error.message))
+    else machine.stderr.write(`jackdaw: exported without schemas: ${error.message}\n`)
     return new Map()
   }
 }
+
+const isRefusal = (error: Error): boolean =>
+  error instanceof KafkaError
+    ? isErrorIn(error.error, 'denied')
+    : error instanceof RegistryError && (error.status === 401 || error.status === 403)
