@@ -2,6 +2,7 @@
 
 import { groupBy } from '../base/group-by.ts'
 import { activeController } from '../client/admin/cluster.ts'
+import { describeConfigs } from '../client/admin/configs.ts'
 import type { TopicDescription } from '../client/admin/describe-topics.ts'
 import { describeTopics } from '../client/admin/describe-topics.ts'
 import { replicaEnds } from '../client/admin/offsets.ts'
@@ -53,6 +54,8 @@ export interface Answers {
    */
   readonly ends: ReadonlyMap<number, ReadonlyMap<string, bigint>>
   readonly quorum: Quorum | null
+  /** The topics that allow an unclean election, and have a partition that may need one. */
+  readonly uncleanTopics?: ReadonlySet<string>
   /** The advertised addresses that clients on this machine can't use, as sentences. */
   readonly addressNotes?: readonly string[]
 }
@@ -88,6 +91,25 @@ async function listAddressNotes(
   return (await Promise.all(notes)).flat()
 }
 
+async function listUncleanTopics(
+  cluster: Cluster,
+  topics: readonly TopicDescription[],
+  running: readonly BrokerStatus[],
+): Promise<Set<string>> {
+  const isRunning = (id: number) => running.some((broker) => broker.id === id)
+  const resources = topics
+    .filter(({ partitions }) => partitions.some(({ isr }) => !isr.some(isRunning)))
+    .map(({ name }) => ({ type: 'topic' as const, name }))
+  if (resources.length === 0) return new Set()
+  const options = { names: ['unclean.leader.election.enable'], timeoutMs: endsTimeoutMs }
+  const configs = await describeConfigs(cluster, resources, options)
+  return new Set(
+    [...configs].flatMap(([{ name }, entries]) =>
+      entries.ok && entries.value[0]?.value === 'true' ? name : [],
+    ),
+  )
+}
+
 /** Sends the requests to the running brokers. */
 export async function askCluster(
   brokers: readonly BrokerStatus[],
@@ -118,11 +140,12 @@ export async function askCluster(
       if (!each.ok && !gone(each.error.error)) throw each.error
       return each.ok ? [each.value] : []
     })
-    const [ends, addressNotes] = await Promise.all([
+    const [ends, addressNotes, uncleanTopics] = await Promise.all([
       readEnds(cluster, topics, running),
       checksAddresses ? listAddressNotes(cluster, running) : [],
+      listUncleanTopics(cluster, topics, running),
     ])
-    return { controllerId, topics, quorum, ends, addressNotes }
+    return { controllerId, topics, quorum, ends, addressNotes, uncleanTopics }
   } catch (error) {
     if (!(error instanceof KafkaError)) throw error
     return null

@@ -47,20 +47,36 @@ export function describeAwaited(
     brokers.some((broker) => broker.id === id && broker.state === wanted)
   const [isRunning, isStopped] = [isIn('running'), isIn('stopped')]
   // The controller lists a killed broker as in sync until its session expires.
-  const waiting = (answers?.topics ?? [])
-    .flatMap(({ partitions }) => partitions)
+  const stranded = (answers?.topics ?? [])
+    .flatMap(({ name, partitions }) =>
+      partitions.map(({ isr, replicas }) => ({ name, isr, replicas })),
+    )
     .filter(({ isr }) => isr.every(isStopped))
     .filter(({ replicas }) => replicas.some(isRunning) && replicas.some(isStopped))
-  if (waiting.length === 0) return null
-  const ids = [...new Set(waiting.flatMap(({ replicas }) => replicas.filter(isStopped)))]
-  const names = ids.sort((a, b) => a - b).map(String)
-  const election = 'leader-election --election-type unclean --all-topic-partitions'
-  return (
-    `${plural(waiting.length, 'partition')} ${waiting.length === 1 ? 'is' : 'are'} waiting for ` +
-    `${ids.length === 1 ? 'broker' : 'brokers'} ${joinWords(names)}, which may have records that ` +
-    `the others lack. Run "${formatCommand(local, `start ${names.join(' ')}`)}", or give up those ` +
-    `records with "${formatCommand(local, election)}"`
-  )
+  const byFate = groupBy(stranded, ({ name }) => answers?.uncleanTopics?.has(name) === true)
+  const sentences = [...byFate].map(([isUnclean, partitions]) => {
+    const stopped = new Set(partitions.flatMap(({ replicas }) => replicas.filter(isStopped)))
+    const ids = [...stopped].sort((a, b) => a - b).map(String)
+    const count = plural(partitions.length, 'partition')
+    const absent = `${ids.length === 1 ? 'broker' : 'brokers'} ${joinWords(ids)}`
+    const start = `Run "${formatCommand(local, `start ${ids.join(' ')}`)}"`
+    if (isUnclean) {
+      const topics = [...new Set(partitions.map(({ name }) => name))]
+      const named = topics.length > shownMax ? plural(topics.length, 'topic') : joinWords(topics)
+      return (
+        `${count} of ${named} will elect a replica that isn't in sync within seconds, because ` +
+        `unclean.leader.election.enable is true. Any records that only ${absent} ` +
+        `${ids.length === 1 ? 'has' : 'have'} are then lost. ${start} at once to keep them`
+      )
+    }
+    const election = 'leader-election --election-type unclean --all-topic-partitions'
+    return (
+      `${count} ${partitions.length === 1 ? 'is' : 'are'} waiting for ${absent}, which may have ` +
+      `records that the others lack. ${start}, or give up those records with ` +
+      `"${formatCommand(local, election)}"`
+    )
+  })
+  return sentences.length === 0 ? null : sentences.join('. ')
 }
 
 /** Null unless a broker can't start because no majority can vote. */
@@ -89,8 +105,9 @@ export async function warnAfterRestart(
 ): Promise<void> {
   const { machine, host, home } = context
   const brokers = statusOf(host, home)
-  const lines = describeReports(context, listReports(host.disk, home, brokers))
+  // In this order, so that an election that is no longer awaited has its report.
   const awaited = await findAwaited(context, brokers)
+  const lines = describeReports(context, listReports(host.disk, home, brokers))
   for (const line of awaited === null ? lines : [...lines, awaited]) {
     machine.stderr.write(`jackdaw: ${terminalText(line)}\n`)
   }

@@ -75,6 +75,21 @@ test('after a crash, a partition names the absent broker and can continue withou
   await session.until('get-offsets --topic t', (stdout) => stdout === 't:0:100\n')
 })
 
+test('a start without the only in-sync replica announces the unclean election that a topic allows', async () => {
+  await run('jackdaw start --brokers 3 --no-registry')
+  await run('topics --create --topic waits --replica-assignment 2:3')
+  await run(
+    'topics --create --topic t --replica-assignment 2:3 --config unclean.leader.election.enable=true',
+  )
+  await run('jackdaw stop 3 && jackdaw produce t last && jackdaw stop')
+  // A new controller gives each broker this long to appear.
+  const { stderr } = await run('jackdaw start 1 3 --override broker.session.timeout.ms=600000')
+  expect(stderr).toContain('1 partition is waiting for broker 2')
+  expect(stderr).toMatch(/1 partition of t will elect a replica .* only broker 2 has are then lost/)
+  await run(/Run "([^"]*)" at once/.exec(stderr)![1]!)
+  expect((await run('jackdaw consume t --to end --output plain')).stdout).toBe('last\n')
+})
+
 test('after a crash, a broker whose disk was wiped gets the records of the others', async () => {
   await fill(3)
   await crash()
