@@ -20,6 +20,20 @@ export function explainFullDisk(error: unknown, { root }: Home): unknown {
   )
 }
 
+/** A healthy start takes one or two. */
+const usualEpochsMax = 4
+
+/** Advice to append if a broker's log shows one leader of the quorum after another. */
+export function explainElections(log: string, { root }: Home): string {
+  const epochs = new Set(log.match(/(?<="leaderId":-?\d+,"epoch":)\d+/g))
+  if (epochs.size <= usualEpochsMax) return ''
+  return (
+    '\nElections of the metadata quorum keep timing out, as they do on a very slow machine. Raise ' +
+    'controller.quorum.election.timeout.ms, controller.quorum.fetch.timeout.ms and ' +
+    `broker.session.timeout.ms in ${join(root, 'broker-*.properties')}, or with --override.`
+  )
+}
+
 export interface BrokerFailure {
   readonly id: number
   readonly error: unknown
@@ -49,7 +63,10 @@ export function explainFailures(
     const stop = `jackdaw stop ${leftRunning.join(' ')} --home ${plainWord(home.root)}`
     lines.push(`${subject} still running. To stop ${object}, run "${stop}".`)
   }
-  return new ClusterError(lines.join('\n'), { cause: failures[0]?.error })
+  // Advice that several brokers share appears once, after the last of them.
+  const all = lines.join('\n').split('\n')
+  const distinct = all.filter((line, index) => all.lastIndexOf(line) === index)
+  return new ClusterError(distinct.join('\n'), { cause: failures[0]?.error })
 }
 
 const formatIds = (ids: readonly number[]): string => joinWords(ids.map(String))

@@ -495,8 +495,10 @@ async function waitUntilRunning(
         deadline += startTimeoutMs
         continue
       }
+      const { explainElections } = await import('./start-failure.ts')
       throw new ClusterError(
-        `broker ${id} did not respond within ${startTimeoutMs / 1000} s; see ${logPath(home, id)}`,
+        `broker ${id} did not respond within ${startTimeoutMs / 1000} s; see ${logPath(home, id)}` +
+          explainElections(news, home),
       )
     }
     await pause(host.clock, pollMs)

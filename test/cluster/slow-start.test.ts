@@ -17,10 +17,19 @@ const fastClock: Clock = {
   schedule: (delayMs, run, options) => systemClock.schedule(delayMs / speed, run, options),
 }
 
+const logElections = (count: number) =>
+  Array.from({ length: count }, (_, epoch) => `{"leaderId":1,"epoch":${epoch}}`).join('\n')
+
 test.each([
-  { logged: 'waiting for the quorum', givesUpAfterMs: 60_000, why: 'has logged nothing else' },
+  { logged: logElections(2), givesUpAfterMs: 60_000, why: 'has logged an ordinary election' },
   {
-    logged: openingPartitions,
+    logged: logElections(9),
+    givesUpAfterMs: 60_000,
+    why: 'keeps losing its leader',
+    error: /did not respond.*\nElections .* keep timing out.*controller.quorum.fetch.timeout.ms/,
+  },
+  {
+    logged: `{"msg":"${openingPartitions}"}`,
     givesUpAfterMs: 120_000,
     why: 'has last opened partitions after 60 s',
   },
@@ -33,14 +42,14 @@ test.each([
       ...clusterHost.processes,
       async startDetached() {
         startedAt = fastClock.monotonic()
-        appendFileSync(logPath(home, 1), `{"msg":"${row.logged}"}\n`)
+        appendFileSync(logPath(home, 1), `${row.logged}\n`)
         return { pid: 4711, ended: new Promise<never>(() => {}), send: () => {} }
       },
       signal: () => true,
     }
     const host = { ...clusterHost, clock: fastClock, processes }
     await expect(startBrokers(host, home, { all: [1], ids: [1] })).rejects.toThrow(
-      'did not respond',
+      row.error ?? /did not respond[^\n]*$/,
     )
     expect(fastClock.monotonic() - startedAt).toBeGreaterThan(row.givesUpAfterMs)
   } finally {
