@@ -3,6 +3,7 @@
 # file. Then checks the style and the types, and runs the tests of the package.
 set -euo pipefail
 cd "$(dirname "$0")"
+unset JACKDAW_EXISTING_CLUSTER
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT
 

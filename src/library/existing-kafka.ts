@@ -73,7 +73,7 @@ export class ExistingKafka {
     })
   }
 
-  produce(topic: string, records: readonly NewRecord[]): Promise<void> {
+  produce(topic: string, records: readonly (string | NewRecord)[]): Promise<void> {
     return writeTopic(this.#options, topic, records)
   }
 

@@ -29,6 +29,8 @@ import type {
 
 export async function startKafka(options: KafkaOptions = {}): Promise<Kafka> {
   requireNodeJs()
+  const existing = process.env.JACKDAW_EXISTING_CLUSTER?.trim()
+  if (existing) return (await import('./existing-adapter.ts')).useExistingCluster(existing, options)
   const { brokers = 1, topics, config = {}, secure } = options
   const overrides = Object.entries(config).map(([name, value]) => `${name}=${value}`)
   const cluster = await AttachedCluster.start(clusterHost, { brokers, overrides, secure })
@@ -44,6 +46,7 @@ export async function startKafka(options: KafkaOptions = {}): Promise<Kafka> {
 }
 
 export class AttachedKafka implements Kafka {
+  readonly isExisting = false
   login: Login | null = null
   readonly #cluster: AttachedCluster
   readonly #end = new AbortController()

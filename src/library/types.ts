@@ -150,6 +150,12 @@ export interface Failure {
 
 /** A running cluster. It ends with this process at the latest, and its files are deleted then. */
 export interface Kafka {
+  /**
+   * Whether this is the cluster that JACKDAW_EXISTING_CLUSTER names. Nothing is deleted there: a
+   * revert or rollback only hides records from `records`. Whatever needs control over the brokers
+   * fails with an error whose `code` is `EXISTING_CLUSTER`.
+   */
+  readonly isExisting: boolean
   /** The addresses of all brokers, separated by commas. */
   readonly bootstrapServers: string
   /** The same addresses as a list. */
@@ -161,7 +167,7 @@ export interface Kafka {
   readonly schemaRegistryUrl: string
   /**
    * The folder with the data and logs. With JACKDAW_HOME set to it, the `jackdaw` command finds
-   * this cluster.
+   * this cluster. Empty for an existing cluster.
    */
   readonly home: string
   /** Null without the option `secure`. `bootstrapServers` above never asks for a login. */
@@ -207,5 +213,5 @@ export interface Kafka {
   [Symbol.asyncDispose](): Promise<void>
 }
 
-/** Starts a private cluster on free ports. */
+/** Starts a private cluster on free ports, unless JACKDAW_EXISTING_CLUSTER names one to use. */
 export type StartKafka = (options?: KafkaOptions) => Promise<Kafka>

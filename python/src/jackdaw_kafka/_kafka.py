@@ -13,7 +13,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any, Concatenate, ParamSpec, TypeVar
 
-from ._process import ClusterProcess, JackdawError
+from ._process import EXISTING_VARIABLE, ClusterProcess, JackdawError, skip
 
 #: A key or a value. What is neither text nor bytes is written as JSON.
 Part = str | bytes | Mapping[str, Any] | Sequence[Any] | int | float | None
@@ -113,11 +113,9 @@ class Kafka:
         introduction = process.introduction
         #: The addresses of all brokers, separated by commas.
         self.bootstrap_servers: str = introduction["bootstrapServers"]
-        #: The address of the schema registry, which starts with the first request.
-        self.schema_registry_url: str = introduction["schemaRegistryUrl"]
-        #: The folder with data and logs. With `JACKDAW_HOME` set to it, the command `jackdaw` finds
-        #: this cluster.
-        self.home = Path(introduction["home"])
+        #: Whether this is the cluster that `JACKDAW_EXISTING_CLUSTER` names. Nothing is deleted
+        #: there, and tests that need control over the brokers are skipped.
+        self.is_existing = "home" not in introduction
         #: None without `secure=True`. `bootstrap_servers` never asks for a login.
         self.login: Login | None = None
         if "login" in introduction:
@@ -126,6 +124,21 @@ class Kafka:
 
     def __repr__(self) -> str:
         return f"<Kafka {self.bootstrap_servers}>"
+
+    @property
+    def schema_registry_url(self) -> str:
+        """The address of the schema registry, which starts with the first request."""
+        __tracebackhide__ = True
+        url: str | None = self._process.introduction.get("schemaRegistryUrl")
+        return url or skip("the test also requires SCHEMA_REGISTRY_URL")
+
+    @property
+    def home(self) -> Path:
+        """The folder with data and logs. Set `JACKDAW_HOME` to it for the command `jackdaw`."""
+        __tracebackhide__ = True
+        if self.is_existing:
+            skip("the test requires the directory of a Jackdaw cluster")
+        return Path(self._process.introduction["home"])
 
     @property
     def aio(self) -> "AsyncKafka":
@@ -334,7 +347,7 @@ class Kafka:
 
     def _recover(self) -> None:
         __tracebackhide__ = True
-        if self._has_failures:
+        if self._has_failures and not self.is_existing:
             for broker in sorted(self._paused):
                 self.resume_broker(broker)
             self._process.call("start")
@@ -342,7 +355,7 @@ class Kafka:
             self._has_failures = False
 
     def close(self) -> None:
-        """End the cluster and delete its files."""
+        """End the cluster and delete its files. An existing cluster is left as it is."""
         self._end()
 
     def __enter__(self) -> "Kafka":
@@ -418,17 +431,25 @@ def start_kafka(
     `topics` are created at once; a number is the number of partitions. `config` has configurations
     of the brokers, as in server.properties. `apply` names a file with topics and first records.
     `secure` adds listeners with TLS and a login.
+
+    If `JACKDAW_EXISTING_CLUSTER` is set, use the cluster at that address instead.
     """
     __tracebackhide__ = True
-    arguments = ["--brokers", str(brokers)]
+    arguments = []
     for name, value in (config or {}).items():
         arguments += ["--override", f"{name}={_config_text(value)}"]
     if apply is not None:
         arguments += ["--apply", os.fspath(apply)]
     if secure:
         arguments.append("--secure")
+    existing = os.environ.get(EXISTING_VARIABLE, "").strip()
+    if existing and arguments:
+        skip("the test requires broker settings, a topic file or TLS")
+    arguments += ["--existing", existing] if existing else ["--brokers", str(brokers)]
     kafka = Kafka(ClusterProcess(arguments))
     try:
+        if existing and len(kafka._process.introduction["brokers"]) < brokers:
+            skip(f"the test requires {brokers} brokers")
         if topics:
             wanted = dict(topics) if isinstance(topics, Mapping) else list(topics)
             kafka._process.call("createTopics", topics=wanted)

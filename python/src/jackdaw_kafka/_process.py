@@ -9,12 +9,22 @@ import threading
 import weakref
 from collections.abc import Sequence
 from queue import SimpleQueue
-from typing import Any
+from typing import Any, NoReturn
 
 from ._node import node_command
 
 # A cluster ends within a fraction of a second.
 _END_TIMEOUT = 10
+
+EXISTING_VARIABLE = "JACKDAW_EXISTING_CLUSTER"
+
+
+def skip(reason: str) -> NoReturn:
+    """Skip a test that can't run on an existing cluster. pytest honors this exception too."""
+    __tracebackhide__ = True
+    from unittest import SkipTest
+
+    raise SkipTest(f"{EXISTING_VARIABLE} is set: {reason}")
 
 
 class JackdawError(Exception):
@@ -94,6 +104,8 @@ class ClusterProcess:
         if "error" not in answer:
             return answer
         code = answer.get("code")
+        if code == "EXISTING_CLUSTER":
+            skip(answer["error"])
         kind = JackdawTimeoutError if code == "REQUEST_TIMED_OUT" else JackdawError
         raise kind(answer["error"], code)
 

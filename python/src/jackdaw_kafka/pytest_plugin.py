@@ -1,6 +1,7 @@
 """The fixture `kafka` for pytest."""
 
-from collections.abc import Iterator
+import functools
+from collections.abc import Callable, Iterator
 from typing import TYPE_CHECKING, Any
 
 import pytest
@@ -41,14 +42,20 @@ def kafka(
     """A Kafka cluster. What a test does to it is undone after the test."""
     if kafka_reset not in ("revert", "rollback"):
         raise ValueError(f'kafka_reset must return "revert" or "rollback", not {kafka_reset!r}')
+    reset: Callable[[], object]
     reset = kafka_cluster.revert if kafka_reset == "revert" else kafka_cluster.rollback
+    save: Callable[[], object] = kafka_cluster.checkpoint
+    if kafka_cluster.is_existing:
+        # Nothing is deleted there, so reads skip the records of earlier tests instead.
+        reset = functools.partial(kafka_cluster._process.call, "hideRecords")
+        save = functools.partial(kafka_cluster._process.call, "keepRecords")
     stash = pytestconfig.stash
     # No test may start from what a refused revert has left, or save that as the checkpoint.
     if stash.get(_unreverted, None) is kafka_cluster:
         reset()
         stash[_unreverted] = None
     if stash[_has_changed]:
-        kafka_cluster.checkpoint()
+        save()
         stash[_has_changed] = False
     yield kafka_cluster
     stash[_unreverted] = kafka_cluster if kafka_reset == "revert" else None

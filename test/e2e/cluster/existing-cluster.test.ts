@@ -1,9 +1,9 @@
-/** `jackdaw start --attached --existing`. */
-import { afterAll, beforeAll, expect, test } from 'vitest'
+/** `jackdaw start --attached --existing`, and `startKafka` with JACKDAW_EXISTING_CLUSTER. */
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest'
 import { AttachedCommands } from '../../../src/library/attached-commands.ts'
 import { ExistingKafka } from '../../../src/library/existing-kafka.ts'
 import { startKafka } from '../../../src/library/kafka.ts'
-import type { Kafka } from '../../../src/library/types.ts'
+import type { Kafka, KafkaOptions } from '../../../src/library/types.ts'
 import { jackdawCommand } from '../../support/jackdaw-cluster.ts'
 import { run } from '../../support/processes.ts'
 
@@ -56,3 +56,46 @@ test.each([
   expect(`${finished.stdout}${finished.stderr}`).toMatch(output)
   expect(finished.code).toBe(code)
 })
+
+function startOnExisting(options?: KafkaOptions, registryUrl = '') {
+  vi.stubEnv('JACKDAW_EXISTING_CLUSTER', ` ${kafka.bootstrapServers} `)
+  vi.stubEnv('SCHEMA_REGISTRY_URL', registryUrl)
+  onTestFinished(() => void vi.unstubAllEnvs())
+  return startKafka(options)
+}
+
+test("startKafka uses the existing cluster, and a suite's resets only hide records", async () => {
+  await kafka.produce('invoices', 'earlier run')
+  const used = await startOnExisting({ topics: ['invoices'] }, kafka.schemaRegistryUrl)
+  const { brokers, schemaRegistryUrl } = kafka
+  expect(used).toMatchObject({ isExisting: true, brokers, schemaRegistryUrl })
+  const read = async (from: Kafka) => (await from.records('invoices')).map(({ value }) => value)
+  await used.produce('invoices', 'seed')
+  await used.checkpoint()
+  for (const reset of ['revert', 'rollback'] as const) {
+    await used.produce('invoices', [{ value: reset }])
+    expect(await read(used)).toEqual(['seed', reset])
+    await used[reset]()
+  }
+  expect(await read(used)).toEqual(['seed'])
+  await used.stop()
+  expect(await read(kafka)).toEqual(['earlier run', 'seed', 'revert', 'rollback'])
+})
+
+test.each<[string, KafkaOptions, (used: Kafka) => unknown]>([
+  ['3 brokers', { brokers: 3 }, () => {}],
+  ['broker settings', { config: { 'num.partitions': 2 } }, () => {}],
+  ['TLS', { secure: true }, () => {}],
+  ['SCHEMA_REGISTRY_URL', {}, (used) => used.schemaRegistryUrl],
+  ['fail()', {}, (used) => used.fail({ api: 'Produce', delayMs: 1 })],
+  ['kill()', {}, (used) => used.kill()],
+  ['stop()', {}, (used) => used.stop(1)],
+])(
+  'on an existing cluster, startKafka refuses a test that needs %s',
+  async (need, options, use) => {
+    await expect(startOnExisting(options).then(use)).rejects.toMatchObject({
+      code: 'EXISTING_CLUSTER',
+      message: expect.stringContaining(need),
+    })
+  },
+)
