@@ -11,7 +11,14 @@ called=${file##*/}
 # Node takes `..` for the folder before, also after a link to a folder.
 lib=$(CDPATH='' cd -P "${file%/*}/../lib" && pwd)
 
-if ! [ -e SYSTEM_FILE ]; then
+hasSystem=
+[ -e SYSTEM_FILE ] && hasSystem=1
+# Alpine's libc6-compat used to link glibc's loader to musl's, which can't run this Node.
+for loader in /lib/ld-musl-*; do
+  [ "$loader" -ef SYSTEM_FILE ] && hasSystem=
+done
+
+if [ -z "$hasSystem" ]; then
   system=$(uname -sm)
   way='Use the archive for this machine, or install Node 20.19 or newer and the npm package.'
   case $system in
