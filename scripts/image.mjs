@@ -32,6 +32,7 @@ const packages = [
   'libstdc++6',
   'libtinfo6',
   'netcat-traditional',
+  'tini',
 ]
 
 /** Commands for health checks and for scripts that create topics. */
@@ -54,7 +55,7 @@ if (unknown !== undefined) {
 await withContents(wanted.length > 0 ? wanted : Object.keys(processors), async (name, files) => {
   const isOwn = ({ path }) => /^(LICENSE|NOTICE|bin\/|lib\/(dist\/|package\.json))/.test(path)
   const isForReaders = ({ path }) => /^(docs\/|README)|\.cmd$/.test(path)
-  const used = files.filter((file) => !isForReaders(file))
+  const used = files.filter((file) => !isForReaders(file)).map(withPrologue)
   const placed = (file) => ({ ...file, path: `opt/jackdaw/${file.path}` })
   const { files: systemFiles, sources } = debianFiles(processors[name])
   // A new release of Jackdaw changes only the second layer.
@@ -70,6 +71,14 @@ await withContents(wanted.length > 0 ? wanted : Object.keys(processors), async (
   const inMb = (size) => `${(size / 1e6).toFixed(1)} MB`
   console.log(`${file}  ${inMb(bytes.length)}, unpacked ${inMb(unpacked)}`)
 })
+
+/** All other commands are links to this one. */
+function withPrologue(file) {
+  if (file.path !== 'bin/jackdaw') return file
+  const prologue = readFileSync(new URL('image/prologue.sh', import.meta.url), 'utf8')
+  const [interpreter, ...lines] = String(file.bytes).split('\n')
+  return { ...file, bytes: Buffer.from([interpreter, prologue, ...lines].join('\n')) }
+}
 
 /** The format of `docker save`, with packed layers: not every program loads a packed file. */
 async function imageOf(layers, architecture) {
@@ -150,8 +159,10 @@ function system(sources) {
     { path: 'opt/kafka', link: 'jackdaw' },
     { path: 'etc/kafka/docker/run', bytes: readFileSync(start) },
     { path: 'tmp', mode: 0o1777 },
-    { path: 'usr/bin' },
-    ...['home/appuser', home, ...dataFolders].map((path) => ({ path, user })),
+    { path: 'usr/bin/env', link: '/bin/busybox' },
+    ...['home/appuser', home].map((path) => ({ path, user })),
+    // For any user ID. A new volume gets the same permissions.
+    ...dataFolders.map((path) => ({ path, user, mode: 0o1777 })),
   ]
 }
 
@@ -193,7 +204,8 @@ function debianFiles(architecture) {
     run('apt-get', [...apt, 'download', ...packages], folder)
     const downloads = readdirSync(folder).filter((name) => name.endsWith('.deb'))
     for (const name of downloads) run('dpkg-deb', ['--extract', name, 'files'], folder)
-    const isNeeded = /^(lib|lib64|usr\/lib)\/([^/]+\/)?[^/]+\.so[^/]*$|^bin\/|\/copyright$/
+    const isNeeded =
+      /^(lib|lib64|usr\/lib)\/([^/]+\/)?[^/]+\.so[^/]*$|^bin\/|^usr\/bin\/tini$|\/copyright$/
     return {
       files: filesIn(join(folder, 'files'))
         .filter(({ path }) => isNeeded.test(path) || path.startsWith('usr/share/common-licenses/'))

@@ -245,14 +245,15 @@ async function tryImage() {
       useContainer('Created topic orders.\n'),
     )
     await check('another container has its data', () => useContainer(''))
+    await check('a container runs under another user ID', () =>
+      useContainer('Created topic orders.\n', '1000680000:0'),
+    )
 
-    async function useContainer(expected) {
-      const mounts = [
-        '--add-host',
-        'kafka:127.0.0.1',
-        '--volume',
-        `${data}:/tmp/kraft-combined-logs`,
-      ]
+    /** The image's own user has the data in a volume. */
+    async function useContainer(expected, user = null) {
+      const volume = user === null ? ['--volume', `${data}:/tmp/kraft-combined-logs`] : []
+      const mounts = ['--add-host', 'kafka:127.0.0.1', ...volume]
+      const home = user === null ? '/var/lib/jackdaw' : '/tmp/jackdaw-home'
       const container = (await buildah('from', ...mounts, image)).trim()
       const { kafka, topics } = parse(
         readFileSync(join(root, 'examples/compose.yaml'), 'utf8'),
@@ -261,6 +262,7 @@ async function tryImage() {
       const inside = (args, options = []) =>
         outcome(folder, 'ip', [
           ...['netns', 'exec', network, 'buildah', ...store, '--storage-driver', 'vfs', 'run'],
+          ...(user === null ? [] : ['--user', user]),
           ...['--isolation', 'chroot', ...options, container, '--', ...args],
         ])
       const server = inside(['/etc/kafka/docker/run'], env)
@@ -278,11 +280,12 @@ async function tryImage() {
       equal(created.code, 0, 'the exit code of the other service')
       equal(created.stdout, expected, 'its output')
       equal((await inside(['nc', '-z', 'kafka', '19092'])).code, 0, 'the exit code of nc')
+      equal((await inside(['/usr/bin/env', 'bash', '-c', ':'])).code, 0, 'the exit code of env')
       const asked = await inside(['wget', '-qO-', 'http://kafka:8081/subjects'])
       equal(asked.stdout, '[]', 'the subjects')
       const page = await inside(['wget', '-qO-', 'http://localhost:9900/'])
       if (!page.stdout.startsWith('<!doctype html>')) throw new Error(`the page is ${page.output}`)
-      const status = await inside(['cat', '/var/lib/jackdaw/run/1.json'])
+      const status = await inside(['cat', `${home}/run/1.json`])
       process.kill(JSON.parse(status.stdout).pid, 'SIGTERM')
       equal((await server).code, 0, 'the exit code after SIGTERM')
       await buildah('rm', container)

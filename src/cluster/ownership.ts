@@ -4,11 +4,20 @@ import { ClusterError } from './brokers.ts'
 import type { Home } from './home.ts'
 
 /**
- * Explains a permission error that a start with `sudo` has left behind. Returns any other error as
- * it is.
+ * Explains a read-only cluster directory, or a permission error that a start with `sudo` has left
+ * behind. Returns any other error as it is.
  */
 export function explainOwnership(error: unknown, { root, run, sockets }: Home): unknown {
   if (!(error instanceof Error)) return error
+  const { code, syscall, path } = error as NodeJS.ErrnoException
+  // Node's recursive mkdir reports ENOENT on a read-only file system.
+  const isReadOnly = code === 'EROFS' || (code === 'ENOENT' && syscall === 'mkdir')
+  if (isReadOnly && (path === root || path?.startsWith(`${root}/`))) {
+    return new ClusterError(
+      `can't write to the cluster directory ${root} (${code})\nMount a writable file system there, or set JACKDAW_HOME to another directory.`,
+      { cause: error },
+    )
+  }
   if (!['EACCES', 'EPERM', foreignOwnerText].some((mark) => error.message.includes(mark)))
     return error
   const directories = [...new Set([root, run, sockets])].filter(
