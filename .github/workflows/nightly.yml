@@ -1,4 +1,5 @@
-# Compares Jackdaw with Apache Kafka, and runs the real client libraries. It also gates a release.
+# Compares Jackdaw with Apache Kafka, and runs the real client libraries and the other Linux platforms.
+# It also gates a release.
 name: Nightly
 
 on:
@@ -38,3 +39,23 @@ jobs:
       - name: Download Apache Kafka
         run: npm run transcripts -- --prepare
       - run: ${{ matrix.check }}
+
+  platforms:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    # Building the image requires Debian, and the platforms require namespaces.
+    container:
+      image: node:24-bookworm
+      options: --privileged --init
+    strategy:
+      fail-fast: false
+      matrix:
+        platform: [musl, gvisor, podman, arm64]
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+      - name: Install the tools
+        run: |
+          git config --global --add safe.directory "$PWD"
+          apt-get update
+          apt-get install -y iproute2 jq podman python3-pip runc unzip
+      - run: npm ci && npm run test:platforms -- ${{ matrix.platform }}
