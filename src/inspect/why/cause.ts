@@ -158,3 +158,5 @@ export const alterTopic = (name: string, config: string): string[] => [
   ...['configs', '--alter', '--entity-type', 'topics', '--entity-name', name],
   ...['--add-config', config],
 ]
+
+export const kcatAdvice = 'To tell them apart, give the application a client.id.'

@@ -282,14 +282,17 @@ export const isDefaultId = (clientId: string): boolean =>
   /^(|jackdaw|kcat|console-consumer|(console-)?producer(-\d+)?)$/.test(clientId) ||
   findFamily([{ clientId, library: '', libraryVersion: '' }]) !== 'other'
 
+/** The console consumer, or a kcat that says so. */
+export const isConsoleTool = ({ clientId }: Connection): boolean =>
+  /^(console-consumer|kcat)$/.test(clientId)
+
 /**
- * The console consumer or kcat. kcat looks like any program that uses librdkafka directly, so it
- * only counts once it has committed, which a program that fails on its first record doesn't.
+ * kcat looks like any program that uses librdkafka directly. It commits what it prints, which a
+ * program that fails on its first record doesn't.
  */
-export const isConsoleTool = ({ clientId, library, activities }: Connection): boolean =>
-  /^(console-consumer|kcat)$/.test(clientId) ||
-  (`${clientId} ${library}` === 'rdkafka librdkafka' &&
-    activities.some(({ kind }) => kind === 'commit'))
+export const mayBeKcat = ({ clientId, library, activities }: Connection): boolean =>
+  `${clientId} ${library}` === 'rdkafka librdkafka' &&
+  activities.some(({ kind }) => kind === 'commit')
 
 /** What a client's connections have in common. */
 export const identifyClient = ({ clientId, host, library }: Connection): string =>

@@ -5,7 +5,15 @@ import { lastDeparture, type MemberEvent } from '../groups/churn.ts'
 import { countOffsets } from '../lag/compute.ts'
 import { countReverted } from '../lag/reverted.ts'
 import type { GroupPartitionView } from '../types.ts'
-import { type Clients, type Fetcher, isConsoleTool, isOpen, isOwnTool } from './clients.ts'
+import {
+  type Clients,
+  type Connection,
+  type Fetcher,
+  isConsoleTool,
+  isOpen,
+  isOwnTool,
+  mayBeKcat,
+} from './clients.ts'
 import type { Facts, GroupFacts, Point, WatchedPartition } from './facts.ts'
 import { traceMoves } from './positions.ts'
 
@@ -101,10 +109,13 @@ export function buildGroupCase(
   }
 }
 
+const mayBeTool = (connection: Connection): boolean =>
+  isConsoleTool(connection) || mayBeKcat(connection)
+
 /** Whether a console tool has left the group, which is how each of its runs ends. */
 export function isToolExit(group: string, event: MemberEvent, clients: Clients | null): boolean {
   const member = event.kind === 'left' ? clients?.findMembership(group, event.memberId) : undefined
-  return member !== undefined && isConsoleTool(member.connection)
+  return member !== undefined && mayBeTool(member.connection)
 }
 
 /** The group's fetches, without what a console tool had only fetched ahead when it left. */
@@ -112,12 +123,13 @@ export function listDeliveries(
   { group: { id }, events }: GroupFacts,
   at: TopicPartition,
   clients: Clients,
+  isTool = mayBeTool,
 ): Fetcher[] {
   return clients.listFetchers(id, at).map((fetcher) => {
     const { consumer, steps } = fetcher
     const hasLeft = ({ kind, memberId }: MemberEvent) =>
       kind === 'left' && memberId === consumer.memberships.at(-1)?.memberId
-    if (!isConsoleTool(consumer) || !events.some(hasLeft)) return fetcher
+    if (!isTool(consumer) || !events.some(hasLeft)) return fetcher
     const commit = clients.listCommits(id, at).find(({ connection }) => connection === consumer)
     const read = commit?.steps.at(-1)?.to ?? 0
     const clipped = steps.map((step) => ({

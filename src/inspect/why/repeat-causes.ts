@@ -1,7 +1,7 @@
 /** The last stage: records arrive, but does any reader get them twice? */
 import { groupBy } from '../../base/group-by.ts'
 import { keyOf } from '../../client/topic-partition.ts'
-import { type Finding, secondsText, timesText } from './cause.ts'
+import { type Finding, kcatAdvice, secondsText, timesText } from './cause.ts'
 import { type Clients, describeClient, isOpen, isOwnTool } from './clients.ts'
 import type { Facts } from './facts.ts'
 import { listNames } from './gaps.ts'
@@ -162,9 +162,10 @@ export function findRepeats(
         (asked === null || asked === replays[0]!.topic || ids.includes(asked)),
     )
   const distinct = [...new Map(series.map((found) => [found.groups.join('\n'), found])).values()]
-  const ofSeries = distinct.map(({ groups: ids, replays }): Finding => {
+  const ofSeries = distinct.map(({ groups: ids, replays, certainCount }): Finding => {
     const last = replays.at(-1)!
     const isNote = ids.length < 3
+    const isAmbiguous = certainCount < Math.min(3, ids.length)
     return {
       ...stage,
       topic: last.topic,
@@ -174,10 +175,15 @@ export function findRepeats(
         `It has used ${ids.length} groups, most recently ${listNames(ids.toReversed())}.`,
         describeReplay(last, now),
         'A new group has no committed offsets. To resume where it stopped, use a fixed group.id.',
+        ...(isAmbiguous
+          ? [
+              `It may be an application, or somebody who runs kcat with different groups. ${kcatAdvice}`,
+            ]
+          : []),
       ],
       command: ['consumer-groups', '--list'],
       // Nobody puts a random part into a group ID by accident.
-      isNote: isNote || ids.every(isGeneratedId),
+      isNote: isNote || isAmbiguous || ids.every(isGeneratedId),
     }
   })
   const ofGroups = groups
@@ -188,6 +194,6 @@ export function findRepeats(
     })
   return {
     findings: [...ofSeries, ...ofGroups, ...findReaderReplays(facts, clients, groups)],
-    former: series.flatMap(({ groups: ids }) => (ids.length < 3 ? [] : ids)),
+    former: series.flatMap(({ groups: ids, certainCount }) => (certainCount < 3 ? [] : ids)),
   }
 }

@@ -12,6 +12,7 @@ import {
   isOpen,
   isSameClient,
   type Membership,
+  mayBeKcat,
 } from './clients.ts'
 import { isConsoleGroup, type TopicFacts } from './facts.ts'
 import { findAssignmentTime, type GroupCase, type PartitionCase } from './group-case.ts'
@@ -153,7 +154,12 @@ export function findOverlap(group: GroupCase, at: PartitionCase): Overlap | null
 }
 
 /** The groups that one client has used one after the other, reading the same records in each. */
-export type Series = { readonly groups: readonly string[]; readonly replays: readonly Replay[] }
+export type Series = {
+  readonly groups: readonly string[]
+  readonly replays: readonly Replay[]
+  /** How many of the groups can't have been kcat's. */
+  readonly certainCount: number
+}
 
 /** Whether the ID contains a UUID or another long random part, rather than words and a number. */
 export const isGeneratedId = (id: string): boolean =>
@@ -205,6 +211,7 @@ export function listSeries(clients: Clients, { name: topic, partitions }: TopicF
       .map(([group, all]) => ({
         group,
         client: all[0]!.connection,
+        isCertain: all.some(({ connection }) => !mayBeKcat(connection)),
         from: Math.min(...all.map(({ at }) => at)),
         to: Math.max(...all.map(({ connection: c }) => (isOpen(c) ? Infinity : c.closedAt))),
       }))
@@ -231,6 +238,8 @@ export function listSeries(clients: Clients, { name: topic, partitions }: TopicF
       )
       .filter(({ isSeek, at }) => !isSeek && at >= series[1]!.from)
       .sort((a, b) => a.at - b.at)
-    return replays.length === 0 ? [] : { groups: series.map(({ group }) => group), replays }
+    if (replays.length === 0) return []
+    const certainCount = series.filter(({ isCertain }) => isCertain).length
+    return { groups: series.map(({ group }) => group), replays, certainCount }
   })
 }

@@ -2,10 +2,22 @@
 import { groupBy } from '../../base/group-by.ts'
 import { pickFor, remedies } from '../../client/libraries.ts'
 import { isDeparture } from '../groups/churn.ts'
-import { type Finding, secondsText, timesText } from './cause.ts'
-import { describeClient, describeCodec, type Fetcher, isOpen, type Step } from './clients.ts'
+import { type Finding, kcatAdvice, secondsText, timesText } from './cause.ts'
+import {
+  describeClient,
+  describeCodec,
+  type Fetcher,
+  isConsoleTool,
+  isOpen,
+  type Step,
+} from './clients.ts'
 import { selectCandidates } from './explanation.ts'
-import { findGroupFamily, type GroupCase, type PartitionCase } from './group-case.ts'
+import {
+  findGroupFamily,
+  type GroupCase,
+  listDeliveries,
+  type PartitionCase,
+} from './group-case.ts'
 import { describeWaiting } from './start-position.ts'
 import { namesOf } from './why-lag.ts'
 
@@ -133,7 +145,7 @@ export function findRetryLoops(group: GroupCase): Finding[] {
       (a, b) =>
         Number(isRoutine(a)) - Number(isRoutine(b)) || b.attempts.length - a.attempts.length,
     )
-  if (loops.length === 0) return []
+  if (loops.length === 0) return findKcatOrLoop(group)
   const { at, attempts, departures, survived } = loops[0]!
   const isNote = isRoutine(loops[0]!)
   const { fetcher, to, from } = attempts.at(-1)!
@@ -215,6 +227,37 @@ export function findRetryLoops(group: GroupCase): Finding[] {
       candidates: isNote ? [] : candidates,
       command: printRecord(at, offset),
       isNote,
+    },
+  ]
+}
+
+/** The loop that the fetches show if a client that may be kcat is an application. */
+function findKcatOrLoop(group: GroupCase): Finding[] {
+  const { id, about, clients, evidence, facts } = group
+  if (clients === null) return []
+  const [loop] = evidence
+    .flatMap((at) => {
+      const fetchers = listDeliveries(group, at, clients, isConsoleTool)
+      return at.hasOwnOffsets ? [] : (findLoop(group, { ...at, fetchers }) ?? [])
+    })
+    .sort((a, b) => b.attempts.length - a.attempts.length)
+  if (loop === undefined) return []
+  const { at, attempts } = loop
+  const { fetcher, from } = attempts.at(-1)!
+  const offset = Math.max(from, at.nextOffset)
+  return [
+    {
+      ...about,
+      kind: 'fails-on-record',
+      stage: 'not-committed',
+      text: `Group ${id} keeps fetching offset ${offset} of ${at.topic} ${at.partition} without committing it.`,
+      evidence: [
+        `${describeClient(fetcher.connection)} fetched offset ${from} ${timesText(attempts.length)} in the last ${secondsText(facts.now - attempts[0]!.firstAt)}.`,
+        `If that's an application, it's stuck at this record or soon after it. If it's kcat, it has only fetched ahead before it ended. ${kcatAdvice}`,
+      ],
+      command: printRecord(at, offset),
+      isNote: true,
+      leavesDoubt: true,
     },
   ]
 }

@@ -140,9 +140,12 @@ class Story {
       cause === 'fails-on-record' ||
       (cause === 'read-twice' && !hasRepeats) ||
       (cause === 'no-member' && candidates.length > 0)
+    // kcat can't be told from a stuck application, so a note may give both possibilities.
+    const isAboutKcat = ({ evidence }: Finding) =>
+      this.#reader === readers.kcat && evidence.some((text) => text.includes("If it's kcat"))
     const untrue = [
       ...answer.causes.filter((finding) => !isIdle(finding) || isBlame(finding)),
-      ...answer.notes.filter(isBlame),
+      ...answer.notes.filter((note) => isBlame(note) && !isAboutKcat(note)),
     ]
     expect(untrue.filter(isOwn), [...this.#steps, `jackdaw why ${asked}`].join('\n')).toEqual([])
   }

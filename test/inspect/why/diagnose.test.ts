@@ -1439,13 +1439,13 @@ test.each([
 })
 
 test.each([
-  ['the console consumer', 'console-consumer', 'jackdaw', true, false],
-  ['kcat', 'rdkafka', 'librdkafka', true, false],
-  ['a program on librdkafka that commits nothing', 'rdkafka', 'librdkafka', false, true],
-  ['an application', 'worker', 'librdkafka', true, true],
+  ['the console consumer', 'console-consumer', 'jackdaw', true, 'nothing'],
+  ['kcat, or a program that looks like it', 'rdkafka', 'librdkafka', true, 'note'],
+  ['a program on librdkafka that commits nothing', 'rdkafka', 'librdkafka', false, 'cause'],
+  ['an application', 'worker', 'librdkafka', true, 'cause'],
 ])(
   'three clean runs of %s that fetch the same offset',
-  (_, clientId, library, commits, isStuck) => {
+  (_, clientId, library, commits, verdict) => {
     const runs = [30, 20, 10].map((ago) => ({ ago, at: now - ago * 1000, memberId: `m-${ago}` }))
     const connections = runs.map(({ ago, at, memberId }) =>
       connection(clientId, {
@@ -1465,10 +1465,41 @@ test.each([
       { at: at + 1900, kind: 'left', name: clientId, memberId },
     ])
     const groups = [group({ members: [], partition: behind, more: { events } })]
-    const [cause] = findCauses(facts({ groups, ...withTimeline([], connections) }))
-    expect(cause!.kind).toBe(isStuck ? 'fails-on-record' : 'no-member')
+    const { causes, notes } = diagnose(facts({ groups, ...withTimeline([], connections) }))
+    expect(causes[0]!.kind).toBe(verdict === 'cause' ? 'fails-on-record' : 'no-member')
+    expect(notes.map(({ text, evidence }) => [text, ...evidence].join(' '))).toEqual(
+      verdict === 'note' ? [expect.stringMatching(/offset 40 of orders.*application.*kcat/)] : [],
+    )
   },
 )
+
+test.each([
+  ['the console consumer', 'console-consumer', true, []],
+  ['kcat, or a program that looks like it', 'rdkafka', true, ['note that mentions kcat']],
+  ['a program on librdkafka that commits nothing', 'rdkafka', false, ['cause']],
+  ['an application', 'worker', true, ['cause']],
+])('%s reads the same records under three group IDs', (_, clientId, commits, expected) => {
+  const connections = [30, 20, 10].map((ago) => {
+    const [id, at] = [`billing-${ago}`, now - ago * 1000]
+    return connection(clientId, {
+      library: 'librdkafka',
+      openedAt: at,
+      closedAt: at + 2000,
+      memberships: [{ group: id, memberId: id, topics: ['orders'], joinedAt: at, heardAt: at }],
+      activities: [
+        activity('resume', id, [ago, -1, -1]),
+        activity('fetch', '', [ago - 0.5, 0, 100]),
+        ...(commits ? [activity('commit', id, [ago - 1, 100, 100])] : []),
+      ],
+    })
+  })
+  const answer = diagnose(facts({ asked: null, groups: [], ...withTimeline([], connections) }))
+  const list = (label: string, findings: typeof answer.causes) =>
+    findings
+      .filter(({ kind }) => kind === 'read-twice')
+      .map(({ evidence }) => label + (/kcat/.test(evidence.join()) ? ' that mentions kcat' : ''))
+  expect([...list('cause', answer.causes), ...list('note', answer.notes)]).toEqual(expected)
+})
 
 test("a member's ListOffsets that is too old is its group's only cause", () => {
   const member = { group: 'billing', memberId: 'worker-1', topics: ['orders'], heardAt: now }
