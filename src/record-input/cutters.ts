@@ -37,10 +37,13 @@ export function createCutter(reading: Reading, options: InputOptions, onDoubt: O
       ? new LineCutter({ replaces: isText, onReplaced })
       : check(watchQuotes(new LineCutter({ replaces: false })))
   }
+  if (reading.framing === 'keyed lines') {
+    const lines = watchQuotes(new LineCutter({ replaces: isText, onReplaced }))
+    const separator = new KeySeparator(reading.key.text)
+    return new JsonCutter({ lineArrays: 'none', separator, onDoubt }, lines)
+  }
   const { lineArrays } = reading
   if (meaning !== 'value') return new JsonCutter({ lineArrays, isRecords: true })
   const isStrict = reason === 'content' && lineArrays === 'all'
-  if (key.kind !== 'separator') return check(new JsonCutter({ lineArrays, isStrict, onDoubt }))
-  const lines = watchQuotes(new LineCutter({ replaces: isText, onReplaced }))
-  return new JsonCutter({ lineArrays, separator: new KeySeparator(key.text), onDoubt }, lines)
+  return check(new JsonCutter({ lineArrays, isStrict, onDoubt }))
 }

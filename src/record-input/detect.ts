@@ -25,7 +25,7 @@ export function detectFormat(head: Buffer, isComplete: boolean): Detected | null
   if (start < 0) return isComplete ? records : null
   const first = String.fromCharCode(head[start]!)
   if (first !== '{' && first !== '[') {
-    const isWhole = isComplete && head.length <= documentBytesMax
+    const isWhole = isComplete && head.length <= examinedBytesMax
     refuseJsonAfterText(head.toString('utf8', 0, isWhole ? head.length : beginningBytes), isWhole)
     return text
   }
@@ -52,7 +52,7 @@ export function detectFormat(head: Buffer, isComplete: boolean): Detected | null
 
 const beginningBytes = 64 * 1024
 /** Text up to this size is examined as a whole. */
-const documentBytesMax = 1024 * 1024
+const examinedBytesMax = 1024 * 1024
 
 function findLineEnd(head: Buffer, start: number): number {
   let at = start

@@ -1,7 +1,37 @@
+export type DoubtKind =
+  | 'archive'
+  | 'broken JSON'
+  | 'CSV'
+  | 'dash'
+  | 'delimiter'
+  | 'dump'
+  | 'empty array'
+  | 'format'
+  | 'header'
+  | 'ignored field'
+  | 'no records'
+  | 'no value'
+  | 'own JSON'
+  | 'pair'
+  | 'repeated header'
+  | 'replaced bytes'
+  | 'second header'
+  | 'seconds'
+  | 'separator'
+  | 'separator in JSON'
+  | 'shared line'
+  | 'start'
+  | 'stray quote'
+  | 'swallowed rows'
+  | 'total'
+  | 'UTF-16'
+  | 'whole file'
+  | `date in ${string}`
+
 /** Evidence that the input is being read in another way than its author meant. */
 export interface Doubt {
   /** A run reports each kind once. */
-  readonly kind: string
+  readonly kind: DoubtKind
   /** What happens to the input, as a clause. */
   readonly problem: string
   /** A sentence that names the option for each reading. */

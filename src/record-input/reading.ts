@@ -12,12 +12,16 @@ import { rejectWithAdvice } from './input-error.ts'
 import { JsonCutter, type LineArrays } from './json-cutter.ts'
 import { expandEscapes, type InputOptions, type KeySource, type Sample } from './options.ts'
 
-/** Where an item ends. A `table` beside `lines` or `json` is one that the input only resembles. */
+type Separator = KeySource & { readonly kind: 'separator' }
+
+/** Where an item ends. A `table` beside another framing than `csv` is one that the input only resembles. */
 type Framing =
   | { readonly framing: 'whole'; readonly table?: undefined }
   | { readonly framing: 'lines'; readonly table?: Table | null }
+  /** Lines with a key separator, which doesn't count inside JSON. That JSON may span lines. */
+  | { readonly framing: 'keyed lines'; readonly table: Table | null; readonly key: Separator }
   | { readonly framing: 'csv'; readonly table: Table | null }
-  | { readonly framing: 'json'; readonly lineArrays: LineArrays; readonly table?: Table | null }
+  | { readonly framing: 'json'; readonly lineArrays: LineArrays; readonly table?: undefined }
 
 export type Reading = Framing & {
   /** What an item is. With a schema, its encoder tells a `record` from a bare value. */
@@ -147,7 +151,7 @@ function isKeyedFile({ format, key }: InputOptions, sample: Sample): boolean | n
 }
 
 /** A larger file is read piece by piece, because no broker takes it as one record. */
-const documentBytesMax = 64 * 1024 * 1024
+const keyedFileBytesMax = 64 * 1024 * 1024
 
 /** Whether the input is one JSON value. Null if that takes more input. */
 function isDocument({ bytes, isComplete }: Sample): boolean | null {
@@ -157,7 +161,7 @@ function isDocument({ bytes, isComplete }: Sample): boolean | null {
   if (end === invalid && bytes.includes(10, syntax.position)) return false
   if (end >= 0 && skipBlanks(bytes, end, bytes.length) < bytes.length) return false
   if (isComplete) return end >= 0
-  return bytes.length < documentBytesMax ? null : false
+  return bytes.length < keyedFileBytesMax ? null : false
 }
 
 export const ownJsonHint =
@@ -185,18 +189,14 @@ const explainNoRecords = (isTable: boolean): Doubt => ({
     : 'To write each line as it is, use --input plain.',
 })
 
-function readKeyedLines(
-  key: KeySource & { kind: 'separator' },
-  sample: Sample,
-  onDoubt: OnDoubt,
-): Reading {
+function readKeyedLines(key: Separator, sample: Sample, onDoubt: OnDoubt): Reading {
   const table = findResembledTable(sample, onDoubt)
   if (table?.hasQuotedStart && table.delimiter === expandEscapes(key.text)) {
     const problem =
       'the input is CSV, but is read as lines, so the header is a record and keys keep their quotes'
     onDoubt(doubtQuotedField(problem, key, table))
   }
-  return { framing: 'json', lineArrays: 'none', table, meaning: 'value', key, reason: 'option' }
+  return { framing: 'keyed lines', table, meaning: 'value', key, reason: 'option' }
 }
 
 function findResembledTable(sample: Sample, onDoubt: OnDoubt): Table | null {

@@ -1,5 +1,5 @@
 import { ToolError } from '../../../compat/tool-error.ts'
-import type { Doubt, OnDoubt } from '../../../record-input/doubt.ts'
+import type { Doubt, DoubtKind, OnDoubt } from '../../../record-input/doubt.ts'
 import { AdvisedInputError } from '../../../record-input/input-error.ts'
 import { isKafkaScript } from '../../run/audience.ts'
 import type { Invocation } from '../../run/invocation.ts'
@@ -12,8 +12,8 @@ import type { ConsoleProducerOption } from './declaration.ts'
  */
 export class Doubts {
   readonly #invocation: Invocation<ConsoleProducerOption>
-  readonly #raised = new Map<string, Doubt>()
-  readonly #listeners = new Map<string, () => void>()
+  readonly #raised = new Map<DoubtKind, Doubt>()
+  readonly #listeners = new Map<DoubtKind, () => void>()
   #isSettled = false
 
   constructor(invocation: Invocation<ConsoleProducerOption>) {
@@ -33,12 +33,12 @@ export class Doubts {
   }
 
   /** Calls back if there is a doubt of this kind, now or later. */
-  onFirst(kind: string, listener: () => void): void {
+  onFirst(kind: DoubtKind, listener: () => void): void {
     if (this.#raised.has(kind)) listener()
     else this.#listeners.set(kind, listener)
   }
 
-  find(kind: string): Doubt | undefined {
+  find(kind: DoubtKind): Doubt | undefined {
     return this.#raised.get(kind)
   }
 

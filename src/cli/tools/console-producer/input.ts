@@ -5,6 +5,7 @@ import { type DecodeInput, loadInputDecoder, mapChunks } from '../../../host/dec
 import { type Head, heldBytesMax, LookAhead, replayChunks } from '../../../host/look-ahead.ts'
 import type { Input } from '../../../host/stdio.ts'
 import { createLineSkipper } from '../../../record-input/csv/skip-lines.ts'
+import type { Doubt } from '../../../record-input/doubt.ts'
 import { limitJsonBytes, rejectLongInput } from '../../../record-input/limits.ts'
 import { RecordPacker } from '../../../record-input/packed-records.ts'
 import { chooseReading, type Reading } from '../../../record-input/reading.ts'
@@ -22,8 +23,8 @@ export interface OpenInput {
 
 const encodings =
   'utf-8, utf-16le, utf-16be, latin1, windows-1252, cp949 and others by their names, or bytes'
-/** More than any broker accepts. */
-const documentBytesMax = 256 * 1024 * 1024
+/** The most input that is held at once. No broker accepts a record of this size. */
+const sampleBytesMax = 256 * 1024 * 1024
 /** The first sample. It grows until the reading is clear. */
 const sampleBytesMin = 1024 * 1024
 const noSample = { bytes: Buffer.alloc(0), isComplete: false, isFile: false }
@@ -88,7 +89,7 @@ export class InputReader {
     for (let wanted = sampleBytesMin; ; ) {
       const head = decode(await ahead.hold(isHasty ? 0 : wanted))
       const bytes = Buffer.concat(head.chunks)
-      const isComplete = head.isComplete || bytes.length > documentBytesMax
+      const isComplete = head.isComplete || bytes.length > sampleBytesMax
       try {
         const reading = chooseReading(
           plan.input,
@@ -102,7 +103,7 @@ export class InputReader {
       } catch (error) {
         throw isException(error) ? doubts.reject(error) : error
       }
-      wanted = Math.min(Math.max(wanted, 4 * bytes.length), documentBytesMax + 1)
+      wanted = Math.min(Math.max(wanted, 4 * bytes.length), sampleBytesMax + 1)
     }
   }
 
@@ -110,7 +111,7 @@ export class InputReader {
   async #readWhole(ahead: LookAhead, recordBytesMax: number): Promise<Buffer> {
     const isConverted = this.#setup.plan.input.encoding !== undefined
     // Another encoding may take several bytes for each byte of the record.
-    const bytesMax = Math.min(documentBytesMax, recordBytesMax * (isConverted ? 4 : 1))
+    const bytesMax = Math.min(sampleBytesMax, recordBytesMax * (isConverted ? 4 : 1))
     const hint = 'With --key, a file is one record. To write its items, add --input values.'
     let head: Head
     do {
@@ -157,7 +158,7 @@ export class InputReader {
   }
 }
 
-const utf16Doubt = {
+const utf16Doubt: Doubt = {
   kind: 'UTF-16',
   problem:
     'reading the input as UTF-16, because it starts with a byte-order mark (use --input-encoding bytes to keep the bytes unchanged)',

@@ -45,7 +45,7 @@ function describeItems(reading: Reading, { origin, hasSchema }: InputOptions): s
   if (reading.meaning === 'kcat') return 'the output of kcat -J'
   if (reading.meaning === 'record')
     return hasSchema ? 'JSON' : 'JSON records with their own keys and headers'
-  if (reading.framing !== 'json' || reading.key.kind === 'separator') return 'one per line'
+  if (reading.framing !== 'json') return 'one per line'
   return reading.lineArrays === 'none'
     ? 'JSON objects as values'
     : 'JSON objects or array elements as values'
