@@ -7,6 +7,7 @@ import { adviseEncoding } from '../../src/record-input/encodings.ts'
 import type { InputOptions } from '../../src/record-input/options.ts'
 import { packedParts } from '../../src/record-input/packed-records.ts'
 import type { SchemaSteps } from '../../src/record-input/parser.ts'
+import { chooseReading } from '../../src/record-input/reading.ts'
 import { which } from '../support/project.ts'
 import { parse, seedFactor } from './parse.ts'
 
@@ -220,4 +221,25 @@ test.each([
 ])('%j has the doubts %j', async (input, expected) => {
   const { doubts } = await readCsv(input)
   expect(doubts).toEqual(expected.map((text) => expect.stringContaining(text)))
+})
+
+// biome-ignore format: one row per line
+test.each([
+  ['email addresses', 'ann@example.com\nbob@example.com\ncy@example.com\n', null],
+  ['IP addresses', '10.0.0.1\n10.0.0.2\n192.168.1.7\n', null],
+  ['IP addresses with ports', '10.0.0.1:80\n10.0.0.2:80\n10.0.0.3:443\n', null],
+  ['dates', '2026-11-25\n2026-11-26\n2026-12-01\n', null],
+  ['times', '2026-11-25T09:00:00+01:00\n2026-11-25T09:05:00+01:00\n2026-11-25T10:00:00+01:00\n', null],
+  ['URLs', 'https://a.example/x\nhttps://b.example/y\nhttps://c.example/z\n', null],
+  ['unevenly aligned numbers', '0.25 18.00   2.5\n0.75  0.00   7.0\n0.5  12.50 17.5\n', null],
+  ['aligned numbers', ' 0.25  18.00   2.5\n 0.75   0.00   7.0\n 0.50  12.50   7.5\n', "'  '"],
+  ['addresses and dates with a separator', 'a@b.example^2026-11-25\nc@d.example^2026-11-26\n', "'^'"],
+])('a column of %s without a header is reported, and no value is cut', async (_, input, offered) => {
+  const said: string[] = []
+  const sample = { bytes: Buffer.from(input), isComplete: true, isFile: false }
+  chooseReading({ origin: 'stream', format: 'csv', key: { kind: 'none' } }, sample, (doubt) => {
+    if (doubt.level === undefined) said.push(`${doubt.problem}. ${doubt.advice}`)
+  })
+  expect(said.at(-1)).toMatch(/line 1 is read as the header, but looks like data.*--columns/)
+  expect(/--delimiter ('.*'|\S+)/.exec(said.join('\n'))?.[1] ?? null).toBe(offered)
 })

@@ -23,13 +23,23 @@ export function doubtTable(table: Table, options: InputOptions, onDoubt: OnDoubt
       format === 'tsv' && separator === ',' && options.delimiter === undefined
         ? '--input csv'
         : describeDelimiter(separator)
-    return onDoubt({
+    onDoubt({
       kind: 'delimiter',
       problem: `the table has one column, ${listNames(header)}, but every line contains ${JSON.stringify(separator)}`,
       advice: `Use ${option} to split it into columns${columns ? ', and put commas between the names in --columns' : ''}.`,
     })
   }
   if (columns !== undefined) return
+  if (separator !== undefined) {
+    const split = (text = '') => text.trim().split(separator)
+    const cut = { ...table, header: split(header[0]), rows: rows.map(([text]) => split(text)) }
+    if (!hasDataAsHeader(cut, skipLines !== undefined)) return
+    return onDoubt({
+      kind: 'header',
+      problem: `line ${firstLine} is read as the header, but looks like data`,
+      advice: `If it is data, also add ${describeColumns(cut.header.length)}.`,
+    })
+  }
   if (hasDataAsHeader(table, skipLines !== undefined)) {
     const skipped = titleCount > 0 ? ', and the lines above it were skipped' : ''
     const skipTitle = firstFullLine > 1 ? `--skip-lines ${firstFullLine - 1} ` : ''
@@ -95,13 +105,31 @@ export const describeDelimiter = (text: string): string =>
 const escapeControl = (sign: string): string =>
   sign === '\t' ? '\\t' : `\\x${Buffer.from(sign).toString('hex')}`
 
-/** A run of signs that occurs equally often in every line. */
+/** Values whose signs belong to them. */
+const compoundValue = new RegExp(
+  [
+    /[\w.+-]+@[\w-]+(?:\.[\w-]+)+/, // an email address
+    /\w+:\/\/[^\s,;|]+/, // a URL
+    /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}/, // a UUID
+    /(?:[\da-f]{2}[:-]){5}[\da-f]{2}|(?:[\da-f]{1,4}:){7}|[\da-f:]*[\da-f]::[\da-f:]*/, // MAC, IPv6
+    /\d{1,4}([-/])\d\d?\1\d{1,4}/, // a date
+    /\d\d?(?::\d\d){1,2}(?:\.\d+)?(?:[+-]\d\d:?\d\d)?/, // a time
+    /(?<![\w-])-?\d+(?:\.\d+)+(?:[:/]\d+)?|(?<![\w-])-\d/, // a number, or IPv4 with a port or mask
+  ]
+    .map(({ source }) => source)
+    .join('|'),
+  'gi',
+)
+
+/** A run of signs that occurs equally often in every line, and is no part of a value. */
 export function findSeparator(lines: readonly string[]): string | undefined {
   const signs = new Set(lines[0]!.slice(0, 1024).match(/([^\p{L}\p{M}\p{N}"'()[\]\n\r])\1*/gu))
   const count = (line: string, sign: string) => line.split(sign).length - 1
   // These also join words and numbers, so they are the last choice, and one isn't enough.
   const isWeak = (sign: string) => /^[ ._/-]$/.test(sign)
+  const values = lines.flatMap((line) => line.slice(0, 1024).match(compoundValue) ?? [])
   return [...signs]
+    .filter((sign) => !values.some((value) => value.includes(sign)))
     .sort((a, b) => Number(isWeak(a)) - Number(isWeak(b)))
     .find((sign) => {
       const expected = count(lines[0]!, sign)
@@ -139,6 +167,8 @@ function isValue(text: string, below: readonly string[]): boolean {
   // Years are common names for columns.
   if (isYear(text)) return below.length > 0 && below.every(isYear)
   if (isNumber(text)) return isNumber(below[0] ?? text)
+  const isAligned = (line: string) => line.split(/ +/).every(isNumber)
+  if (isAligned(text) && below.length > 0 && below.every(isAligned)) return true
   if (/^[^@\s]+@[^@\s.]+\.[^@\s]+$|^https?:\/\//.test(text.slice(0, 256))) return true
   return /\d\D*\d/.test(text.slice(0, 256)) && below.some((other) => shape(other) === shape(text))
 }
