@@ -1,4 +1,6 @@
 /** Recognizes the format of the input by its first item. */
+import { plainWord } from '../base/shell-word.ts'
+import { JsonSyntax, skipBlanks } from '../record-json/json-syntax.ts'
 import { isJson } from '../record-json/json-text.ts'
 import { classifyObject, listMemberNames } from '../record-json/object-kind.ts'
 import { DocumentCutter } from './document-cutter.ts'
@@ -84,6 +86,18 @@ function detectObjects(head: Buffer, isComplete: boolean): Detected | null {
 
 export const invalidJson = () => kafkaException('The input starts like JSON, but is not valid JSON')
 
+/** The advice for a first line that is two JSON texts around a separator. */
+export function adviseKeySeparator(head: Buffer): string | undefined {
+  const start = skipBlanks(head, 0, head.length)
+  const lineEnd = findLineEnd(head.subarray(0, start + examinedBytesMax), start)
+  const keyEnd = new JsonSyntax().read(head, start, lineEnd)
+  if (keyEnd < 0) return undefined
+  const rest = head.toString('utf8', keyEnd, lineEnd)
+  const [separator] = /^[^\w"{[]{1,4}?(?=-?[\w"{[])/.exec(rest) ?? []
+  if (separator === undefined || !isJson(rest.slice(separator.length))) return undefined
+  return `If each line is a key and a value, add -K ${plainWord(separator.replaceAll('\t', '\\t'))}.`
+}
+
 /** How to write the input anyway, if it turns out not to have the format that it starts with. */
 export function adviseFallback(head: Buffer, key: KeySource): Doubt {
   const doubt = { kind: 'format', level: 'hint', problem: 'the format is a guess' } as const
@@ -96,5 +110,6 @@ export function adviseFallback(head: Buffer, key: KeySource): Doubt {
     !isRow && /^\s*([[{].*[[{,]|[[{])[ \t]*[\r\n]/.test(start)
       ? 'Correct the JSON, or use --input file to write the input as one record.'
       : 'To write the input as it is, use --input plain (a record per line) or --input file (one record).'
-  return { ...doubt, advice }
+  const keyAdvice = key.kind === 'none' ? adviseKeySeparator(head) : undefined
+  return { ...doubt, advice: keyAdvice === undefined ? advice : `${keyAdvice} ${advice}` }
 }

@@ -55,7 +55,7 @@ export async function createParser(setup: ParserSetup): Promise<Parser> {
   const split =
     key.kind === 'separator' ? new KeySeparator(key.text).split(onDoubt, confirmation) : null
   const stages = [
-    framing === 'json' && reason === 'content' && watchSharedLines(onDoubt),
+    framing === 'json' && reason === 'content' && watchSharedLines(onDoubt, reading.keyAdvice),
     split?.stage,
     key.kind === 'field' &&
       framing !== 'csv' &&
@@ -103,13 +103,13 @@ function readKcat(json: Buffer, line: number): ReturnType<typeof readKcatJson> {
 }
 
 /** Notices records that start on the same line. */
-function watchSharedLines(onDoubt: OnDoubt): Stage {
+function watchSharedLines(onDoubt: OnDoubt, keyAdvice = ''): Stage {
   let last = 0
   return (taken, lines) => {
     for (let i = 0; i < taken.slices.count && last >= 0; i++) {
       last = lines[i] === last ? -1 : lines[i]!
       if (last >= 0) continue
-      const advice = 'To keep each line whole, use --input plain.'
+      const advice = `${keyAdvice} To keep each line whole, use --input plain.`.trimStart()
       onDoubt({ kind: 'shared line', problem: `line ${lines[i]} becomes several records`, advice })
     }
     return taken

@@ -5,7 +5,7 @@ import { invalid, JsonSyntax, skipBlanks } from '../record-json/json-syntax.ts'
 import { doubtTable } from './csv/guesses.ts'
 import { doubtQuotedField } from './csv/quoted-breaks.ts'
 import { findClearTable, sampleTable, type Table } from './csv/table.ts'
-import { adviseFallback, detectFormat } from './detect.ts'
+import { adviseFallback, adviseKeySeparator, detectFormat } from './detect.ts'
 import type { Doubt, OnDoubt } from './doubt.ts'
 import { checkStart } from './encodings.ts'
 import { rejectWithAdvice } from './input-error.ts'
@@ -29,6 +29,8 @@ export type Reading = Framing & {
   readonly key: KeySource
   /** Whether an option or the content has chosen the reading. */
   readonly reason: 'option' | 'content'
+  /** Set if the first line looks like a JSON key and a JSON value. */
+  readonly keyAdvice?: string | undefined
 }
 
 /**
@@ -97,8 +99,10 @@ function chooseTextReading(
     return readRecords(items, 'content')
   }
   if (key.kind === 'separator') return readKeyedLines(key, sample, onDoubt)
-  if (items !== 'text')
-    return { ...values, lineArrays: isLines ? 'none' : 'all', reason: 'content' }
+  if (items !== 'text') {
+    const keyAdvice = key.kind === 'none' ? adviseKeySeparator(sample.bytes) : undefined
+    return { ...values, lineArrays: isLines ? 'none' : 'all', reason: 'content', keyAdvice }
+  }
   return {
     ...values,
     framing: 'lines',

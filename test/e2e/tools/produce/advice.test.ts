@@ -574,3 +574,14 @@ test.each([
   expect([faulty.records, faulty.said]).toEqual([[], expect.stringMatching(/Line 4 .*count/)])
   expect((await run(`--schema ${path}`, typed)).said).toContain('Add --input csv')
 })
+
+test.each([
+  ['\t', "-K '\\t'", '\\t'],
+  [':', '-K :', ':'],
+  ['^', "-K '^'", '^'],
+])('JSON keys and values around %j get the advice %s', async (separator, words, option) => {
+  const input = `{"id":1}${separator}{"total":7}\n{"id":2}${separator}{"total":9}\n`
+  expect((await run('', input)).said).toContain(words)
+  const { records } = await run(`-K ${option}`, input)
+  expect(show(records)).toEqual(['{"id":1} → {"total":7}', '{"id":2} → {"total":9}'])
+})
