@@ -43,6 +43,7 @@ const candidates: readonly (readonly [name: string, typical: RegExp, label?: str
   ['gbk', han],
   ['euc-jp', /[\p{sc=Han}\u3000-\u30ff]/gu],
   ['big5', han],
+  ['macintosh', latin],
 ]
 const sampleBytesMax = 4096
 const shownCharactersMax = 24
@@ -54,21 +55,29 @@ export function adviseEncoding(bytes: Uint8Array): string {
   const from = Math.max(0, start - shownCharactersMax / 2)
   const sample = bytes.subarray(from, from + sampleBytesMax)
   const isBinary = sample.some((byte) => byte < 0x1b && (byte < 9 || byte > 13))
+  // Lone carriage returns are the line ends of classic Mac OS.
+  const isFromMac =
+    sample.some((byte, at) => byte === 13 && sample[at + 1] !== 10) &&
+    !sample.subarray(0, -1).includes(10)
   const readings = (isBinary ? [] : candidates).flatMap(([name, typical, label = name]) => {
     const text = decode(sample, label)
     const count = (part: string) => part.replace(/[\0-\x7f]/g, '').length
     const score = count(text.match(typical)?.join('') ?? '') / count(text)
     const line = /[^\n\r]*[^\0-\x7f][^\n\r]*/.exec(text)?.[0].slice(0, shownCharactersMax)
-    return score > 0.5 ? [{ name, line, score: Math.round(score * 10) }] : []
+    const rank = isFromMac && name === 'macintosh' ? Infinity : Math.round(score * 10)
+    return line === undefined ? [] : [{ name, line, rank, fits: score > 0.5 }]
   })
-  const shown = readings
-    .sort((a, b) => b.score - a.score)
-    .filter(({ line }, index) => readings.findIndex((other) => other.line === line) === index)
+  const describe = ({ name, line }: { name: string; line: string }) =>
+    `${JSON.stringify(line)} with --input-encoding ${name}`
+  const fitting = readings.filter(({ fits }) => fits).sort((a, b) => b.rank - a.rank)
+  const shown = fitting
+    .filter(({ line }, index) => fitting.findIndex((other) => other.line === line) === index)
     .slice(0, shownEncodingsMax)
-    .map(({ name, line }) => `${JSON.stringify(line)} with --input-encoding ${name}`)
-  return shown.length === 0
+  if (shown.length > 0) return `It reads as ${shown.map(describe).join(', or as ')}.`
+  const usual = readings.find(({ name }) => name === (isFromMac ? 'macintosh' : 'windows-1252'))
+  return usual === undefined
     ? 'Name its encoding with --input-encoding.'
-    : `It reads as ${shown.join(', or as ')}.`
+    : `It reads as ${describe(usual)}. If that's wrong, name its encoding instead.`
 }
 
 /** Bytes that are invalid in the encoding become U+FFFD, which is typical of no text. */

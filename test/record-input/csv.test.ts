@@ -243,3 +243,14 @@ test.each([
   expect(said.at(-1)).toMatch(/line 1 is read as the header, but looks like data.*--columns/)
   expect(/--delimiter ('.*'|\S+)/.exec(said.join('\n'))?.[1] ?? null).toBe(offered)
 })
+
+// biome-ignore format: one row per line
+test.each([
+  ['Mac Roman comes first if lines end with CR', 'Caf\x8e Ren\x8e\rM\x9fller\r', /^It reads as "Café René" with --input-encoding macintosh/],
+  ['a dash is enough', 'Walking \xd0 hills\r', /^It reads as "Walking – hills" with --input-encoding macintosh/],
+  ['Mac Roman is offered for other line ends', 'Caf\x8e Ren\x8e\n', /windows-1252, or as "Café René" with --input-encoding macintosh/],
+  ['CRLF is no sign of it', 'Caf\xe9 Ren\xe9\r\n', /^It reads as "Café René" with --input-encoding windows-1252/],
+  ['one reading is shown if none fits', '3 \xd7 4 \xb1 1\n', /^It reads as "3 × 4 ± 1" with --input-encoding windows-1252\. If/],
+])('the advice about an encoding: %s', (_, text, expected) => {
+  expect(adviseEncoding(Buffer.from(text, 'latin1'))).toMatch(expected)
+})
