@@ -11,3 +11,15 @@ export class AdvisedError extends Error {
 }
 
 export const valuesAdvice = ', or use --input values to write each object as a value'
+
+/** Fields that only the downloads from Confluent's web UI and from Redpanda Console have. */
+const downloadFields = ['__confluent_index', 'stringValue', 'partitionID']
+
+/** Null unless one of these members gives such a download away. */
+export function adviseOnDownload(problem: string, names: readonly string[]): AdvisedError | null {
+  if (!names.some((name) => downloadFields.includes(name))) return null
+  return new AdvisedError(
+    `${problem}. To keep the keys and headers of a web UI's download, convert it with the jq filter under "Downloads from web UIs" in docs/reference/records.md`,
+    valuesAdvice,
+  )
+}

@@ -13,7 +13,7 @@
 import { isUtf8 } from 'node:buffer'
 import { nearest } from '../base/nearest.ts'
 import type { Header } from '../protocol/batch/headers.ts'
-import { AdvisedError, valuesAdvice } from './advised-error.ts'
+import { AdvisedError, adviseOnDownload, valuesAdvice } from './advised-error.ts'
 import { containerText } from './json-container.ts'
 import { elementsOf, membersOf, withoutBlanks } from './json-text.ts'
 
@@ -110,7 +110,10 @@ function unknownField(name: string): Error {
     meant === null
       ? `put your own JSON into "value", as in {"value": {"${name}": …}}`
       : `write "${meant}"`
-  return new AdvisedError(`a record has no field "${name}"; ${advice}`, valuesAdvice)
+  const problem = `a record has no field "${name}"`
+  return (
+    adviseOnDownload(problem, [name]) ?? new AdvisedError(`${problem}; ${advice}`, valuesAdvice)
+  )
 }
 
 function decodedRecord(name: string): Error {
@@ -196,9 +199,10 @@ function headersOf(text: string | undefined): Header[] {
     const header = new Map(membersOf(element).map((member) => [member.name, member.text]))
     const unknown = [...header.keys()].find((name) => name !== 'key' && name !== 'value')
     if (unknown !== undefined) {
-      throw new AdvisedError(
-        `a header has no field "${unknown}", only "key" and "value". Rename it`,
-        valuesAdvice,
+      const problem = `a header has no field "${unknown}", only "key" and "value"`
+      throw (
+        adviseOnDownload(problem, [unknown]) ??
+        new AdvisedError(`${problem}. Rename it`, valuesAdvice)
       )
     }
     const key = header.get('key') ?? ''

@@ -1,6 +1,10 @@
 /** What `produce` says about its input, and what happens if you follow its advice. */
+import { execFileSync } from 'node:child_process'
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { gzipSync } from 'node:zlib'
 import { describe, expect, test } from 'vitest'
+import { projectRoot, which } from '../../../support/project.ts'
 import { type Stored, useProducer } from './harness.ts'
 
 const { produce, read, writeFile, sh } = useProducer()
@@ -584,4 +588,24 @@ test.each([
   expect((await run('', input)).said).toContain(words)
   const { records } = await run(`-K ${option}`, input)
   expect(show(records)).toEqual(['{"id":1} → {"total":7}', '{"id":2} → {"total":9}'])
+})
+
+const [key, value, timestamp] = [{ id: 1 }, { total: 7 }, Date.now()]
+const wrap = (payload: unknown) => ({ payload, encoding: 'json', schemaId: 0 })
+
+// biome-ignore format: one row per line
+test.skipIf(which('jq') === null).each([
+  ['Confluent', { topic: 't', partition: 0, offset: 0, timestamp, headers: [{ key: 'trace', stringValue: 'a1' }], key, value, __confluent_index: 0 }],
+  ['Redpanda Console', { partitionID: 0, offset: 0, timestamp, headers: [{ key: 'trace', value: wrap('"a1"') }], key: wrap(key), value: wrap(value) }],
+])("the refusal of a download from %s points to a filter that converts it", async (name, message) => {
+  const input = JSON.stringify([message])
+  const page = readFileSync(join(projectRoot, 'docs/reference/records.md'), 'utf8')
+  for (const options of ['', '--input jsonl']) {
+    const { code, said } = await run(options, input)
+    expect([code, page]).toEqual([1, expect.stringContaining(`### ${/under "(.*?)"/.exec(said)?.[1]}\n`)])
+  }
+  const filter = new RegExp(`# ${name}\\njq -c '(.*)'`).exec(page)![1]!
+  const converted = execFileSync('jq', ['-c', filter], { input })
+  expect(JSON.parse(String(converted)).headers).toEqual([{ key: 'trace', value: 'a1' }])
+  expect(show((await run('', converted)).records)).toEqual(['{"id":1} → {"total":7}'])
 })
