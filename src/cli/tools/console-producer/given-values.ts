@@ -28,6 +28,11 @@ export function listGivenValues(
   const files = options.all('file')
   const isEmpty = options.has('no-value')
   if (isEmpty && values.length > 0) throw refused('--no-value cannot be used with a value')
+  if (isEmpty && options.has('key-separator') && !options.has('key')) {
+    throw refused(
+      '--no-value writes one record and reads no input, so -K has nothing to split; to write a tombstone for each line such as "ann:", use -Z instead of --no-value',
+    )
+  }
   if (files.length > 0 && (isEmpty || values.length > 0)) {
     throw refused(`--file cannot be used with ${isEmpty ? '--no-value' : 'a value'}`)
   }
@@ -55,6 +60,9 @@ export function listGivenValues(
     throw refused(
       `a record has one value, not ${values.length}; quote a value that contains spaces`,
     )
+  }
+  if (options.text('input') === 'values' && !isEmpty) {
+    warn('the argument is one record; --input values only splits standard input')
   }
   if (words[0] === '-' && !machine.argv.includes('--')) {
     warn(

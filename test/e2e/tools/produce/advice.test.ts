@@ -609,3 +609,19 @@ test.skipIf(which('jq') === null).each([
   expect(JSON.parse(String(converted)).headers).toEqual([{ key: 'trace', value: 'a1' }])
   expect(show((await run('', converted)).records)).toEqual(['{"id":1} → {"total":7}'])
 })
+
+test('-K with --no-value and no --key is refused, and -Z writes the tombstones', async () => {
+  const input = 'u1:\nu2:\n'
+  expect(await run('-K : --no-value', input)).toMatchObject({
+    code: 1,
+    said: expect.stringContaining('use -Z'),
+  })
+  expect(show((await run('-K : -Z', input)).records)).toEqual(['u1 → null', 'u2 → null'])
+  expect(show((await run('-K : --no-value --key u3', '')).records)).toEqual(['u3 → null'])
+})
+
+test('--input values warns that an argument is one record', async () => {
+  const { code, said, records } = await run('[{"a":1},{"a":2}] --input values', '')
+  expect([code, show(records)]).toEqual([0, ['[{"a":1},{"a":2}]']])
+  expect(said).toContain('the argument is one record')
+})
