@@ -24,6 +24,20 @@ const tokens: { readonly [letter: string]: Token } = {
   '%': ['text', '%'],
 }
 
+/** kcat would print these as text. Other braces, as in `%k{%s}`, are text here too. */
+const modifiers = [
+  [
+    /%[vk]\{(?:hex|base64|base64raw|json|unpack[[{#].*?[\]}#])\}/,
+    'to decode keys or values, use --key-format or --value-format',
+  ],
+  [/%t\{(?:hex|base64|base64raw|unpack[[{#].*?[\]}#])\}/, "%t prints the topic's name"],
+  [
+    /%[KTpo]\{(?:ascii|number|byte|bool|hex(?:4|8|16|32|64)?|(?:big|little)(?:8|16|32|64))\}/,
+    "numbers are printed in decimal, except for %R, the value's size in four bytes",
+  ],
+  [/%h\{.*%.*\}/, '%h alone prints the headers as name=value, separated by commas'],
+] as const
+
 /** Throws for a format that kcat would refuse, or that was probably meant as something else. */
 export function parseFormatString(format: string): Formatter {
   if (!format.includes('%')) {
@@ -32,11 +46,11 @@ export function parseFormatString(format: string): Formatter {
         'records, use --follow, and for JSON or plain values, use --output',
     )
   }
-  const modifier = /%[vk]\{(?:hex|base64|base64raw|unpack\[[^\]]*\])\}|%h\{.*%.*\}/.exec(format)
-  if (modifier !== null) {
-    throw refused(
-      `--format doesn't support rpk's ${modifier[0]}; to decode keys or values, use --key-format or --value-format`,
-    )
+  // A percent sign that is escaped starts no token.
+  const unescaped = format.replaceAll('%%', '_')
+  for (const [pattern, advice] of modifiers) {
+    const found = pattern.exec(unescaped)
+    if (found !== null) throw refused(`--format doesn't support rpk's ${found[0]}; ${advice}`)
   }
   const parts = format.split(/%(.?)/su).map((part, index): Token => {
     if (index % 2 === 0) return ['text', unescapeText(part)]

@@ -97,11 +97,21 @@ describe.concurrent('a read', () => {
     ['-f wide', /needs a format string .* use --follow, .* use --output/],
     ["-f '%d'", /has no token %d/],
     ["-f '%v{hex}'", /doesn't support rpk's %v\{hex\}/],
+    ["-f '%K{big32}%k'", /rpk's %K\{big32\}; numbers are printed in decimal/],
+    ["-f '%o{hex8} %v'", /rpk's %o\{hex8\}/],
+    ["-f '%t{base64}'", /rpk's %t\{base64\}/],
+    ["-f '%v{json}'", /rpk's %v\{json\}/],
+    ["-f '%h{%k=%v}'", /rpk's %h\{%k=%v\}; %h alone prints the headers/],
     ['-f %s --json', /can't be used with --json/],
   ] as const)('refuses %s', async ([options, stderr]) => {
     const said = await session.sh(`jackdaw consume events -e ${options}`)
     expect(said).toEqual({ code: 1, stdout: '', stderr: expect.stringMatching(stderr) })
   })
+})
+
+test("braces that aren't rpk's modifiers are text, as in kcat", async () => {
+  const said = await session.sh("jackdaw consume events -e -q -n 1 -f '%k{%o} %%o{hex} %p{x}'")
+  expect(said).toEqual({ code: 0, stdout: 'a{0} %o{hex} 0{x}', stderr: '' })
 })
 
 test('a range that a slow pattern holds up fails at the deadline', async () => {
