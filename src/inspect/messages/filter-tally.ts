@@ -41,6 +41,10 @@ interface Probe extends CompiledComparison {
   readonly source: string
   /** Whether it's negative or about a time, where a mistake lets every record pass. */
   readonly failsOpen: boolean
+  /** Set in a test for equality with a decimal number, which strings can spell differently. */
+  readonly decimal: number | null
+  /** A string with that value that didn't match. */
+  otherSpelling: string | null
   isMet: boolean
   hasRejected: boolean
   hasField: boolean
@@ -123,12 +127,16 @@ export class FilterTally {
     for (const { key } of recordHeaders(cursor)) this.#names.add(`header.${key}`)
   }
 
-  /** The comparisons that made no difference, in one line. Null if none, or if nothing matched. */
+  /** The comparisons that may be mistaken, in one line. Null if none, or if nothing matched. */
   describeIneffective(): string | null {
     if (!this.#hasMatch) return null
-    const reasons = this.#suspects.map((probe) =>
-      probe.hasField ? describeNeverRejected(probe) : this.#diagnoseProbe(probe).reason,
-    )
+    const reasons = this.#entries
+      .flatMap(({ probes }) => probes)
+      .flatMap((probe) => {
+        if (!probe.hasField) return this.#diagnoseProbe(probe).reason
+        if (probe.failsOpen && !probe.hasRejected) return describeNeverRejected(probe)
+        return probe.otherSpelling === null ? [] : describeSpelling(probe)
+      })
     return [...new Set(reasons)].slice(0, reasonsMax).join(', and ') || null
   }
 
@@ -199,6 +207,7 @@ export class FilterTally {
         replacement: `${field}${operator}"${wanted}"`,
       }
     }
+    if (probe.otherSpelling !== null) return { reason: describeSpelling(probe) }
     // The quotes show that an `and` or `or` was read as a part of the value.
     const isAmbiguous = /\s(and|or)\s|&&|\|\|/i.test(wanted)
     return {
@@ -213,6 +222,8 @@ function createProbes(text: string, given: Omit<Given, 'name'>): Probe[] {
     comparison,
     source: text.slice(comparison.start, comparison.end).trimEnd(),
     failsOpen: comparison.operator?.startsWith('!') === true || comparison.field === 'timestamp',
+    decimal: findDecimal(comparison),
+    otherSpelling: null,
     isMet: false,
     hasRejected: false,
     hasField: false,
@@ -222,8 +233,20 @@ function createProbes(text: string, given: Omit<Given, 'name'>): Probe[] {
   }))
 }
 
-const isSuspect = ({ hasField, failsOpen, hasRejected }: Probe): boolean =>
-  !hasField || (failsOpen && !hasRejected)
+const isSuspect = ({ hasField, failsOpen, hasRejected, decimal, otherSpelling }: Probe): boolean =>
+  !hasField || (failsOpen && !hasRejected) || (decimal !== null && otherSpelling === null)
+
+const decimalText = /^-?\d+(?:\.\d+)?$/
+
+function findDecimal({ field, operator, wanted, isQuoted }: Comparison): number | null {
+  const isEquality = field.startsWith('$') && operator === '=' && !isQuoted
+  return isEquality && wanted.includes('.') && decimalText.test(wanted) ? Number(wanted) : null
+}
+
+/** Strings are compared as text, because `1.10` may be a version. */
+function describeSpelling({ source, comparison: { field, wanted }, otherSpelling }: Probe): string {
+  return `${source} doesn't match the string "${otherSpelling}", which has the same value; to match both, use '${field}>=${wanted} and ${field}<=${wanted}'`
+}
 
 /** In milliseconds, this is a time in 1973. In seconds, it's beyond the year 5000. */
 const secondsMax = 1e11
@@ -240,9 +263,14 @@ function describeNeverRejected({ source, comparison }: Probe): string {
 
 function runProbe(probe: Probe, record: RecordView): void {
   const values = probe.read(record)
-  if (probe.isMetBy(values)) probe.isMet = true
+  const isMet = probe.isMetBy(values)
+  if (isMet) probe.isMet = true
   else probe.hasRejected = true
   for (const value of values) {
+    const isText = !isMet && probe.decimal !== null && typeof value === 'string'
+    if (isText && Number(value) === probe.decimal && decimalText.test(value)) {
+      probe.otherSpelling ??= value
+    }
     probe.hasField = true
     probe.hasValue ||= value !== null
     probe.hasText ||= typeof value === 'string'

@@ -114,6 +114,23 @@ test("braces that aren't rpk's modifiers are text, as in kcat", async () => {
   expect(said).toEqual({ code: 0, stdout: 'a{0} %o{hex} 0{x}', stderr: '' })
 })
 
+test('a decimal in --where names the strings that spell it differently', async () => {
+  await produce(
+    'costs',
+    ['12.50', '12.5', '3'].map((price) => ({ value: { price }, partition: 0 })),
+  )
+  const read = (condition: string) =>
+    session.sh(`jackdaw consume costs -e -f %o --where '${condition}'`)
+  const some = await read('$.price==12.5')
+  expect(some).toMatchObject({ stdout: '1', stderr: expect.stringContaining('the string "12.50"') })
+  const both = await read(/use '(.*)'/.exec(some.stderr)![1]!)
+  expect(both).toMatchObject({ stdout: '01', stderr: expect.not.stringContaining('string') })
+  expect((await read('$.price=3.0')).stderr).toContain('the string "3"')
+  expect((await read('$.price="12.5"')).stderr).not.toContain('string')
+  const found = await session.sh("jackdaw find costs --where '$.price==12.5'")
+  expect(found.stderr).toContain('the string "12.50"')
+})
+
 test('a range that a slow pattern holds up fails at the deadline', async () => {
   const said = await session.sh(`jackdaw consume prose -e --timeout 3s --grep ${slowPattern}`)
   expect(said).toMatchObject({ code: 1, stderr: expect.stringContaining('timed out after 3s') })
