@@ -14,7 +14,7 @@ import { expandEscapes, type InputOptions, type KeySource, type Sample } from '.
 
 type Separator = KeySource & { readonly kind: 'separator' }
 
-/** Where an item ends. A `table` beside another framing than `csv` is one that the input only resembles. */
+/** Where an item ends. Except with `csv`, a `table` is one that the input only resembles. */
 type Framing =
   | { readonly framing: 'whole'; readonly table?: undefined }
   | { readonly framing: 'lines'; readonly table?: Table | null }
