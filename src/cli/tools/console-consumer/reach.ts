@@ -1,6 +1,5 @@
 /** Finds out what a read without an end couldn't have received records from at its deadline. */
 import type { Cluster } from '../../../client/cluster.ts'
-import type { Consumer } from '../../../client/consumer.ts'
 import { coordinatorOf } from '../../../client/coordinators.ts'
 import type { TopicPartition } from '../../../client/topic-partition.ts'
 import { within } from '../../../client/within.ts'
@@ -18,7 +17,7 @@ interface Reading {
 
 /** Names each partition, or without any the coordinator or the cluster, and says what's wrong. */
 export async function listOutOfReach(
-  { cluster }: Consumer,
+  { cluster }: { readonly cluster: Cluster },
   { partitions, groupId, timeoutMs }: Reading,
 ): Promise<string[]> {
   const inTime = (check: Promise<unknown>) =>

@@ -8,7 +8,7 @@ import { openShareConsumer } from '../../connect/share-consumer.ts'
 import { formatterChoice } from '../../formatters/choice.ts'
 import { requireOptions } from '../../options/checks.ts'
 import { shows } from '../../output/display.ts'
-import { isForPerson } from '../../run/audience.ts'
+import { isForPerson, isKafkaScript } from '../../run/audience.ts'
 import { defineTool, joptSimple } from '../../run/define-tool.ts'
 import type { LazyInvocation } from '../../run/invocation.ts'
 import { type Call, failureCode, notify } from '../../run/invocation.ts'
@@ -33,6 +33,9 @@ import { consoleShareConsumerDeclaration as declaration, defaultGroup } from './
 import { reportWait } from './waiting.ts'
 
 const { failure, log } = reportsOf('org.apache.kafka.tools.consumer.ConsoleShareConsumer')
+
+/** How far the last check may overrun `--timeout-ms`. */
+const reachTimeoutMs = 2000
 
 export const tool = defineTool(declaration, {
   parser: joptSimple(withHelp),
@@ -95,6 +98,8 @@ async function run(invocation: LazyInvocation<ConsoleShareConsumerOption>): Prom
     const ending = await consumption.run()
     progress?.clear()
     code = reportEnding(ending, { options, machine })
+    const isLate = ending.kind === 'failed' && isTimeout(ending.error)
+    if (isLate && !isKafkaScript(machine)) code = await judgeReach(consumer, invocation)
   } finally {
     progress?.clear()
     cancelNote()
@@ -140,6 +145,21 @@ function reportEnding(
   if (ending.kind !== 'failed') return 0
   log(machine, 'Error processing message, terminating consumer process: ', ending.error)
   return isTimeout(ending.error) ? 0 : failureCode({ options, machine })
+}
+
+/** Silence only means that there were no records if the brokers could have sent some. */
+async function judgeReach(
+  consumer: ShareConsumer,
+  { presentation }: LazyInvocation<ConsoleShareConsumerOption>,
+): Promise<number> {
+  const { listOutOfReach } = await import('../console-consumer/reach.ts')
+  const lost = await listOutOfReach(consumer, {
+    partitions: consumer.assignment(),
+    groupId: consumer.settings.groupId,
+    timeoutMs: reachTimeoutMs,
+  })
+  for (const text of lost) presentation.warn(`out of reach at the timeout: ${text}`)
+  return lost.length > 0 ? 1 : 0
 }
 
 function reportFailures(results: readonly Acknowledged[], { stderr }: Machine): void {
