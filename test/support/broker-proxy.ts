@@ -72,6 +72,7 @@ export async function startBrokerProxy(addresses: readonly string[], options: Pr
   const isSerial = [paused, slow, quota].some((option) => option !== undefined)
   let pauseEnd: Promise<void> | undefined
   let isSlowDue = true
+  let isRepaired = false
   let { loadingIndex } = options
   const traffic: Traffic = {
     requests: [],
@@ -84,6 +85,14 @@ export async function startBrokerProxy(addresses: readonly string[], options: Pr
   let isBroken = broken?.from === undefined
   const proxyPorts = new Map<number, number>()
   const sockets = new Set<net.Socket>()
+  const clients = new Map<net.Socket, number>()
+  const dead = new Set(isBroken && broken?.how === 'dead' ? [broken.index] : [])
+
+  /** Until `repair`, the broker has no connection and refuses new ones. */
+  function kill(index: number): void {
+    dead.add(index)
+    for (const [client, own] of clients) if (own === index) client.destroy()
+  }
 
   function accept(client: net.Socket, index: number): void {
     const broker = net.connect(ports[index]!, '127.0.0.1')
@@ -93,6 +102,7 @@ export async function startBrokerProxy(addresses: readonly string[], options: Pr
     let turn = Promise.resolve()
     let usedBytes = Number.POSITIVE_INFINITY
     traffic.connections++
+    clients.set(client, index)
     for (const socket of [client, broker]) sockets.add(socket.setNoDelay().on('error', () => {}))
     client.on('close', () => up(() => broker.end()))
     broker.on('close', () => down(() => client.end()))
@@ -101,7 +111,10 @@ export async function startBrokerProxy(addresses: readonly string[], options: Pr
       const isCut = traffic.requests.push(api.name) - 1 === cutAt
       if (api.name === hiddenApi) return void client.destroy()
       if (frame.length > (options.requestBytesMax ?? frame.length)) return void client.destroy()
-      if (index === broken?.index && api.name === broken.from) isBroken = true
+      if (index === broken?.index && api.name === broken.from && !isRepaired) {
+        isBroken = true
+        if (broken.how === 'dead') return kill(index)
+      }
       const how = isBroken && broken?.index === index ? broken.how : null
       if (how === 'silent' || (how === 'stalled' && api.name !== 'ApiVersions')) return
       const roundTrip = Math.max(traffic.roundTrips, openTrip) + 1
@@ -176,9 +189,7 @@ export async function startBrokerProxy(addresses: readonly string[], options: Pr
     ports.map((_, index) =>
       listenOnLoopback(
         net.createServer((client) =>
-          broken?.index === index && broken.how === 'dead'
-            ? client.resetAndDestroy()
-            : accept(client, index),
+          dead.has(index) ? client.resetAndDestroy() : accept(client, index),
         ),
       ),
     ),
@@ -187,7 +198,10 @@ export async function startBrokerProxy(addresses: readonly string[], options: Pr
   return {
     addresses: servers.map(({ port }) => `127.0.0.1:${port}`),
     traffic,
+    kill,
     repair(): void {
+      isRepaired = true
+      dead.clear()
       isBroken = false
       loadingIndex = undefined
     },

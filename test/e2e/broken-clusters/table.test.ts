@@ -103,6 +103,17 @@ describe.skipIf(isApache)('if a connection is cut', () => {
   })
 })
 
+describe('if a broker dies during the command', () => {
+  test.concurrent.each(sample())('%s', async (_, row, chance) => {
+    const used = [...new Set(await judge(row, healthy))]
+    const from = used[Math.floor(chance * used.length)] ?? 'Metadata'
+    const named = new RegExp(`${outage.named.source}|connection|may have`)
+    const proxy = { broken: { index: 1, how: 'dead', from } } as const
+    // A write that was under way may fail, even if it needs nothing else from that broker.
+    await judge(row, { ...(row.keepsTrying ? outage : { named }), proxy })
+  })
+})
+
 describe.skipIf(isApache)('with permission to describe, and no other', () => {
   const denials = [
     ["--topic '*'", 'Read Write Create Delete Alter DescribeConfigs AlterConfigs'],
