@@ -84,7 +84,7 @@ describe('a producer calls onFailure once, with the numbers of the records', () 
     expect(failures).toHaveLength(1)
     expect(failures[0]!.error.error).toBe('REQUEST_TIMED_OUT')
     expect(failures[0]!.error.message).toMatch(
-      /^Expiring 2 record\(s\) for t-0:5\d{3} ms has passed since batch creation\. The request has not been sent, or no server response has been received yet\.$/,
+      /^the time ran out after 5000 ms.*the last attempt got NOT_LEADER_OR_FOLLOWER/,
     )
     expect(failures[0]!.ranges).toEqual([{ first: 0, count: 2 }])
     partition!.leader = 1
@@ -163,7 +163,9 @@ describe('a producer calls onFailure once, with the numbers of the records', () 
     const producer = new Producer(cluster.options(), { maxBlockMs: 1500 })
     await expect(play(cluster.clock, producer.topic('nowhere'))).rejects.toMatchObject({
       error: 'REQUEST_TIMED_OUT',
-      message: 'Topic nowhere not present in metadata after 1500 ms.',
+      message: expect.stringMatching(
+        /^Topic nowhere not present in metadata after 1500 ms; the last attempt got UNKNOWN_TOPIC/,
+      ),
     })
     await play(cluster.clock, producer.close())
   })

@@ -34,7 +34,7 @@ describe.concurrent("the coordinator hasn't loaded yet", () => {
     const { finished } = await start(`${gate} --timeout 5000`, { loadingIndex: 1 }, context)
     const { code, stderr } = await finished
     context.expect(code, String(stderr)).toBe(gate.includes('--until-lag') ? 1 : 2)
-    context.expect(String(stderr)).toMatch(/NOT_COORDINATOR|didn't answer/)
+    context.expect(String(stderr)).toMatch(/NOT_COORDINATOR/)
   })
 
   test.for(gates.filter((gate) => !gate.includes('--until-lag')))(
