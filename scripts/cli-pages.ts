@@ -110,6 +110,7 @@ provides Kafka's own script names, which don't have short forms such as \`topics
     `A *script written for Kafka* runs one of these tools without a terminal, with \`--bootstrap-server\` or \`--bootstrap-controller\`, and
 without an option that Jackdaw adds. It gets Kafka's exit codes, even where Kafka's tool exits with 0 after a failure. For every other
 caller, exit code 0 means that the whole job was done.`,
+    "What a terminal shows is for people, and isn't an interface: its layout may change in any release. So may the wording of the errors and warnings of Jackdaw's own commands, which go to standard error. In a pipe, standard output keeps its rows, columns and words.",
     'Apart from wording, colour and progress, a terminal changes only the following.',
     table(
       ['Terminal', 'Effect'],

@@ -15,7 +15,7 @@ test('the session in the README gives the output that it shows', async (ctx) => 
   try {
     cpSync(join(projectRoot, sessionFile), join(session.folder, sessionFile))
     for (const { command, output } of readmeSession(readme)) {
-      const { code, text } = await atTerminal(session, command)
+      const { code, text } = await atTerminal(session, command, [], { columns: 80 })
       expect({ command, code, output: normalize(text) }).toEqual({
         command,
         code: 0,
@@ -27,15 +27,15 @@ test('the session in the README gives the output that it shows', async (ctx) => 
   }
 })
 
-/** Hides what differs between runs: ports, the home, ages, and which partitions were read first. */
+/** Hides what differs between runs: ports, the home, ages, line breaks and what was read first. */
 const normalize = (output: string) =>
   output
     .replace(/127\.0\.0\.1:\d+/g, 'ADDRESS')
-    .replace(/ in \/\S+$/m, ' in HOME')
-    .replace(/, [\w ]+ behind$/m, ', AGE behind')
-    .replace(/ +BEHIND$/m, ' BEHIND')
+    .replace(/\sin\s\/\S+$/m, ' in HOME')
+    .replace(/ is \d[\w ]* behind/, ' is AGE behind')
     .replace(
-      /^(orders +\d) +(\d+|-) +(\d+) +(\d+) +(?:-|\d[\w ]*)$/gm,
+      /^ +(\d) +(\d+|-) +(\d+) +(\d+) +(?:-|\d[\w ]*)$/gm,
       (row, partition, offset, end, lag) =>
         Number(end) - (Number(offset) || 0) === Number(lag) ? `${partition} ends at ${end}` : row,
     )
+    .replace(/\s+/g, ' ')

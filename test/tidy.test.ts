@@ -71,6 +71,7 @@ const variants: { readonly [command: string]: readonly string[] } = {
   'tools/confluent.ts': ['tools/console-consumer', 'tools/console-producer'],
   'tools/client-metrics': ['tools/configs'],
   'tools/topics/alter-configs.ts': ['tools/configs'],
+  'tools/topics/topic-options.ts': ['tools/configs'],
   'tools/console-share-consumer': ['tools/console-consumer'],
   'tools/share-consumer-perf-test': ['tools/consumer-perf-test'],
   'tools/verifiable-share-consumer': ['tools/verifiable-consumer'],

@@ -21,6 +21,10 @@ export function countText(count: number | bigint | null): string {
 export const exactText = (count: number | bigint | null): string =>
   count === null ? unknown : count.toLocaleString('en')
 
+/** Writes the whole number in a text such as `≤12000` as `exactText` would. */
+export const groupDigits = (text: string): string =>
+  text.replace(/\d+/, (digits) => digits.replace(/\B(?=(\d{3})+$)/g, ','))
+
 const byteUnits = ['B', 'KiB', 'MiB', 'GiB', 'TiB', 'PiB']
 
 /** `512 B`, `1.5 KiB` */
@@ -93,5 +97,7 @@ export function logTime(now: number): string {
 }
 
 /** `a, b and c`. British English has no comma before "and". */
-export const joinWords = (words: Iterable<string>): string =>
-  new Intl.ListFormat('en-GB').format(words)
+export function joinWords(words: Iterable<string>): string {
+  const all = [...words]
+  return all.length < 2 ? all.join('') : `${all.slice(0, -1).join(', ')} and ${all.at(-1)}`
+}

@@ -21,6 +21,10 @@ const commonPrefixes = [
   'producer',
 ]
 
+/** Whether a message must not quote the value of this setting. */
+export const mayHoldSecret = (name: string): boolean =>
+  secretWord.test(name) || /^scram-/i.test(name)
+
 /**
  * Whether a message may quote an unknown name. If the settings can have a secret, that requires the
  * form of a setting, and a first word that a `known` name has too.

@@ -1,4 +1,6 @@
 /** Why a cluster has no answer for a partition, a group or a broker. */
+
+import { describeMissingName } from '../base/missing-name.ts'
 import { isErrorIn, KafkaError } from '../protocol/errors.ts'
 import type { MetadataCache } from './metadata-cache.ts'
 import type { TopicPartition } from './topic-partition.ts'
@@ -27,7 +29,7 @@ export class MissingPartition extends KafkaError {
   constructor({ topic, partition }: TopicPartition, count: number) {
     const text =
       count === 0
-        ? `there is no topic ${topic}`
+        ? describeMissingName('topic', topic)
         : `${topic} has no partition ${partition}, only 0 to ${count - 1}`
     super('UNKNOWN_TOPIC_OR_PARTITION', text)
   }

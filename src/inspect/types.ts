@@ -140,6 +140,11 @@ export interface GroupView {
   readonly lags: readonly (number | null)[]
 }
 
+/** What one measurement says about a group. `members` is null if it wasn't described. */
+export type GroupSummary = Omit<GroupView, 'members' | 'trend' | 'drainedInMs' | 'lags'> & {
+  readonly members: number | null
+}
+
 /** A group in focus. */
 export interface GroupDetail {
   readonly id: string

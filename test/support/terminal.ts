@@ -49,11 +49,14 @@ export function readSession(text: string): Step[] {
 
 const controlKey = (letter: string) => String.fromCharCode(letter.charCodeAt(0) - 64)
 
+/** Too wide for a sentence to wrap, which would depend on the lengths of paths and ports. */
+const sessionColumns = 300
+
 /** What differs from the recorded session; empty if nothing does. */
 export async function playSession(session: Session, text: string): Promise<string[]> {
   const differences: string[] = []
   for (const { command, lines, typed, code } of readSession(text)) {
-    const screen = await atTerminal(session, command, typed)
+    const screen = await atTerminal(session, command, typed, { columns: sessionColumns })
     const shown = screen.text.replaceAll(/^\n/gm, '')
     const difference = compareOutput(lines, shown, new Map())
     if (difference !== null) differences.push(`$ ${command}\n${difference}`)
@@ -65,13 +68,14 @@ export async function playSession(session: Session, text: string): Promise<strin
 
 const patienceMs = 30_000
 
-/** Runs a line with a terminal of 100 columns as its stdin, stdout and stderr. */
+/** Runs a line with a terminal as its stdin, stdout and stderr. */
 export async function atTerminal(
   session: Session,
   command: string,
   typed: Step['typed'] = [],
+  { columns = 100 } = {},
 ): Promise<{ text: string; raw: string; code: number }> {
-  const quoted = `stty cols 100; ${command}`.replaceAll("'", "'\\''")
+  const quoted = `stty cols ${columns}; ${command}`.replaceAll("'", "'\\''")
   const running = session.start(`exec script -qefc '${quoted}' /dev/null`, {
     keepStdinOpen: true,
     timeoutMs: patienceMs,

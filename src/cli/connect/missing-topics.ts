@@ -2,12 +2,15 @@
  * Tells a person at the terminal that a topic does not exist or was just created. Kafka's clients
  * create a missing topic if the cluster allows it, even if its name was mistyped.
  */
+
+import { describeMissingName } from '../../base/missing-name.ts'
 import { findNearMiss } from '../../base/near-miss.ts'
 import { listTopics, noSuchTopic } from '../../client/admin/topics.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { ToolError } from '../../compat/tool-error.ts'
 import { type Cancel, pause } from '../../host/clock.ts'
 import { errorName, KafkaError } from '../../protocol/errors.ts'
+import { printProblem } from '../output/messages.ts'
 import { isForPerson } from '../run/audience.ts'
 import { type Call, suggest } from '../run/invocation.ts'
 import { commandName, type Machine } from '../run/machine.ts'
@@ -84,7 +87,7 @@ export async function ensureTopic(
   const missing = await findMissingTopic(topic, user)
   if (missing === null) return
   if (ownCall && applies('refuseNearMiss', user.machine) && missing.meant !== null) {
-    throw new ToolError(`there is no topic ${topic}; did you mean ${missing.meant}?`, {
+    throw new ToolError(describeMissingName('topic', topic, [missing.meant]), {
       hint: `To create it, run "${suggest(['topics', '--create', '--topic', topic], ownCall)}".`,
     })
   }
@@ -147,5 +150,5 @@ function reportMissingTopic(
 ): void {
   const wasAsked = became === created && applies('confirmNewName', machine)
   const question = meant === null || wasAsked ? '' : `; did you mean ${meant}?`
-  machine.stderr.write(`${commandName(tool, machine)}: the topic ${topic} ${became}${question}\n`)
+  printProblem(machine, commandName(tool, machine), `the topic ${topic} ${became}${question}`)
 }

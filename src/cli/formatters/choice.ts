@@ -123,12 +123,13 @@ async function makePretty(
 ): Promise<Formatter> {
   const [{ PrettyFormatter }, { colours }] = await Promise.all([
     import('./pretty.ts'),
-    import('../output/table.ts'),
+    import('../output/colours.ts'),
   ])
   const { stdout, clock } = machine
   const width = stdout.columns()
   return new PrettyFormatter({
     colour: colours(machine),
+    isSpelledOut: shows('layout', machine),
     // Only a terminal can change its width.
     columns: shows('layout', machine) ? () => stdout.columns() : () => width,
     now: clock.now(),

@@ -1,5 +1,7 @@
 import { isUtf8 } from 'node:buffer'
 import type { ChalkInstance } from 'chalk'
+import { recordTime } from '../../base/clock-time.ts'
+import { isDate } from '../../base/is-date.ts'
 import { memoizeLast } from '../../base/memoize-last.ts'
 import type { OutputBuffer } from '../../base/output-buffer.ts'
 import { terminalText } from '../../base/terminal-text.ts'
@@ -21,6 +23,8 @@ export type PrettyOptions = {
   readonly now: number
   /** Whether to show the topic. */
   readonly isOfSeveral: boolean
+  /** At a terminal, the position and the key are spelled out. A pipe gets `0:17`. */
+  readonly isSpelledOut?: boolean
 }
 
 const columns = ['time', 'place', 'state', 'key', 'schema'] as const
@@ -43,7 +47,7 @@ const binaryBytesMax = 32
  * `--output pretty`: dimmed columns with time, position, key and schema, followed by the value.
  * JSON is formatted for the width of the terminal. A value of several lines is below them.
  *
- *   09:41:07.123  0:17  user-1  {"status": 200, "path": "/"}
+ *   09:41:07.123  hits-0 at 17  key user-1  {"status": 200, "path": "/"}
  */
 export class PrettyFormatter implements Formatter {
   readonly marksAborted = true
@@ -54,22 +58,23 @@ export class PrettyFormatter implements Formatter {
 
   constructor(options: PrettyOptions) {
     this.#options = options
-    this.#formatTime = memoizeLast((timestamp) => timeText(timestamp, options.now))
+    this.#formatTime = memoizeLast((timestamp) =>
+      timestamp >= 0n && isDate(timestamp) ? recordTime(timestamp, options.now) : '-',
+    )
   }
 
   write(record: RecordView, out: OutputBuffer, isAborted = false): void {
-    const { colour, isOfSeveral } = this.#options
-    const { cursor, topic, partition } = record
+    const { colour, isSpelledOut } = this.#options
+    const { cursor } = record
     const width = this.#options.columns()
-    const place = `${partition}:${cursor.offset()}`
     const key = recordKey(cursor)
     const keyWidthMax = Math.max(Math.floor(width * keyShareMax), 1)
     const keyLines = key === null ? [] : folded(plainText(key) || '""', keyWidthMax)
     const cells = {
       time: [this.#formatTime(cursor.timestamp())],
-      place: [isOfSeveral ? `${terminalText(topic)}:${place}` : place],
+      place: [formatPlace(record, this.#options)],
       state: isAborted ? ['aborted'] : [],
-      key: keyLines,
+      key: isSpelledOut ? keyLines.map((line, i) => (i === 0 ? 'key ' : '    ') + line) : keyLines,
       schema:
         record.schema === undefined ? [] : folded(terminalText(record.schema.title), keyWidthMax),
     }
@@ -107,6 +112,19 @@ export class PrettyFormatter implements Formatter {
       shown.map((name) => padToWidth(cells[name][i] ?? '', this.#widths[name]) + gap).join(''),
     )
   }
+}
+
+/** A longer name of the only topic would leave no room for the records. */
+const topicLengthMax = 20
+
+function formatPlace(
+  { cursor, topic, partition }: RecordView,
+  { isOfSeveral, isSpelledOut }: PrettyOptions,
+): string {
+  const [name, offset] = [terminalText(topic), cursor.offset()]
+  if (!isSpelledOut) return `${isOfSeveral ? `${name}:` : ''}${partition}:${offset}`
+  const isNamed = isOfSeveral || name.length <= topicLengthMax
+  return `${isNamed ? `${name}-` : 'partition '}${partition} at ${offset}`
 }
 
 function valueLines(
@@ -174,16 +192,4 @@ function folded(whole: string, width: number): string[] {
     rest = isLast ? '' : rest.slice(line.length)
   }
   return lines
-}
-
-/** The time in the time zone of this machine. Adds the date if it is not today. */
-function timeText(timestamp: bigint, now: number): string {
-  const at = new Date(Number(timestamp))
-  if (timestamp < 0n || Number.isNaN(at.getTime())) return '-'
-  const two = (value: number) => String(value).padStart(2, '0')
-  const time = `${two(at.getHours())}:${two(at.getMinutes())}:${two(at.getSeconds())}`
-  if (at.toDateString() === new Date(now).toDateString()) {
-    return `${time}.${String(at.getMilliseconds()).padStart(3, '0')}`
-  }
-  return `${at.getFullYear()}-${two(at.getMonth() + 1)}-${two(at.getDate())} ${time}`
 }

@@ -2,6 +2,9 @@ import { usageError } from '../../compat/tool-error.ts'
 import type { ToolOption } from '../option-names.ts'
 import { refuseTogether, requireOptions } from '../options/checks.ts'
 import type { Options } from '../options/options.ts'
+import { shows } from '../output/display.ts'
+import { isOwnCommand } from '../run/audience.ts'
+import type { Machine } from '../run/machine.ts'
 
 export const actions = [
   'list',
@@ -50,8 +53,9 @@ export const isOfAnyType = (options: Options): boolean =>
 const modeWarning =
   'WARN: No action will be performed as the --execute option is missing. In version 5.0, this command will require either --dry-run or --execute to be specified. You should add the --dry-run option explicitly if you are scripting this command and want to keep the current default behavior without prompting.\n'
 
-/** Gets Kafka's text, and one for a terminal. */
-type Warn = (text: string, forPerson: string) => void
+/** Whether Kafka's long warning about a missing `--execute` gives way to a line after the plan. */
+export const prefersBriefNotes = (machine: Machine): boolean =>
+  shows('remarks', machine) || isOwnCommand(machine)
 
 /**
  * Checks everything that can be checked without a broker. Like Kafka's tool, it counts the actions
@@ -59,7 +63,7 @@ type Warn = (text: string, forPerson: string) => void
  */
 export function validateOptions(
   options: Options,
-  { needsServer, warn }: { needsServer: boolean; warn: Warn },
+  { needsServer, machine }: { needsServer: boolean; machine: Machine },
 ): Action {
   if (needsServer && !options.has('validate-regex')) requireOptions(options, 'bootstrap-server')
   if (options.has('describe')) ensureDescribable(options)
@@ -74,7 +78,7 @@ export function validateOptions(
   if (options.has('delete-offsets') && !(options.has('group') && options.has('topic'))) {
     throw usageError('Option [delete-offsets] takes the following options: [topic], [group]')
   }
-  if (options.has('reset-offsets')) ensureResettable(options, warn)
+  if (options.has('reset-offsets')) ensureResettable(options, machine)
   refuseTogether(options, 'group', ['all-groups', 'list'])
   // Kafka's tool can't filter by topic. Jackdaw's own lag reports can.
   const isOwnReport = options.has('describe') && isOfAnyType(options)
@@ -120,9 +124,9 @@ export function ensureDescribable(options: Options): void {
   }
 }
 
-function ensureResettable(options: Options, warn: Warn): void {
+function ensureResettable(options: Options, machine: Machine): void {
   if (options.has('dry-run') || options.has('execute')) requireMode(options)
-  else warn(modeWarning, 'Nothing was changed. Add --execute to apply these offsets.\n')
+  else if (!prefersBriefNotes(machine)) machine.stderr.write(modeWarning)
   requireGroups(options, 'reset-offsets')
   ensureOneScenario(options)
 }

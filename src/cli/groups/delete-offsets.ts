@@ -1,20 +1,27 @@
+import { plural } from '../../base/format.ts'
+import { groupBy } from '../../base/group-by.ts'
 import { describeTopics } from '../../client/admin/describe-topics.ts'
 import { deleteGroupOffsets } from '../../client/admin/group-offsets.ts'
+import { noSuchTopic } from '../../client/admin/topics.ts'
 import type { TopicPartition } from '../../client/topic-partition.ts'
 import { javaText } from '../../compat/exceptions.ts'
 import { describeError } from '../../protocol/describe-error.ts'
 import { errorTexts } from '../../protocol/error-texts.ts'
 import type { KafkaError } from '../../protocol/errors.ts'
-import { plainLines } from '../output/declared-columns.ts'
-import { chosenForm } from '../output/form.ts'
+import { warnAboutData } from '../output/data-warning.ts'
+import { chosenForm, isScreen } from '../output/form.ts'
 import { jsonLine } from '../output/json.ts'
+import { plainLines } from '../output/kafka-tables.ts'
+import { announce } from '../output/messages.ts'
 import { failureCode } from '../run/invocation.ts'
+import { commandName } from '../run/machine.ts'
+import { explainRefusal } from './failures.ts'
 import type { Admin, Run } from './requests.ts'
 import { parseTopicArguments } from './reset/topic-arguments.ts'
 
 type OffsetDeletion = {
   readonly topic: string
-  /** Null for a topic that does not exist. */
+  /** Null for a whole topic, such as one that does not exist. */
   readonly partition: number | null
   readonly error: KafkaError | null
 }
@@ -26,20 +33,46 @@ type OffsetDeletions = {
 }
 
 /** `--delete-offsets`: deletes the committed offsets of whole topics or of single partitions. */
-export async function deleteOffsets(
-  { options, admin, machine }: Run,
-  topics = options.all('topic'),
-): Promise<number> {
+export async function deleteOffsets(run: Run, topics = run.options.all('topic')): Promise<number> {
+  const { options, admin, machine } = run
   const group = options.text('group')!
   const outcome = await deleteAll(admin, { group, topics })
   const form = chosenForm(options, machine)
   const describe = form === 'table' ? describeError : javaText
-  machine.stdout.write(
-    form === 'json'
-      ? jsonLine(offsetDeletionsJson(outcome))
-      : `${verdict(group, outcome, describe)}${table(outcome.rows, describe)}`,
-  )
+  if (isScreen(form, machine)) await announceOffsetDeletions(group, outcome, run)
+  else
+    machine.stdout.write(
+      form === 'json'
+        ? jsonLine(offsetDeletionsJson(outcome))
+        : `${verdict(group, outcome, describe)}${table(outcome.rows, describe)}`,
+    )
   return outcome.rows.some(({ error }) => error !== null) ? failureCode({ options, machine }) : 0
+}
+
+/** A row without a partition stands for a whole topic. */
+export async function announceOffsetDeletions(
+  group: string,
+  { error, rows }: OffsetDeletions,
+  run: Run,
+): Promise<void> {
+  const { admin, machine } = run
+  const warn = (...lines: [string, ...string[]]) =>
+    warnAboutData(machine, commandName('jackdaw', machine), ...lines)
+  if (error !== null) return warn(...(await explainRefusal(group, error, run)))
+  for (const [topic, own] of groupBy(rows, (row) => row.topic)) {
+    for (const [reason, alike] of groupBy(own, (row) => row.error && describeError(row.error))) {
+      const isWhole = alike[0]!.partition === null
+      const place = isWhole
+        ? topic
+        : alike.length === 1
+          ? `${topic}-${alike[0]!.partition}`
+          : `${plural(alike.length, 'partition')} of ${topic}`
+      if (reason === null) announce(run, `Deleted the offsets of ${group} in ${place}.`)
+      else if (isWhole && alike[0]!.error!.error === 'UNKNOWN_TOPIC_OR_PARTITION')
+        warn(await noSuchTopic(admin.cluster, topic))
+      else warn(`the offsets of ${group} in ${place} weren't deleted: ${reason}`)
+    }
+  }
 }
 
 async function deleteAll(

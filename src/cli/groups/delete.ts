@@ -1,26 +1,56 @@
+import { compareNames } from '../../base/compare-names.ts'
 import { deleteGroups as requestDeletion } from '../../client/admin/group-offsets.ts'
 import { illegalArgument, javaError, javaText } from '../../compat/exceptions.ts'
 import type { ToolError } from '../../compat/tool-error.ts'
 import { describeError } from '../../protocol/describe-error.ts'
 import { javaHashMapOrder } from '../../protocol/java-hash-map.ts'
-import { chosenForm } from '../output/form.ts'
+import { warnAboutData } from '../output/data-warning.ts'
+import { chosenForm, isScreen } from '../output/form.ts'
 import { jsonLine } from '../output/json.ts'
+import { announce } from '../output/messages.ts'
 import { failureCode } from '../run/invocation.ts'
+import { commandName } from '../run/machine.ts'
+import { explainRefusal } from './failures.ts'
 import { type GroupType, listGroupsOf } from './list-by-type.ts'
 import { type Admin, type ListedGroup, type Run, selectGroups } from './requests.ts'
 
-export type Deletion = { readonly group: string; readonly fault: string | null }
+export type Deletion = {
+  readonly group: string
+  /** The text of `error` for the output format. Null if the group was deleted. */
+  readonly fault: string | null
+  readonly error?: unknown
+}
 
 /** `--delete`. */
 export async function deleteGroups(run: Run): Promise<number> {
   const { options, admin, machine } = run
-  const form = chosenForm(options, machine)
-  const describe = form === 'table' ? describeError : javaText
+  const describe = chosenForm(options, machine) === 'table' ? describeError : javaText
   const deletions = await deleteAll(admin, await selectGroups(run), describe)
-  machine.stdout.write(
-    form === 'json' ? jsonLine(deletions) : plainDeletions('consumer', deletions),
-  )
+  await printDeletions('consumer', deletions, run)
   return deletions.some(({ fault }) => fault !== null) ? failureCode({ options, machine }) : 0
+}
+
+/** `kind` is such as `consumer`. */
+export async function printDeletions(
+  kind: string,
+  deletions: readonly Deletion[],
+  run: Run,
+): Promise<void> {
+  const { options, machine } = run
+  const form = chosenForm(options, machine)
+  if (form === 'json')
+    return machine.stdout.write(jsonLine(deletions.map(({ group, fault }) => ({ group, fault }))))
+  if (!isScreen(form, machine)) return machine.stdout.write(plainDeletions(kind, deletions))
+  if (deletions.length === 0) announce(run, 'There are no groups to delete.')
+  const sorted = deletions.toSorted((a, b) => compareNames(a.group, b.group))
+  for (const { group, fault } of sorted)
+    if (fault === null) announce(run, `Deleted group ${group}.`)
+  for (const { group, error } of sorted.filter(({ fault }) => fault !== null))
+    warnAboutData(
+      machine,
+      commandName(`${kind}-groups`, machine),
+      ...(await explainRefusal(group, error, run)),
+    )
 }
 
 /** Each group succeeds or fails on its own. */
@@ -34,11 +64,13 @@ export async function deleteAll(
     groups.length === 0 ? new Map() : await requestDeletion(cluster, groups, { timeoutMs })
   return groups.map((group) => {
     const result = results.get(group)!
-    return { group, fault: result.ok ? null : describe(result.error) }
+    return result.ok
+      ? { group, fault: null }
+      : { group, fault: describe(result.error), error: result.error }
   })
 }
 
-/** The output of Kafka's tools. `kind` is such as `consumer`. */
+/** The output of Kafka's tools. */
 export function plainDeletions(kind: string, deletions: readonly Deletion[]): string {
   const done = deletions.filter(({ fault }) => fault === null)
   const names = done.map(({ group }) => `'${group}'`).join(', ')
@@ -68,7 +100,7 @@ export async function chooseDeletable(
     const listed = known.find((each) => each.group === group)
     const error = refusal(group, type, listed)
     if (error === null) left.push(group)
-    else refused.push({ group, fault: describe(error) })
+    else refused.push({ group, fault: describe(error), error })
   }
   return { refused, left }
 }

@@ -1,7 +1,10 @@
 /** What the tools for groups print if a request fails. */
+
+import { describeMissingName } from '../../base/missing-name.ts'
 import { nearest } from '../../base/nearest.ts'
 import { terminalText } from '../../base/terminal-text.ts'
 import { type GroupFilter, listGroups } from '../../client/admin/list-groups.ts'
+import { listTopics } from '../../client/admin/topics.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import {
   exceptionOf,
@@ -11,11 +14,15 @@ import {
   textOf,
 } from '../../compat/exceptions.ts'
 import { isClosedPipe, isFinal, ToolError } from '../../compat/tool-error.ts'
+import { formatCommand } from '../../inspect/connect-options.ts'
 import { describeError } from '../../protocol/describe-error.ts'
+import { KafkaError } from '../../protocol/errors.ts'
+import { readTargetOptions } from '../connect/target.ts'
 import { adminEvent } from '../output/log.ts'
 import { type Call, failureCode } from '../run/invocation.ts'
 import type { Machine } from '../run/machine.ts'
 import { withHelp } from '../run/reports.ts'
+import type { Run } from './requests.ts'
 
 type Kind = 'consumer' | 'share' | 'streams'
 
@@ -55,19 +62,52 @@ function logged(kind: Kind, error: unknown, { clock }: Machine): string {
   return adminEvent(clock, text, { of })
 }
 
-/** Throws the error with the name of a similar group, if the one that is named does not exist. */
+/** Why a group or its offsets weren't deleted, and what to do about it. */
+export async function explainRefusal(
+  group: string,
+  error: unknown,
+  run: Run,
+): Promise<[sentence: string, ...hints: string[]]> {
+  const kind = exceptionOf(error).split('.').at(-1)
+  if (kind === 'GroupIdNotFoundException')
+    return [describeMissingName('group', group, await listGroupNames(run.admin.cluster))]
+  if (kind !== 'GroupNotEmptyException') return [`${group} wasn't changed: ${describeError(error)}`]
+  const command = formatCommand(['lag', group, '--members'], readTargetOptions(run.options))
+  return [`${group} still has members`, `To see them, run "${command}".`]
+}
+
+/** Throws the error. If a named group doesn't exist, its sentence then suggests a similar one. */
 export async function suggestGroup(
   error: unknown,
-  [named = '', ...others]: readonly string[],
+  named: readonly string[],
   cluster: Cluster,
   filter: GroupFilter = {},
+  { mayBeTopic = false } = {},
 ): Promise<never> {
-  const sentence = describeError(error)
-  if (others.length > 0 || sentence !== `Group ${named} not found.`) throw error
-  const { groups } = await listGroups(cluster, filter)
-  const meant = nearest(
-    named,
-    groups.map(({ groupId }) => groupId),
-  )
-  throw meant === null ? error : new ToolError(`${sentence} Did you mean ${terminalText(meant)}?`)
+  const name = named.find((group) => describeError(error) === `Group ${group} not found.`)
+  if (name === undefined) throw error
+  const groups = await listGroupNames(cluster, filter)
+  const isTopicMeant = mayBeTopic && nearest(name, groups) === null
+  const topics = isTopicMeant
+    ? (await listTopics(cluster).catch(() => [])).map((topic) => topic.name)
+    : []
+  const kind = nearest(name, topics) === null ? 'group' : 'group or topic'
+  const sentence = terminalText(describeMissingName(kind, name, [...groups, ...topics]))
+  if (!(error instanceof ToolError)) throw new ToolError(sentence, { cause: error })
+  // A pipe still gets the text of its exception.
+  error.message = sentence
+  throw error
+}
+
+/** For a suggestion, which isn't worth an error of its own. */
+export async function listGroupNames(
+  cluster: Cluster,
+  filter: GroupFilter = {},
+): Promise<string[]> {
+  try {
+    return (await listGroups(cluster, filter)).groups.map(({ groupId }) => groupId)
+  } catch (error) {
+    if (error instanceof KafkaError) return []
+    throw error
+  }
 }

@@ -1,6 +1,6 @@
 import { widestOf } from '../../base/widest.ts'
 import { left } from '../../compat/java/text.ts'
-import { chosenForm } from '../output/form.ts'
+import { chosenForm, isScreen } from '../output/form.ts'
 import { show } from '../output/show.ts'
 import { parseNames } from './list.ts'
 import { type Admin, type ListedGroup, listed, listInOrder, type Run } from './requests.ts'
@@ -23,6 +23,13 @@ export async function list(
   const wanted = text === undefined ? [] : parseNames(text, statesOf[type], fault)
   const hasStates = options.has('state')
   const groups = await listGroupsOf(admin, type, hasStates ? wanted : null)
+  const form = chosenForm(options, machine)
+  if (groups.length > 0 && isScreen(form, machine)) {
+    const { formatGroupList } = await import('./list-table.ts')
+    const how = { cluster: admin.cluster, isFolded: false }
+    machine.stdout.write(await formatGroupList(groups, how, machine))
+    return
+  }
   await show(
     {
       json: () => groups,
@@ -32,10 +39,10 @@ export async function list(
       table: () => ({
         head: ['GROUP', 'STATE'],
         rows: groups.map(({ group, state }) => [group, state]),
-        aligns: ['left', 'left'],
+        shapes: ['left', 'left'],
       }),
     },
-    { form: chosenForm(options, machine), machine },
+    { form, machine },
   )
 }
 

@@ -2,7 +2,7 @@ import { widestOf } from '../../base/widest.ts'
 import { illegalArgument } from '../../compat/exceptions.ts'
 import { javaSplit, left } from '../../compat/java/text.ts'
 import { isLeftoverGroup } from '../../inspect/tool-groups.ts'
-import { chosenForm } from '../output/form.ts'
+import { chosenForm, isScreen } from '../output/form.ts'
 import { jsonLine } from '../output/json.ts'
 import { type Shown, show } from '../output/show.ts'
 import { type ListedGroup, listConsumerGroups, type Run } from './requests.ts'
@@ -20,7 +20,11 @@ export async function list({ options, admin, machine }: Run): Promise<undefined>
   const columns = { type: options.has('type'), state: options.has('state') }
   if (form === 'json') machine.stdout.write(jsonLine(groups))
   else if (form === 'plain') machine.stdout.write(plainList(groups, columns))
-  else if (groups.length > 0 && !isFiltered) machine.stdout.write(foldedList(groups))
+  else if (groups.length > 0 && isScreen(form, machine)) {
+    const { formatGroupList } = await import('./list-table.ts')
+    const how = { cluster: admin.cluster, isFolded: !isFiltered, showsType: columns.type }
+    machine.stdout.write(await formatGroupList(groups, how, machine))
+  } else if (groups.length > 0 && !isFiltered) machine.stdout.write(foldedList(groups))
   else await show(shownList(groups, columns), { form, machine })
 }
 
@@ -95,7 +99,7 @@ export function shownList(groups: readonly ListedGroup[], { type, state }: ListC
         ...(type ? [each.type] : []),
         ...(state ? [each.state] : []),
       ]),
-      aligns: ['left', 'left', 'left'],
+      shapes: ['left', 'left', 'left'],
     }),
   }
 }

@@ -14,7 +14,7 @@ import type { Machine } from '../run/machine.ts'
 export async function readableLog(machine: Machine): Promise<Pick<Output, 'write'> | undefined> {
   if (!shows('layout', machine)) return undefined
   const { LogReader } = await import('./log-lines.ts')
-  const { colours } = await import('../output/table.ts')
+  const { colours } = await import('../output/colours.ts')
   const reader = new LogReader(colours(machine))
   return {
     write(text) {

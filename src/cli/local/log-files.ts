@@ -1,6 +1,6 @@
 /** Reads the brokers' log files as they grow and rotate. */
 import { logPath, olderLogPath } from '../../cluster/home.ts'
-import { colours } from '../output/table.ts'
+import { colours } from '../output/colours.ts'
 import type { Context } from '../run/context.ts'
 import { inOrder, type LogLine, LogReader } from './log-lines.ts'
 

@@ -6,7 +6,7 @@ import { confirm } from '../output/confirm.ts'
 import type { Context } from '../run/context.ts'
 import type { Machine } from '../run/machine.ts'
 import { applies } from '../run/terminal-rules.ts'
-import { introduction } from './introduction.ts'
+import { describeStart } from './introduction.ts'
 
 /** The size of a new cluster for the topics of `--apply`. Says so if it isn't the usual one. */
 export function sizeNewCluster({ stderr }: Machine, needed: number | undefined): number {
@@ -33,7 +33,7 @@ export async function offerMoreBrokers(context: Context, needed: number): Promis
   const { addBroker } = await import('../../operations/brokers.ts')
   for (let added = 0; added < missing; added++) {
     await addBroker(context, {
-      onStarted: (broker) => machine.stderr.write(`jackdaw: ${introduction(broker, false)}\n`),
+      onStarted: (broker) => machine.stderr.write(`${describeStart([broker], new Set())}\n`),
       onVotersChanged() {},
     })
   }

@@ -8,9 +8,10 @@ import { plannedRegistryUrl, runningRegistry } from '../../cluster/registry.ts'
 import { startBrokers } from '../../cluster/start.ts'
 import { readPlan } from '../../cluster/unfinished-home.ts'
 import { shows } from '../output/display.ts'
+import { announce } from '../output/messages.ts'
 import type { Context } from '../run/context.ts'
 import { brokersNamed } from './ids.ts'
-import { introduction } from './introduction.ts'
+import { describeStart, introduction } from './introduction.ts'
 import { offerMoreBrokers, sizeNewCluster } from './needed-brokers.ts'
 
 export interface StartOptions {
@@ -83,11 +84,13 @@ export async function start(
   const note = isNew && shows('remarks', machine) ? portNote(host, home) : null
   if (note !== null) warn(note)
   const schemas = runningRegistry(host, home)
-  for (const brokerProcess of brokerProcesses) {
-    const line = introduction(brokerProcess, before.has(brokerProcess.id))
-    const isHolder = brokerProcess.pid === schemas?.pid
-    machine.stdout.write(`${line}${isHolder ? `; schemas on ${schemas.url}` : ''}\n`)
-  }
+  const lines = brokerProcesses.map((broker) => {
+    const line = introduction(broker, before.has(broker.id))
+    return `${line}${broker.pid === schemas?.pid ? `; schemas on ${schemas.url}` : ''}\n`
+  })
+  announce(context, describeStart(brokerProcesses, before), lines.join(''))
+  if (brokerProcesses.some(({ pid }) => pid === schemas?.pid))
+    announce(context, `The schema registry is on ${schemas!.url}.`)
   if (before.size > 0) for (const advice of listRestartAdvice(host, home)) warn(advice)
   const planned = schemas === null ? plannedRegistryUrl(host, home) : null
   if (planned !== null) {
@@ -101,9 +104,11 @@ export async function start(
   }
   const secured = replacesListeners(override) ? [] : await loadSecuredAddresses({ host, home })
   if (secured.length > 0) {
-    machine.stdout.write(
-      `with TLS and SASL on ${secured.join(',')}; run "jackdaw user add NAME" to create a user\n`,
-    )
+    const [where, next] = [
+      `TLS and SASL on ${secured.join(',')}`,
+      '"jackdaw user add NAME" to create a user',
+    ]
+    announce(context, `Clients can use ${where}. Run ${next}.`, `with ${where}; run ${next}\n`)
   }
   if (topics !== null && brokers === undefined)
     await offerMoreBrokers(context, topics.brokersNeeded)

@@ -75,5 +75,9 @@ function unavailable(
   return javaError(
     'joptsimple.UnavailableOptionException',
     `Option(s) [${names}] are unavailable given other options on the command line`,
+    { sentence: describeUnavailable(refused[0]!), hint: tryHelp },
   )
 }
+
+const describeUnavailable = ({ name, availableIf = [] }: Declarations[number]): string =>
+  `--${name} requires ${availableIf.map((other) => `--${other}`).join(' or ')}`

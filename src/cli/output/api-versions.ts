@@ -90,7 +90,7 @@ export function formatApiVersions(brokers: readonly BrokerVersions[], gaps?: Gap
             ])
           : [[String(node.id), '', versions.error.message, '', '']],
       ),
-      aligns: ['right', 'right', 'left', 'left', 'right'],
+      shapes: ['right', 'right', 'left', 'left', 'right'],
     }),
   }
 }

@@ -18,7 +18,7 @@ export interface Character {
  * ms.
  */
 const narrow =
-  /^[\u0020-\u007e\u00a1-\u00ac\u00ae-\u02ff\u2010-\u2027\u2030-\u203a\u2190-\u2193\u2500-\u259f\u25b2\u25bc]*$/
+  /^[\u0020-\u007e\u00a1-\u00ac\u00ae-\u02ff\u2010-\u2027\u2030-\u203a\u2190-\u2193\u2212\u2264\u2500-\u259f\u25b2\u25bc]*$/
 let library: typeof StringWidth | null = null
 
 function stringWidth(text: string): number {

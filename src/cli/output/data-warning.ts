@@ -1,5 +1,6 @@
 import { terminalText } from '../../base/terminal-text.ts'
 import type { Machine } from '../run/machine.ts'
+import { printProblem } from './messages.ts'
 import { eraseLine } from './status-line.ts'
 
 /**
@@ -8,11 +9,11 @@ import { eraseLine } from './status-line.ts'
  * hint.
  */
 export function warnAboutData(
-  { stderr }: Pick<Machine, 'stderr'>,
+  machine: Pick<Machine, 'stderr'>,
   command: string,
-  ...lines: readonly [message: string, ...hints: string[]]
+  ...[message, ...hints]: readonly [message: string, ...hints: string[]]
 ): void {
   // On a terminal, the warning replaces the progress line, which would otherwise run into it.
-  const start = stderr.isTerminal ? eraseLine() : ''
-  stderr.write(`${start}${command}: ${lines.map(terminalText).join('\n')}\n`)
+  if (machine.stderr.isTerminal) machine.stderr.write(eraseLine())
+  printProblem(machine, command, terminalText(message), ...hints.map(terminalText))
 }

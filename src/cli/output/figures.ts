@@ -22,7 +22,7 @@ export function figuresShown(
     table: () => ({
       head: ['', ''],
       rows: figures.map(({ title, text }) => [title, text]),
-      aligns: ['left', 'right'],
+      shapes: ['left', 'right'],
     }),
   }
 }

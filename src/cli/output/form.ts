@@ -2,6 +2,7 @@ import { refused } from '../../compat/tool-error.ts'
 import type { Options } from '../options/options.ts'
 import type { Machine } from '../run/machine.ts'
 import { applies } from '../run/terminal-rules.ts'
+import { shows } from './display.ts'
 
 /**
  * The output format: the text of Kafka's tool for scripts, a table for people, or JSON for
@@ -23,3 +24,10 @@ export function chosenForm(options: Options, machine: Machine): Form {
   }
   return text as Form
 }
+
+/**
+ * Whether results are laid out for a person at a terminal. A table in a pipe keeps its rows,
+ * columns and words, because scripts may rely on them.
+ */
+export const isScreen = (form: Form, machine: Machine): boolean =>
+  form === 'table' && shows('layout', machine)

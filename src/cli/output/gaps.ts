@@ -70,7 +70,7 @@ export class Gaps {
   }
 }
 
-function findKafkaError(error: unknown): KafkaError | null {
+export function findKafkaError(error: unknown): KafkaError | null {
   if (error instanceof KafkaError) return error
   return error instanceof Error ? findKafkaError(error.cause) : null
 }

@@ -5,6 +5,7 @@ import { describeError } from '../../protocol/describe-error.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import { type Audience, isKafkaScript } from '../run/audience.ts'
 import { commandName, type Machine } from '../run/machine.ts'
+import { printProblem } from './messages.ts'
 
 /** A log event in the format of Kafka's tools, `[%d] %p %m (%c)%n`. */
 export function logEvent(
@@ -29,7 +30,7 @@ export function report(
   const { stderr, clock } = machine
   if (isKafkaScript(machine)) return stderr.write(logEvent(clock, level, message, about))
   const reason = about.error === undefined ? '' : `: ${describeError(about.error)}`
-  stderr.write(`${commandName('jackdaw', machine)}: ${message}${reason}\n`)
+  printProblem(machine, commandName('jackdaw', machine), message + reason)
 }
 
 const warnings = new WeakMap<object, Set<string>>()

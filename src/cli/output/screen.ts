@@ -1,4 +1,7 @@
 /** Redraws text in place on a terminal. */
+
+import { stripVTControlCharacters } from 'node:util'
+import { cutToWidth, widthOf } from './characters.ts'
 import { own } from './terminal-guard.ts'
 
 const home = '\u001b[H'
@@ -22,3 +25,22 @@ export function redrawn(): Drawn {
     return `${own(before)}${text.replaceAll('\n', own(`${clearLine}\n`))}${own(clearBelow)}`
   }
 }
+
+/** Cuts a line to the width, so that the terminal does not wrap it. */
+export function cutLine(line: string, width: number): string {
+  if (widthOf(stripVTControlCharacters(line)) <= width) return line
+  let left = width - 1
+  const pieces = line.split(ansi).map((piece, i) => {
+    // Every other piece is a colour code, which has no width. All of them stay, so that each colour
+    // ends.
+    if (i % 2 === 1) return piece
+    const isCut = widthOf(piece) > left
+    const part = isCut ? cutToWidth(piece, left) : piece
+    const isEnd = isCut && left > 0
+    left = isCut ? 0 : left - widthOf(piece)
+    return isEnd ? `${part}…` : part
+  })
+  return pieces.join('')
+}
+
+const ansi = /(\u001b\[[0-9;]*m)/

@@ -1,7 +1,7 @@
 import type { Machine } from '../run/machine.ts'
 import type { Form } from './form.ts'
 import { jsonLine } from './json.ts'
-import type { Sheet } from './table.ts'
+import type { Sheet } from './sheet.ts'
 
 /** One result in all output formats. Only the chosen one is computed. */
 export type Shown = {
@@ -24,6 +24,6 @@ export async function show(
   const sheet = table()
   // A table without rows is replaced by a text.
   if (sheet.rows.length === 0) return stdout.write(none ?? plain())
-  const { sheetText } = await import('./table.ts')
-  stdout.write(sheetText(sheet, machine))
+  const { formatTable } = await import('./table.ts')
+  stdout.write(formatTable(sheet, machine))
 }

@@ -1,218 +1,174 @@
-import { stripVTControlCharacters } from 'node:util'
-import { Chalk, type ChalkInstance } from 'chalk'
+/** Draws every table for people. Kafka's own layouts are in `kafka-tables.ts`. */
+import type { ChalkInstance } from 'chalk'
 import Table from 'cli-table3'
+import { groupDigits } from '../../base/format.ts'
+import { terminalText } from '../../base/terminal-text.ts'
+import type { Tone } from '../../inspect/watch/columns.ts'
 import type { Machine } from '../run/machine.ts'
-import { cutToWidth, widthOf, wrapText } from './characters.ts'
-import { measureColumns } from './columns.ts'
-import { escapeForeign, own } from './terminal-guard.ts'
+import { cutEnd, cutMiddle, widthOf } from './characters.ts'
+import { colours, paint } from './colours.ts'
+import { getWidth, wrapProse } from './prose.ts'
+import { type Cell, cellText, type Shape, type Sheet } from './sheet.ts'
+import { fitColumns, gap, type MeasuredColumn } from './table-layout.ts'
 
-/**
- * The colours of the terminal. There are none if NO_COLOR is set (no-color.org) or if the output is
- * not a terminal.
- */
-export function colours({ env, stdout }: Machine): ChalkInstance {
-  const isWanted = (env.NO_COLOR ?? '') === '' && env.TERM !== 'dumb'
-  const isForced = env.FORCE_COLOR !== undefined && env.FORCE_COLOR !== '0'
-  const chalk = new Chalk({ level: isForced || (isWanted && stdout.isTerminal) ? 1 : 0 })
-  return stdout.isTerminal && chalk.level > 0 ? withStamps(chalk) : chalk
+interface Column extends MeasuredColumn {
+  readonly texts: readonly string[]
+  readonly tones: readonly Tone[]
 }
 
-/** Marks the colours as our own, but not those that are already in the text. */
-function withStamps(style: ChalkInstance): ChalkInstance {
-  const [open = '', close = ''] = own(style(' ')).split(' ')
-  const paint = (text: unknown) =>
-    String(text).replace(/[^\n]+/g, (line) => open + line.replaceAll(close, close + open) + close)
-  return new Proxy(paint as ChalkInstance, {
-    get(_, name) {
-      const value = Reflect.get(style, name)
-      return typeof value === 'function' ? withStamps(value) : value
-    },
-  })
+/** The cells of one line of the grid, or a line of its own. */
+type Line = readonly string[] | string
+
+interface Style {
+  readonly colour: ChalkInstance
+  /** Infinite in a pipe, where every column and cell stays as it is. */
+  readonly width: number
+  /** Whether each row must be one line. Only then are names shortened. */
+  readonly isRedrawn: boolean
 }
 
-/** The width of the terminal. Unlimited if the output is not a terminal. */
-export function tableWidth({ stdout }: Machine): number {
-  return stdout.isTerminal ? stdout.columns() : Number.POSITIVE_INFINITY
+const indent = '  '
+
+export function formatTable(sheet: Sheet, machine: Machine, { isRedrawn = false } = {}): string {
+  const { title, preface = [], notes = [], verdict } = sheet
+  const style = { colour: colours(machine), width: getWidth(machine.stdout), isRedrawn }
+  const ending = verdict !== undefined && machine.stdout.isTerminal ? [verdict] : []
+  const lines = [
+    ...(title === undefined ? [] : formatTitle(title, style)),
+    ...preface.flatMap((line) => formatNote(line, style)),
+    ...(sheet.rows.length === 0 ? [] : formatRows(sheet, style)),
+    ...[...notes, ...ending].flatMap((line) => formatNote(line, style)),
+  ]
+  return lines.map((line) => `${line}\n`).join('')
 }
 
-export type Align = 'left' | 'right'
+/** Lines of prose in the style of a table's notes. */
+export const formatNotes = (notes: readonly Cell[], machine: Machine): string =>
+  formatTable({ head: [], rows: [], shapes: [], notes }, machine)
 
-export type TableOptions = {
-  aligns: readonly Align[]
-  colour: ChalkInstance
-  width: number
-  /**
-   * The caller relies on one line for each row. Cells are only stacked if not even the titles fit.
-   */
-  isCounted?: boolean
+const makeSafe = (text: string, { width }: Style): string =>
+  Number.isFinite(width) ? terminalText(text) : text
+
+const getTone = (cell: Cell): Tone => (typeof cell === 'string' ? 'plain' : cell.tone)
+
+function formatTitle({ name, details }: NonNullable<Sheet['title']>, style: Style): string[] {
+  const safeName = makeSafe(name, style)
+  const bold = style.colour.bold(safeName)
+  if (details === undefined) return [bold]
+  const text = makeSafe(details, style)
+  const fits = style.isRedrawn || widthOf(safeName) + gap + widthOf(text) <= style.width
+  return fits ? [`${bold}  ${text}`] : [bold, ...wrapProse(indent + text, style.width)]
 }
 
-export type Sheet = {
-  readonly head: readonly string[]
-  readonly rows: readonly (readonly string[])[]
-  readonly aligns: readonly Align[]
+function formatNote(note: Cell, style: Style): string[] {
+  const text = makeSafe(cellText(note), style)
+  const lines = style.isRedrawn ? [text] : wrapProse(text, style.width)
+  return lines.map((line) => paint(line, getTone(note), style.colour))
 }
 
-/**
- * A table with the colours and the width of the terminal. A narrow terminal does not show all of
- * the `expendable` columns. The first one is dropped first.
- */
-export function sheetText(
-  sheet: Sheet,
-  machine: Machine,
-  { isCounted = false, expendable = [] as readonly string[] } = {},
-): string {
-  const [colour, width] = [colours(machine), tableWidth(machine)]
-  let kept = sheet
-  for (const title of expendable) {
-    if (fits(kept, width)) break
-    kept = withoutColumn(kept, title)
-  }
-  const { head, rows, aligns } = kept
-  return tableText(head, rows, { aligns, colour, width, isCounted })
-}
-
-/** Whether no cell has to continue on the next line. */
-export const fits = ({ head, rows }: Sheet, width: number): boolean =>
-  fittingWidths(head, rows, width) === null
-
-function withoutColumn({ head, rows, aligns }: Sheet, title: string): Sheet {
-  const index = head.indexOf(title)
-  const others = <T>(cells: readonly T[]) => cells.filter((_, i) => i !== index)
-  return { head: others(head), rows: rows.map(others), aligns: others(aligns) }
-}
-
-/** A table for people, without a frame. Cells that do not fit continue on the next line. */
-export function tableText(
-  head: readonly string[],
-  given: readonly (readonly string[])[],
-  { aligns, colour, width, isCounted = false }: TableOptions,
-): string {
-  // Escaping changes a cell's width.
-  const rows = Number.isFinite(width) ? given.map((row) => row.map(escapeForeign)) : given
-  const isHeadless = head.every((title) => title === '')
-  const least = leastWidth(head, isCounted ? [] : rows)
-  if (!isHeadless && least > width && head.length > 2) {
-    return oneBelowTheOther(head, rows, colour)
-  }
-  const widths = fittingWidths(head, rows, width)
-  const titles = head.map((title) => colour.bold(title))
-  const cells = rows.map((row) =>
-    row.map((cell, i) => (widths === null ? cell : wrapCell(cell, widths[i]!))),
+function formatRows(sheet: Sheet, style: Style): string[] {
+  const { colour, width, isRedrawn } = style
+  const all = sheet.head.map((_, index) => readColumn(sheet, index, style))
+  const heading = Number.isFinite(width) && !isRedrawn ? all.find(isHeading) : undefined
+  const { widths, spilled } = fitColumns(
+    all.filter((column) => column !== heading),
+    { width, expendable: sheet.expendable ?? [] },
   )
-  const draw = (part: readonly (readonly string[])[]): string[] => {
-    const table = new Table({
-      colAligns: [...aligns],
-      style: { head: [], border: [], 'padding-left': 0, 'padding-right': gap },
-      chars: frameless,
-    })
-    for (const row of part) table.push([...row])
-    return table.toString().split('\n')
+  const hasTitles = sheet.head.some((title) => title !== '')
+  const lines: Line[] = []
+  for (const row of sheet.rows.keys()) {
+    const name = heading?.texts[row]
+    if (name !== undefined && name !== heading!.texts[row - 1]) lines.push(colour.bold(name))
+    if (row === 0 && hasTitles)
+      lines.push([...widths.keys()].map(({ title }) => colour.bold(title)))
+    lines.push(...layOutRow(row, widths, style))
+    for (const column of isRedrawn ? [] : spilled) lines.push(...spillCell(column, row, style))
   }
-  const lines = drawInParts([titles, ...cells], draw).slice(isHeadless ? 1 : 0)
-  return lines.map((line) => `${line.trimEnd()}\n`).join('')
+  return drawGrid(lines, widths)
+}
+
+function readColumn({ head, rows, shapes }: Sheet, index: number, style: Style): Column {
+  const declared = shapes[index] ?? 'left'
+  const groupsDigits = declared === 'count' && Number.isFinite(style.width)
+  const cells = rows.map((row) => row[index] ?? '')
+  const texts = cells.map((cell) => {
+    const text = makeSafe(cellText(cell), style)
+    return groupsDigits ? groupDigits(text) : text
+  })
+  return {
+    title: head[index]!,
+    shape: style.isRedrawn && !isNumber(declared) ? 'prose' : declared,
+    texts,
+    tones: cells.map(getTone),
+    widths: texts.map(widthOf),
+  }
+}
+
+const isNumber = (shape: Shape): boolean => shape === 'right' || shape === 'count'
+
+/** With fewer than two rows for each name, headings would only make the table longer. */
+function isHeading({ shape, texts }: Column): boolean {
+  if (shape !== 'heading') return false
+  const count = texts.filter((text, row) => text !== texts[row - 1]).length
+  return count === 1 || texts.length >= 2 * count
+}
+
+/** A first name that is too long precedes its row. Other names follow it, with their title. */
+function layOutRow(row: number, widths: ReadonlyMap<Column, number>, style: Style): Line[] {
+  const [before, after]: [string[], string[]] = [[], []]
+  const cells = [...widths].map(([column, width], index) => {
+    const text = column.texts[row]!
+    const tint = (part: string) => paint(part, column.tones[row]!, style.colour)
+    if (column.widths[row]! <= width) return [tint(text)]
+    // Names often differ only at their ends, and a list reads best from its start.
+    if (column.shape === 'aside' || style.isRedrawn)
+      return [tint((text.includes(' ') ? cutEnd : cutMiddle)(text, width))]
+    const wrapped = column.shape === 'prose' ? wrapProse(text, width) : [text]
+    if (wrapped.every((line) => widthOf(line) <= width)) return wrapped.map(tint)
+    if (index === 0) before.push(...wrapped.map(tint))
+    else after.push(...spillCell(column, row, style))
+    return []
+  })
+  const height = Math.max(...cells.map(({ length }) => length))
+  const grid = Array.from({ length: height }, (_, line) => cells.map((cell) => cell[line] ?? ''))
+  return [...before, ...grid, ...after]
+}
+
+function spillCell({ title, shape, texts, tones }: Column, row: number, style: Style): string[] {
+  const { colour, width } = style
+  const text = texts[row]!
+  if (text === '') return []
+  const tint = (part: string) => paint(part, tones[row]!, colour)
+  const label = title === '' ? indent : `${indent}${colour.dim(title)}  `
+  const labelWidth = indent.length + (title === '' ? 0 : title.length + gap)
+  if (labelWidth + widthOf(text) <= width) return [label + tint(text)]
+  const isWords = shape === 'prose' || shape === 'aside'
+  const lines = isWords ? wrapProse(indent + text, width) : [indent + text]
+  return [...(title === '' ? [] : [label.trimEnd()]), ...lines.map(tint)]
 }
 
 /** cli-table3 takes quadratic time, and overflows the stack at about 100,000 rows. */
 const partRowsMax = 200
 
-/** Each part gets an extra row as wide as the whole table, so that their columns line up. */
-function drawInParts(
-  rows: readonly (readonly string[])[],
-  draw: (part: readonly (readonly string[])[]) => string[],
-): string[] {
-  if (rows.length <= partRowsMax) return draw(rows)
-  const ruler = rows[0]!.map((_, i) => {
-    const lines = rows.flatMap((row) => (row[i] ?? '').split('\n'))
-    return '-'.repeat(
-      lines.reduce((widest, line) => Math.max(widest, widthOf(stripVTControlCharacters(line))), 0),
-    )
-  })
-  const lines: string[] = []
+function drawGrid(lines: readonly Line[], widths: ReadonlyMap<Column, number>): string[] {
+  const colAligns = [...widths.keys()].map(({ shape }) => (isNumber(shape) ? 'right' : 'left'))
+  // Each part gets an extra row as wide as the whole table, so that their columns line up.
+  const ruler = [...widths.values()].map((width) => '-'.repeat(width))
+  const rows = lines.filter((line) => typeof line !== 'string')
+  const drawn: string[] = []
   for (let start = 0; start < rows.length; start += partRowsMax) {
-    lines.push(...draw([...rows.slice(start, start + partRowsMax), ruler]).slice(0, -1))
+    const table = new Table({
+      colAligns,
+      style: { head: [], border: [], 'padding-left': 0, 'padding-right': gap },
+      chars: frameless,
+    })
+    for (const row of [...rows.slice(start, start + partRowsMax), ruler]) table.push([...row])
+    drawn.push(...table.toString().split('\n').slice(0, -1))
   }
-  return lines
-}
-
-/** Cuts a line to the width, so that the terminal does not wrap it. */
-export function cutLine(line: string, width: number): string {
-  if (widthOf(stripVTControlCharacters(line)) <= width) return line
-  let left = width - 1
-  const pieces = line.split(ansi).map((piece, i) => {
-    // Every other piece is a colour code, which has no width. All of them stay, so that each colour
-    // ends.
-    if (i % 2 === 1) return piece
-    const isCut = widthOf(piece) > left
-    const part = isCut ? cutToWidth(piece, left) : piece
-    const isEnd = isCut && left > 0
-    left = isCut ? 0 : left - widthOf(piece)
-    return isEnd ? `${part}…` : part
-  })
-  return pieces.join('')
-}
-
-const ansi = /(\u001b\[[0-9;]*m)/
-
-const gap = 2
-const columnMin = 8
-
-/** The smallest usable width: each column has room for its title and for readable text. */
-function leastWidth(head: readonly string[], rows: readonly (readonly string[])[]): number {
-  const own = naturalWidths(head, rows)
-  const least = head.map((title, i) => Math.min(own[i]!, Math.max(title.length, columnMin)))
-  return least.reduce((sum, each) => sum + each, 0) + gap * (head.length - 1)
-}
-
-function naturalWidths(head: readonly string[], rows: readonly (readonly string[])[]): number[] {
-  const cells = rows.map((row) => head.map((_, i) => stripVTControlCharacters(row[i] ?? '')))
-  return measureColumns([head, ...cells])
-}
-
-/** For very narrow terminals: one line for each cell that is not empty. */
-function oneBelowTheOther(
-  head: readonly string[],
-  rows: readonly (readonly string[])[],
-  colour: ChalkInstance,
-): string {
-  const widest = Math.max(...head.map((title) => title.length))
-  const blocks = rows.map((row) =>
-    head
-      .flatMap((title, i) => (row[i] ? [`${colour.bold(title.padEnd(widest))}  ${row[i]}\n`] : []))
-      .join(''),
-  )
-  return blocks.join('\n')
-}
-
-/**
- * The width of each column. Null if the table fits. The widest columns shrink first, but never
- * below their titles.
- */
-function fittingWidths(
-  head: readonly string[],
-  rows: readonly (readonly string[])[],
-  width: number,
-): number[] | null {
-  const least = head.map((title) => Math.max(title.length, columnMin))
-  const widths = naturalWidths(head, rows)
-  const taken = widths.reduce((sum, each) => sum + each, 0) + gap * (widths.length - 1)
-  if (taken <= width) return null
-  for (let excess = taken - width; excess > 0; excess--) {
-    const spare = widths.map((each, i) => each - least[i]!)
-    const widest = widths.indexOf(Math.max(...widths.filter((_, i) => spare[i]! > 0)))
-    if (widest < 0) break
-    widths[widest]!--
-  }
-  return widths
-}
-
-/** Coloured cells are short, and stay whole. */
-function wrapCell(cell: string, width: number): string {
-  if (cell !== stripVTControlCharacters(cell)) return cell
-  return cell
-    .split('\n')
-    .flatMap((line) => wrapText(line, width))
-    .join('\n')
+  let next = 0
+  const all = lines.map((line) => (typeof line === 'string' ? line : drawn[next++]!))
+  // In a pipe, a cell may have line breaks, which add lines to the grid.
+  return [...all, ...drawn.slice(next)].map((line) => line.trimEnd())
 }
 
 const frameless = {

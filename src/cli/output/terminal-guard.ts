@@ -6,6 +6,7 @@
 import { terminalText } from '../../base/terminal-text.ts'
 import { systemRandom } from '../../host/random.ts'
 import type { Output } from '../../host/stdio.ts'
+import { wrapLines } from './prose.ts'
 
 /** Extra parameters, in the form that the libraries which measure text skip. Empty if unguarded. */
 let stamp = ''
@@ -14,7 +15,7 @@ let stamp = ''
 export const own = (sequences: string): string => sequences.replaceAll('\x1b[', `\x1b[${stamp}`)
 
 /** Escapes all controls but line breaks, tabs and our own sequences, which keep their stamp. */
-export function escapeForeign(text: string): string {
+function escapeForeign(text: string): string {
   if (stamp === '') return text
   const kept = new RegExp(`(\\r?\\n|\\t|\\r?\\x1b\\[${stamp})`)
   return text
@@ -30,9 +31,11 @@ function unstamp(bytes: Uint8Array): Uint8Array {
   return Buffer.from(buffer.toString('latin1').replaceAll(stamp, ''), 'latin1')
 }
 
-function guard(output: Output): Output {
+function guard(output: Output, layOut = (text: string) => text): Output {
   const clean = (text: string) =>
-    (output.isTerminal ? escapeForeign(text) : text).replaceAll(stamp, '')
+    output.isTerminal
+      ? layOut(escapeForeign(text).replaceAll(stamp, ''))
+      : text.replaceAll(stamp, '')
   return {
     ...output,
     write: (text) => output.write(typeof text === 'string' ? clean(text) : unstamp(text)),
@@ -40,9 +43,12 @@ function guard(output: Output): Output {
   }
 }
 
-/** Without a terminal, the outputs stay as they are. */
+/** Standard error only carries prose, so it's wrapped here too. Pipes stay as they are. */
 export function guardTerminal(stdout: Output, stderr: Output): { stdout: Output; stderr: Output } {
   if (!stdout.isTerminal && !stderr.isTerminal) return { stdout, stderr }
   stamp ||= [0, 1, 2].map(() => `${1000 + Math.floor(9000 * systemRandom.number())};`).join('')
-  return { stdout: stdout.isTerminal ? guard(stdout) : stdout, stderr: guard(stderr) }
+  return {
+    stdout: stdout.isTerminal ? guard(stdout) : stdout,
+    stderr: guard(stderr, (text) => wrapLines(text, stderr.columns())),
+  }
 }

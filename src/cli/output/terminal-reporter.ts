@@ -3,6 +3,8 @@ import type { Reporter } from '../../operations/reporter.ts'
 import type { Machine } from '../run/machine.ts'
 import { applies } from '../run/terminal-rules.ts'
 import { confirm } from './confirm.ts'
+import { warnAboutData } from './data-warning.ts'
+import { getWidth, wrapLines } from './prose.ts'
 import { StatusLine } from './status-line.ts'
 
 /** Prints results to stdout, and warnings and progress to stderr. */
@@ -20,12 +22,12 @@ export class TerminalReporter implements Reporter {
 
   info(...lines: string[]): void {
     this.progress(null)
-    this.machine.stdout.write(formatLines(lines))
+    this.machine.stdout.write(wrapLines(formatLines(lines), getWidth(this.machine.stdout)))
   }
 
-  warn(...lines: string[]): void {
+  warn(message = '', ...hints: string[]): void {
     this.progress(null)
-    this.machine.stderr.write(`${this.#command}: ${formatLines(lines)}`)
+    warnAboutData(this.machine, this.#command, message, ...hints)
   }
 
   progress(line: string | null): void {

@@ -74,7 +74,7 @@ async function runCommand(
     await printHelp(command, title, machine.stderr)
     return 1
   }
-  const at = context(machine, values)
+  const at = context({ ...machine, command: declared.name }, values)
   // A command that needs the cluster directory reports it if it's unreadable.
   await probeBrokers(at.host, at.home).catch(() => {})
   try {

@@ -3,6 +3,8 @@ import { ClusterError } from '../../cluster/brokers.ts'
 import { isClosedPipe } from '../../compat/tool-error.ts'
 import { describeError } from '../../protocol/describe-error.ts'
 import { KafkaError } from '../../protocol/errors.ts'
+import { rewordKafkaText } from '../output/kafka-wording.ts'
+import { printProblem } from '../output/messages.ts'
 import type { Machine } from '../run/machine.ts'
 
 /**
@@ -19,9 +21,14 @@ export function reportError(
     stderr.write(`${error.stack}\n`)
     return 1
   }
-  stderr.write(`jackdaw${command === undefined ? '' : ` ${command}`}: ${describeError(error)}\n`)
   const hint = findHint(error)
-  if (hint !== null) stderr.write(`${hint}\n`)
+  const name = command === undefined ? 'jackdaw' : `jackdaw ${command}`
+  printProblem(
+    { stderr },
+    name,
+    rewordKafkaText(describeError(error)),
+    ...(hint === null ? [] : [hint]),
+  )
   return 1
 }
 

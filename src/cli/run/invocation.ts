@@ -5,6 +5,7 @@ import { findTarget, readTargetOptions, type Target } from '../connect/target.ts
 import type { ToolOption } from '../option-names.ts'
 import type { Options } from '../options/options.ts'
 import { warnAboutData } from '../output/data-warning.ts'
+import { shows } from '../output/display.ts'
 import { isKafkaScript, isOwnCommand, withSyntax } from './audience.ts'
 import { commandName, type Machine } from './machine.ts'
 
@@ -49,7 +50,7 @@ export function createInvocation<Name extends ToolOption>(
   knownTarget?: Target,
 ): LazyInvocation<Name> {
   const { options } = call
-  const machine = withSyntax(call.machine, options)
+  const machine = withSyntax({ ...call.machine, command: tool }, options)
   const parts = { tool, options, machine, presentation: resolvePresentation(tool, machine) }
   const resolve = async () => ({
     ...parts,
@@ -67,9 +68,15 @@ export function resolvePresentation(tool: string, machine: Machine): Presentatio
   }
 }
 
-export function notify(machine: Machine, text: string): void {
-  const output = isOwnCommand(machine) ? machine.stderr : machine.stdout
-  output.write(text)
+/**
+ * Prints a notice that Kafka's tool writes to stdout. Own commands keep stdout for data, and they
+ * and terminals get `sentence` instead, if there is one.
+ */
+export function notify(machine: Machine, text: string, sentence?: string): void {
+  const isOwn = isOwnCommand(machine)
+  if (sentence !== undefined && (isOwn || shows('layout', machine)))
+    warnAboutData(machine, commandName('jackdaw', machine), sentence)
+  else machine[isOwn ? 'stderr' : 'stdout'].write(text)
 }
 
 /** The exit code for a failure after which Kafka's tool exits with 0. */

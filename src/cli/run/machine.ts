@@ -15,6 +15,8 @@ export interface Machine {
   readonly readAnswer?: () => Promise<string>
   /** The verb of `jackdaw` that runs the tool, such as `produce`. */
   readonly verb?: string
+  /** The tool or command that is running, for the messages of code that several of them share. */
+  readonly command?: string
   /** Whether Kafka's tool would accept the parsed command line. Only `audience.ts` reads it. */
   readonly hasKafkaSyntax?: boolean
   readonly commands: CommandNames
@@ -27,9 +29,17 @@ export interface Machine {
   onSignal(take: (signal: Signal) => void, beforeExit?: () => void): void
 }
 
-/** The name of a tool in its messages. */
-export function commandName(tool: string, { verb }: Pick<Machine, 'verb'>): string {
-  return verb === undefined ? tool : `jackdaw ${verb}`
+/**
+ * The name that precedes a message. Shared code passes `jackdaw` as the tool. A terminal always
+ * gets `jackdaw COMMAND`, however the command was started.
+ */
+export function commandName(
+  tool: string,
+  { verb, command, stderr }: Pick<Machine, 'verb' | 'command' | 'stderr'>,
+): string {
+  const name = tool === 'jackdaw' ? command : tool
+  const shown = verb ?? (stderr.isTerminal ? name : undefined)
+  return shown === undefined ? tool : `jackdaw ${shown}`
 }
 
 /** The same machine, but without output to stderr. */

@@ -4,6 +4,8 @@ import { describeError } from '../../protocol/describe-error.ts'
 import type { ToolDeclaration } from '../options/declare.ts'
 import { askedHelp, helpText } from '../options/help.ts'
 import { respell } from '../options/words.ts'
+import { rewordKafkaText } from '../output/kafka-wording.ts'
+import { printProblem } from '../output/messages.ts'
 import { isForPerson, isOwnCommand } from './audience.ts'
 import { commandName, type Machine } from './machine.ts'
 import type { Tool } from './tool.ts'
@@ -67,13 +69,13 @@ function printForPerson(error: unknown, { declaration }: Tool, machine: Machine)
     output.write(askedHelp(declaration, machine, sentence))
     return wasAsked ? 0 : 1
   }
-  if (sentence !== '')
-    stderr.write(
-      `${commandName(declaration.name, machine)}: ${respell(sentence, machine.spellings)}\n`,
-    )
-  if (!(error instanceof ToolError)) return 1
-  const { hint, output, code } = error
-  if (hint !== null) stderr.write(`${typeof hint === 'string' ? hint : hint(commands)}\n`)
+  const { hint = null, output = null, code = 1 } = error instanceof ToolError ? error : {}
+  const hints = hint === null ? [] : [typeof hint === 'string' ? hint : hint(commands)]
+  if (sentence === '') stderr.write(hints.map((line) => `${line}\n`).join(''))
+  else {
+    const reworded = respell(rewordKafkaText(sentence), machine.spellings)
+    printProblem(machine, commandName(declaration.name, machine), reworded, ...hints)
+  }
   // A script that runs Kafka's tool may parse this, even while stderr is a terminal.
   if (!stdout.isTerminal && !isOwnCommand(machine)) stdout.write(output?.stdout ?? '')
   return code

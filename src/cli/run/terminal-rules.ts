@@ -44,7 +44,7 @@ export const terminalRules = {
   ],
   alterMore: [
     'person',
-    '`topics --alter` accepts `--replication-factor`, `--config` and `--delete-config`',
+    '`topics --alter` accepts `--replication-factor`, `--config` and `--delete-config`, and `--config` takes several pairs',
   ],
   refuseStrays: ['person', 'Refuses arguments that belong to no option'],
   refuseEarly: [

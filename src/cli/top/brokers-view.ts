@@ -1,6 +1,6 @@
+import { clockTime } from '../../base/clock-time.ts'
 import type { BrokerView } from '../../inspect/types.ts'
 import { brokerColumns } from '../../inspect/watch/columns.ts'
-import { clockTime } from './clock-time.ts'
 import type { Area, Grid } from './grid.ts'
 import { ListView } from './list-view.ts'
 import type { Console, KeyHelp } from './view.ts'

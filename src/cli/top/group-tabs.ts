@@ -1,5 +1,6 @@
 /** The views of one group: its partitions, its members and its history. */
 
+import { dayTime } from '../../base/clock-time.ts'
 import { readTimeline, type Timeline } from '../../inspect/groups/timeline.ts'
 import type { GroupPartitionView, MemberView } from '../../inspect/types.ts'
 import {
@@ -10,7 +11,6 @@ import {
 import { listNotesOfGroup, oldGroup } from '../../inspect/watch/problems.ts'
 import { whyLag } from '../../inspect/why/why-lag.ts'
 import { folded } from '../output/characters.ts'
-import { dayTime } from './clock-time.ts'
 import { GivenUpView, InWorkView } from './delivery-views.ts'
 import { errorText } from './form.ts'
 import type { Area, Grid } from './grid.ts'

@@ -10,14 +10,19 @@ import {
   topicColumns,
 } from '../../inspect/watch/columns.ts'
 import { listGroupNotes } from '../../inspect/watch/problems.ts'
-import { columns } from '../output/columns.ts'
+import { shareColumn, sheetOf } from '../output/sheet.ts'
+import { formatTable } from '../output/table.ts'
+import type { Machine } from '../run/machine.ts'
 
-export function plainTables({ brokers, topics, groups, problems }: ClusterView): string {
+export function plainTables(
+  { brokers, topics, groups, problems }: ClusterView,
+  machine: Machine,
+): string {
   const own = topics.filter(({ isInternal }) => !isInternal)
   const tables = [
-    table(brokerColumns, brokers),
-    table(topicColumns, own),
-    table(groupColumns, sorted(groups, { column: groupColumns[1]!, isReversed: false })),
+    table(brokerColumns, brokers, machine),
+    table(topicColumns, own, machine),
+    table(groupColumns, sorted(groups, { column: groupColumns[1]!, isReversed: false }), machine),
   ]
   const notes = listGroupNotes(groups).map((note) => `${terminalText(note)}\n`)
   const health = problems.length === 0 ? 'healthy\n' : problems.map((each) => `${each}\n`).join('')
@@ -25,9 +30,10 @@ export function plainTables({ brokers, topics, groups, problems }: ClusterView):
 }
 
 /** Leaves out the columns with bars and lines. */
-function table<Row>(all: readonly Column<Row>[], rows: readonly Row[]): string {
-  if (rows.length === 0) return ''
+function table<Row>(all: readonly Column<Row>[], rows: readonly Row[], machine: Machine): string {
   const shown = all.filter(({ line, share }) => line === undefined && share === undefined)
-  const cells = rows.map((row) => shown.map(({ text }) => terminalText(text(row))))
-  return columns([shown.map(({ title }) => title), ...cells], (i) => shown[i]!.isNumber === true)
+  const columns = shown.map((column) =>
+    shareColumn({ ...column, text: column.piped ?? column.text }),
+  )
+  return formatTable(sheetOf(rows, columns), machine)
 }

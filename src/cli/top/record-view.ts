@@ -1,11 +1,12 @@
 /** One record with its headers. */
 
-import { bytesText } from '../../base/format.ts'
+import { dayTime } from '../../base/clock-time.ts'
+import { bytesText, logTime } from '../../base/format.ts'
 import { isDate } from '../../base/is-date.ts'
 import { decodedView } from '../../inspect/messages/message-view.ts'
 import { readDecoded } from '../../inspect/messages/records-at.ts'
 import type { MessageView, PartView } from '../../inspect/messages/types.ts'
-import { passageLines } from '../../inspect/why/passage-text.ts'
+import { passageLines, passageText } from '../../inspect/why/passage-text.ts'
 import { passagesOf } from '../../inspect/why/passages.ts'
 import type { RecordDecoder } from '../../record-json/record-view.ts'
 import { folded } from '../output/characters.ts'
@@ -89,7 +90,10 @@ export class RecordView implements View {
   async #showPassages(): Promise<void> {
     const { topic, partition, offset } = this.#message
     const lines = await passagesOf(this.#console.cluster, { topic, partition, offset }).then(
-      (passages) => passageLines(passages, offset),
+      (passages) =>
+        passageLines(passages, (passage) =>
+          passageText(passage, offset, (at) => dayTime(at, this.#console.clock.now())),
+        ),
       (error) => [errorText(error)],
     )
     if (this.#message.offset !== offset || this.#message.partition !== partition) return
@@ -174,8 +178,8 @@ function linesOf(
     shown === null || shown.kind === 'binary' || shown.text === ''
       ? [partLine(shown)]
       : partLines(shown, width - nameWidth)
-  const date = timestamp >= 0n && isDate(timestamp) ? new Date(Number(timestamp)) : null
-  const time = timestamp < 0n ? 'none' : (date?.toISOString() ?? String(timestamp))
+  const date = isDate(timestamp) ? logTime(Number(timestamp)).replace(',', '.') : String(timestamp)
+  const time = timestamp < 0n ? 'none' : date
   return [
     ...fact('Topic', [`${topic}, partition ${partition}, offset ${offset}`]),
     ...fact('Time', [`${time}${isAppendTime ? ' (set by the broker)' : ''}`]),

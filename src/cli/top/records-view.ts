@@ -3,6 +3,7 @@
  * appear. Scrolling beyond the first record reads older ones.
  */
 
+import { dayTime, recordTime } from '../../base/clock-time.ts'
 import { exactText } from '../../base/format.ts'
 import { terminalText } from '../../base/terminal-text.ts'
 import type { Cluster } from '../../client/cluster.ts'
@@ -22,7 +23,6 @@ import { withFormats } from '../../record-json/format-decoder.ts'
 import type { RecordDecoder } from '../../record-json/record-view.ts'
 import { cutEnd, widthOf } from '../output/characters.ts'
 import { goToForm, produceForm } from './actions.ts'
-import { dayTime, recordTime } from './clock-time.ts'
 import { errorText } from './form.ts'
 import { createFormatForm } from './format-form.ts'
 import type { Area, Grid } from './grid.ts'

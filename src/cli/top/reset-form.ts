@@ -1,4 +1,5 @@
 import { momentForms, parseMoment } from '../../base/moment.ts'
+import { keyOf } from '../../client/topic-partition.ts'
 import { refused } from '../../compat/tool-error.ts'
 import {
   previewReset,
@@ -31,11 +32,12 @@ export function resetForm({ cluster, clock }: Console, group: string): FormOptio
       // Ignore the response if a later request has been sent.
       if (number === previews) seen = { asked: JSON.stringify(texts), preview }
       const rows = preview.rows.map(
-        (row) =>
-          `${row.topic} ${row.partition}: ${row.committed ?? '-'} to ${row.offset}, ${row.text}`,
+        (row) => `${keyOf(row)}: ${row.committed ?? '-'} to ${row.offset}, ${row.text}`,
       )
       const refusal = preview.refusal === null ? [] : [preview.refusal]
-      const all = [...refusal, ...preview.problems, ...rows]
+      const total = rows.length === 0 ? [] : [`${group} would ${preview.effect}.`]
+      // A small screen cuts the preview's end off.
+      const all = [...refusal, ...preview.problems, ...total, ...rows]
       return all.length === 0 ? ['The group has no committed offsets. Enter a topic.'] : all
     },
     async submit(texts) {
@@ -48,7 +50,7 @@ export function resetForm({ cluster, clock }: Console, group: string): FormOptio
         throw refused('There is nothing to reset.')
       }
       await resetOffsets(cluster, seen.preview)
-      return `Reset the offsets of ${group}.`
+      return `Reset ${group}: it will ${seen.preview.effect}.`
     },
   }
 }

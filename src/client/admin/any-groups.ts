@@ -3,8 +3,8 @@ import { shareGroupDescribe } from '../../protocol/apis/share-group-describe.ts'
 import { streamsGroupDescribe } from '../../protocol/apis/streams-group-describe.ts'
 import type { Cluster } from '../cluster.ts'
 import { done, type Result } from '../result.ts'
-import { type AtCoordinator, requestAtCoordinators } from './at-coordinators.ts'
-import { describeAtCoordinator, type GroupDescription } from './describe-groups.ts'
+import { requestAtCoordinators } from './at-coordinators.ts'
+import { type DescribeAt, describeAtCoordinator, type GroupDescription } from './describe-groups.ts'
 import { describeShareAtCoordinator } from './share-groups.ts'
 import {
   describeStreamsAtCoordinator,
@@ -15,16 +15,20 @@ import {
 import type { TimeoutOption } from './topics.ts'
 
 type Descriptions = Map<string, Result<GroupDescription>>
-type At = Omit<AtCoordinator, 'attempt'>
 
 /** A group that does not exist has the result that `describeGroups` gives it. */
 export function describeAnyGroups(
   cluster: Cluster,
   groupIds: readonly string[],
-  { timeoutMs }: TimeoutOption = {},
+  {
+    timeoutMs,
+    allowsAnyProtocol = false,
+  }: TimeoutOption & Pick<DescribeAt, 'allowsAnyProtocol'> = {},
 ): Promise<Descriptions> {
   const call = { callName: 'describeConsumerGroups', api: 'CONSUMER_GROUP_DESCRIBE', timeoutMs }
-  return requestAtCoordinators(cluster, call, groupIds, describeAnyAtCoordinator)
+  return requestAtCoordinators(cluster, call, groupIds, (at) =>
+    describeAnyAtCoordinator({ ...at, allowsAnyProtocol }),
+  )
 }
 
 const rareTypes = [
@@ -33,7 +37,7 @@ const rareTypes = [
 ] as const
 
 /** Each request finds only groups of its own type, so the others are tried in turn. */
-export async function describeAnyAtCoordinator(at: At): Promise<Descriptions> {
+export async function describeAnyAtCoordinator(at: DescribeAt): Promise<Descriptions> {
   const results = await describeAtCoordinator(at)
   for (const [api, describe] of rareTypes) {
     const groupIds = at.groupIds.filter((id) => isMissing(results.get(id)))
@@ -51,7 +55,7 @@ const isMissing = (result: Result<GroupDescription> | undefined): boolean =>
   result === undefined ||
   (result.ok ? result.value.state === 'Dead' : result.error.error === 'GROUP_ID_NOT_FOUND')
 
-async function describeStreams(at: At): Promise<Descriptions> {
+async function describeStreams(at: DescribeAt): Promise<Descriptions> {
   const described = await describeStreamsAtCoordinator(at)
   return new Map(
     [...described].map(([id, result]) => [id, result.ok ? done(asGroup(result.value)) : result]),

@@ -57,9 +57,14 @@ export async function describeGroups(
   return requestAtCoordinators(cluster, call, groupIds, describeAtCoordinator)
 }
 
+export type DescribeAt = Omit<AtCoordinator, 'attempt'> & {
+  /** Also describes classic groups that aren't consumers, such as Kafka Connect's. */
+  readonly allowsAnyProtocol?: boolean
+}
+
 /** Describes groups of one coordinator. */
 export async function describeAtCoordinator(
-  at: Omit<AtCoordinator, 'attempt'>,
+  at: DescribeAt,
 ): Promise<Map<string, Result<GroupDescription>>> {
   const results = await describeConsumerGroups(at)
   const rest = at.groupIds.filter((groupId) => mayBeClassic(results.get(groupId)))
@@ -127,24 +132,25 @@ export function partitionsOf(assignment: {
   )
 }
 
-async function describeClassicGroups({
-  connection,
-  coordinator,
-  groupIds,
-}: Omit<AtCoordinator, 'attempt'>): Promise<Map<string, Result<GroupDescription>>> {
-  const response = await connection.call(describeGroupsApi, { groups: groupIds })
-  return new Map(response.groups.map((group) => [group.groupId, described(group, coordinator)]))
+async function describeClassicGroups(
+  at: DescribeAt,
+): Promise<Map<string, Result<GroupDescription>>> {
+  const response = await at.connection.call(describeGroupsApi, { groups: at.groupIds })
+  return new Map(response.groups.map((group) => [group.groupId, described(group, at)]))
 }
 
 type ClassicGroup = ResponseOf<typeof describeGroupsApi>['groups'][number]
 
 const consumerProtocolType = 'consumer'
 
-function described(group: ClassicGroup, coordinator: BrokerMetadata): Result<GroupDescription> {
+function described(
+  group: ClassicGroup,
+  { coordinator, allowsAnyProtocol }: DescribeAt,
+): Result<GroupDescription> {
   const result = resultOf(group.errorCode, group.errorMessage, () => null)
   if (!result.ok) return result
   const { groupId, protocolType } = group
-  if (protocolType !== consumerProtocolType && protocolType !== '') {
+  if (!allowsAnyProtocol && protocolType !== consumerProtocolType && protocolType !== '') {
     const message = `GroupId ${groupId} is not a consumer group (${protocolType}).`
     return failed(new KafkaError('INVALID_REQUEST', message))
   }

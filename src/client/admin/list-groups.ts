@@ -29,7 +29,7 @@ export type GroupListing = {
 export const isShareGroup = ({ type }: GroupListing): boolean => type?.toLowerCase() === 'share'
 
 /** Not so the groups of Kafka Connect or of a schema registry. */
-export const readsTopics = ({ protocolType }: GroupListing): boolean =>
+export const readsTopics = ({ protocolType }: Pick<GroupListing, 'protocolType'>): boolean =>
   ['', 'consumer', 'share', 'streams'].includes(protocolType)
 
 export type GroupFilter = { states?: readonly string[]; types?: readonly string[] }

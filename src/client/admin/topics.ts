@@ -1,6 +1,6 @@
 /** Creates, lists and deletes topics, and adds partitions. */
 
-import { nearest } from '../../base/nearest.ts'
+import { describeMissingName } from '../../base/missing-name.ts'
 import { zeroUuid } from '../../base/uuid.ts'
 import { createPartitions as createPartitionsApi } from '../../protocol/apis/create-partitions.ts'
 import { createTopics as createTopicsApi } from '../../protocol/apis/create-topics.ts'
@@ -48,11 +48,15 @@ export async function listNamedOrAll(
 
 /** For a person who named a topic that does not exist. */
 export async function noSuchTopic(cluster: Cluster, topic: string): Promise<string> {
-  const meant = nearest(
+  const topics = await listTopics(cluster).catch((error) => {
+    if (error instanceof KafkaError) return []
+    throw error
+  })
+  return describeMissingName(
+    'topic',
     topic,
-    (await listTopics(cluster)).map(({ name }) => name),
+    topics.map(({ name }) => name),
   )
-  return `there is no topic ${topic}${meant === null ? '' : `; did you mean ${meant}?`}`
 }
 
 export type NewTopic = {

@@ -1,4 +1,4 @@
-import { nearest } from '../../base/nearest.ts'
+import { describeMissingName } from '../../base/missing-name.ts'
 import { describeAnyGroups } from '../../client/admin/any-groups.ts'
 import { listGroups } from '../../client/admin/list-groups.ts'
 import type { Cluster } from '../../client/cluster.ts'
@@ -18,12 +18,8 @@ export async function readDeliveries(cluster: Cluster, group: string): Promise<D
     : described.error.error === 'GROUP_ID_NOT_FOUND'
   if (isMissing) {
     const { groups } = await listGroups(cluster)
-    const meant = nearest(
-      group,
-      groups.map(({ groupId }) => groupId),
-    )
-    const hint = meant === null ? '' : `; did you mean ${meant}?`
-    throw new KafkaError('GROUP_ID_NOT_FOUND', `group ${group} does not exist${hint}`)
+    const names = groups.map(({ groupId }) => groupId)
+    throw new KafkaError('GROUP_ID_NOT_FOUND', describeMissingName('group', group, names))
   }
   const { type } = orThrow(described)
   if (type !== 'share') {

@@ -1,4 +1,6 @@
 /** The gates of `jackdaw lag`. */
+
+import { describeMissingName } from '../../base/missing-name.ts'
 import { toGap } from '../../client/unavailable.ts'
 import type { KafkaError } from '../../protocol/errors.ts'
 import { formatBound } from './figure.ts'
@@ -10,15 +12,19 @@ export type Limits = { readonly lag?: bigint | undefined; readonly timeLagMs?: n
  * A sentence for each limit that the group is known to exceed, or that a missing leader or an
  * unknown age keeps from being proven. A row with any other `error` fails a gate too.
  */
-export function listExcesses(group: GroupLag, limits: Limits): string[] {
+export function listExcesses(
+  group: GroupLag,
+  limits: Limits,
+  formatCount = (text: string): string => text,
+): string[] {
   const { lag, timeLagMs, rows } = group
   const name = `group ${group.group}`
-  if (group.state === 'Dead') return [`${name} does not exist`]
+  if (group.state === 'Dead') return [describeMissingName('group', group.group)]
   const found: string[] = []
   const leaderless = rows.filter(({ error }) => error !== null && isLeaderless(error)).length
   if (leaderless > 0) found.push(`${name}: ${leaderless} partitions have no leader`)
   if (limits.lag !== undefined && lag.value > limits.lag) {
-    found.push(`${name} has a lag of ${formatBound(lag)}${lag.value}`)
+    found.push(`${name} has a lag of ${formatBound(lag)}${formatCount(String(lag.value))}`)
   }
   if (limits.timeLagMs === undefined) return found
   if (timeLagMs.value > limits.timeLagMs) {

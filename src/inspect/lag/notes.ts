@@ -21,11 +21,15 @@ function formatGap(error: KafkaError): string {
 }
 
 /** Why a partition's lag isn't its end offset minus its committed offset. */
-export const listNotes = (rows: readonly LagRow[]): string[] => formatByReason(rows, explainRow)
+export const listNotes = (rows: readonly LagRow[], separator?: string): string[] =>
+  formatByReason(rows, explainRow, separator)
 
 /** Only the notes about records that the group will never read, although they aren't lag. */
-export const listWarnings = (rows: readonly LagRow[]): string[] =>
-  listNotes(rows.filter((row) => hasLostRecords(row) || isPastEnd(row)))
+export const listWarnings = (rows: readonly LagRow[], separator?: string): string[] =>
+  listNotes(
+    rows.filter((row) => hasLostRecords(row) || isPastEnd(row)),
+    separator,
+  )
 
 const explainRow = (row: LagRow): string | null => (row.error === null ? explainLag(row) : null)
 
@@ -41,26 +45,37 @@ export const formatRowNote = (row: LagRow): string | null =>
 
 /** Why the time lag is unknown in partitions whose lag is known. */
 export const listUnknownAges = (rows: readonly LagRow[]): string[] =>
-  formatByReason(rows, ({ error, timeLagMs, oldestAt }) => {
-    if (error !== null || timeLagMs !== null) return null
-    return oldestAt === null
-      ? "the oldest unread record has no timestamp, or couldn't be read"
-      : 'the oldest unread record has a timestamp in the future'
-  })
+  formatByReason(
+    rows,
+    ({ error, timeLagMs, oldestAt }) => {
+      if (error !== null || timeLagMs !== null) return null
+      return oldestAt === null
+        ? "the oldest unread record has no timestamp, or couldn't be read"
+        : 'the oldest unread record has a timestamp in the future'
+    },
+    '-',
+  )
 
 const isPastEnd = ({ currentOffset, logEndOffset }: LagRow): boolean =>
   currentOffset !== null && logEndOffset !== null && currentOffset > logEndOffset
 
-const formatByReason = (rows: readonly LagRow[], explain: (row: LagRow) => string | null) =>
+/** `separator` stands between a topic and its partition: `-` at a terminal, else a space. */
+const formatByReason = (
+  rows: readonly LagRow[],
+  explain: (row: LagRow) => string | null,
+  separator?: string,
+) =>
   [...groupBy(rows, explain)].flatMap(([reason, affected]) =>
-    reason === null ? [] : `${namesOf(affected)}: ${reason}`,
+    reason === null ? [] : `${namesOf(affected, separator)}: ${reason}`,
   )
 
 const groupNamesMax = 3
-const notesMax = 10
 
 /** Names the groups before each note, and merges those that have the same one. */
-export function formatGroupNotes(notes: readonly { id: string; text: string }[]): string[] {
+export function formatGroupNotes(
+  notes: readonly { id: string; text: string }[],
+  notesMax = 10,
+): string[] {
   const lines = [...groupBy(notes, ({ text }) => text)].map(([text, groups]) => {
     const names = groups.slice(0, groupNamesMax).map(({ id }) => id)
     const more = groups.length > names.length ? ` and ${groups.length - names.length} more` : ''

@@ -137,11 +137,9 @@ export class GroupTracker {
     })
     // A group that couldn't be read has no rows, but it may have partitions.
     const unseen = group.error === null ? [] : [null]
-    const isLowerBound = unseen.length > 0 || rows.some(({ unread }) => unread === null)
-    // A lower bound can't include what may be less.
-    const counted = isLowerBound ? rows.filter((row) => !isStartUnknown(row)) : rows
-    const bound = !isLowerBound && rows.some(isUpperBound) ? { isUpperBound: true } : {}
-    const lag = { ...sumFigure([...unseen, ...counted.map(({ unread }) => unread)]), ...bound }
+    const lag = sumUnread(rows, { isPartial: group.error !== null })
+    const counted = lag.isLowerBound ? rows.filter((row) => !isStartUnknown(row)) : rows
+    const bound = lag.isUpperBound ? { isUpperBound: true } : {}
     const timeLagMs = maxFigure([...unseen, ...counted.map((row) => row.timeLagMs)])
     const isAgeUncertain =
       !timeLagMs.isLowerBound &&
@@ -162,6 +160,22 @@ export class GroupTracker {
       timeLagMs: isAgeUncertain ? { ...timeLagMs, ...bound } : timeLagMs,
       watchedMs,
     }
+  }
+}
+
+/** `isPartial` says that there may be more partitions than these. */
+export function sumUnread(
+  rows: readonly LagRow[],
+  { isPartial }: { isPartial: boolean },
+): Figure<bigint> {
+  const isLowerBound = isPartial || rows.some(({ unread }) => unread === null)
+  // A lower bound can't include what may be less.
+  const counted = isLowerBound ? rows.filter((row) => !isStartUnknown(row)) : rows
+  const { value } = sumFigure(counted.map(({ unread }) => unread))
+  return {
+    value,
+    isLowerBound,
+    ...(!isLowerBound && rows.some(isUpperBound) && { isUpperBound: true }),
   }
 }
 

@@ -1,3 +1,5 @@
+import { describeMissingName } from '../../base/missing-name.ts'
+import { noSuchTopic } from '../../client/admin/topics.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { knowTopics } from '../../client/know-topics.ts'
 import type { TopicMetadata } from '../../client/metadata-cache.ts'
@@ -6,6 +8,8 @@ import { KafkaError } from '../../protocol/errors.ts'
 /** Throws immediately if the topic does not exist. Does not create it. */
 export async function findExistingTopic(cluster: Cluster, name: string): Promise<TopicMetadata> {
   await knowTopics({ cluster }, [{ topic: name, partition: 0 }])
+  if (cluster.cache.topics.get(name)?.error === 'UNKNOWN_TOPIC_OR_PARTITION')
+    throw new KafkaError('UNKNOWN_TOPIC_OR_PARTITION', await noSuchTopic(cluster, name))
   return getCachedTopic(cluster, name)
 }
 
@@ -14,7 +18,7 @@ export function getCachedTopic(cluster: Cluster, name: string): TopicMetadata {
   const known = cluster.cache.topics.get(name)
   const error = known?.error ?? 'UNKNOWN_TOPIC_OR_PARTITION'
   if (known === undefined || error === 'UNKNOWN_TOPIC_OR_PARTITION') {
-    throw new KafkaError(error, `topic ${name} does not exist`)
+    throw new KafkaError(error, describeMissingName('topic', name))
   }
   if (error === 'TOPIC_AUTHORIZATION_FAILED') {
     throw new KafkaError(error, `not authorized to describe topic ${name}`)

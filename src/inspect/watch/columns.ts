@@ -1,4 +1,6 @@
 /** The columns of the tables in the terminal and on the page. */
+
+import { compareNames } from '../../base/compare-names.ts'
 import { bytesText, countText, exactText, rateText, timeText, unknown } from '../../base/format.ts'
 import {
   type GivenUp,
@@ -11,6 +13,7 @@ import { formatCell, markUpperBound } from '../lag/figure.ts'
 import type {
   BrokerView,
   GroupPartitionView,
+  GroupSummary,
   GroupView,
   MemberView,
   PartitionView,
@@ -26,6 +29,8 @@ export interface Column<Row> {
   /** One sentence for people who do not know Kafka. */
   readonly help: string
   readonly text: (row: Row) => string
+  /** What `top` prints into a pipe instead, where scripts rely on the words. */
+  readonly piped?: (row: Row) => string
   /** The value by which rows are sorted. Null comes last. */
   readonly value: (row: Row) => string | number | bigint | null
   /** Whether the value is a quantity. It is aligned to the right, and the largest comes first. */
@@ -59,6 +64,28 @@ const text = <Row>(
 
 const sumOf = (values: readonly (number | null)[]) =>
   values.reduce<number>((sum, each) => sum + (each ?? 0), 0)
+
+export type TopicHealth = Pick<TopicView, 'offline' | 'unreachable' | 'underReplicated'>
+
+function formatTopicState({ offline, unreachable, underReplicated }: TopicHealth): string {
+  if (offline > 0) return `${offline} without a leader`
+  if (unreachable) return `${unreachable} unreachable`
+  return underReplicated > 0 ? `${underReplicated} under-replicated` : 'ok'
+}
+
+export const topicStateColumn: Column<TopicHealth> = text('STATE', formatTopicState, {
+  help: 'Whether every partition has a leader and all replicas are in sync.',
+  piped: (health) =>
+    formatTopicState(health)
+      .replace('without a leader', 'offline')
+      .replace('under-replicated', 'behind'),
+  value: ({ offline, unreachable = 0, underReplicated }) =>
+    (offline + unreachable) * 1_000_000 + underReplicated,
+  isNumber: false,
+  tone: ({ offline, unreachable, underReplicated }) =>
+    offline > 0 || unreachable ? 'bad' : underReplicated > 0 ? 'warning' : 'dim',
+  rank: 2,
+})
 
 export const topicColumns: readonly Column<TopicView>[] = [
   text('TOPIC', ({ name }) => name, {
@@ -99,26 +126,12 @@ export const topicColumns: readonly Column<TopicView>[] = [
     help: 'The replication factor: how many brokers store each partition.',
     rank: 7,
   }),
-  text('STATE', stateOf, {
-    help: 'Whether every partition has a leader and all replicas are in sync.',
-    value: ({ offline, unreachable = 0, underReplicated }) =>
-      (offline + unreachable) * 1_000_000 + underReplicated,
-    isNumber: false,
-    tone: ({ offline, unreachable, underReplicated }) =>
-      offline > 0 || unreachable ? 'bad' : underReplicated > 0 ? 'warning' : 'dim',
-    rank: 2,
-  }),
+  topicStateColumn,
   number('GROUPS', ({ groups }) => groups.length, {
     help: 'The number of groups that consume the topic.',
     rank: 6,
   }),
 ]
-
-function stateOf({ offline, unreachable, underReplicated }: TopicView): string {
-  if (offline > 0) return `${offline} offline`
-  if (unreachable) return `${unreachable} unreachable`
-  return underReplicated > 0 ? `${underReplicated} behind` : 'ok'
-}
 
 const trendTone = ({ trend }: Pick<GroupView, 'trend'>): Tone =>
   trend === 'growing' ? 'bad' : trend === 'drained' ? 'good' : trend === null ? 'dim' : 'plain'
@@ -127,34 +140,65 @@ const lagTone = ({ lag }: Pick<GroupView, 'lag'>): Tone =>
   lag === null ? 'dim' : lag === 0n ? 'good' : 'warning'
 
 /** A group that has no partitions or wasn't measured yet has no figure, not an unknown one. */
-export function formatGroupLag(group: GroupView, format = countText): string {
+export function formatGroupLag(group: GroupSummary, format = countText): string {
   const { lag, isLagLowerBound, isLagUpperBound } = group
   if (lag === null && !isLagLowerBound) return unknown
   return markUpperBound(formatCell(lag, isLagLowerBound, format), isLagUpperBound)
 }
 
-export function formatGroupBehind(group: GroupView): string {
+export function formatGroupBehind(group: GroupSummary): string {
   const { timeLagMs, isTimeLagLowerBound, isTimeLagUpperBound } = group
   if (timeLagMs === null && !isTimeLagLowerBound) return unknown
   return markUpperBound(formatCell(timeLagMs, isTimeLagLowerBound, timeText), isTimeLagUpperBound)
 }
 
-export const groupColumns: readonly Column<GroupView>[] = [
-  text('GROUP', ({ id }) => id, {
+/** The columns that `jackdaw groups` and `jackdaw lag` show too. */
+export const groupSummaryColumns: Readonly<
+  Record<'name' | 'lag' | 'behind' | 'members' | 'state' | 'topics' | 'type', Column<GroupSummary>>
+> = {
+  name: text('GROUP', ({ id }) => id, {
     help: "The group's ID (group.id).",
     rank: 0,
   }),
-  number('LAG', ({ lag }) => lag, {
+  lag: number('LAG', ({ lag }) => lag, {
     help: "The number of offsets that the group has yet to consume. With +, some partitions couldn't be measured. With ≤, some have no committed offset.",
     text: (group) => formatGroupLag(group),
     tone: (group) => (group.notes?.length ? 'bad' : lagTone(group)),
     rank: 0,
   }),
-  number('BEHIND', ({ timeLagMs }) => timeLagMs, {
+  behind: number('BEHIND', ({ timeLagMs }) => timeLagMs, {
     help: 'Time lag: the age of the oldest unconsumed record.',
-    text: formatGroupBehind,
+    text: (group) => (group.lag === 0n ? unknown : formatGroupBehind(group)),
+    piped: formatGroupBehind,
     rank: 1,
   }),
+  members: number('MEMBERS', ({ members }) => members, {
+    help: 'The number of active members.',
+    text: ({ members }) => formatCell(members, false, countText),
+    tone: ({ members, lag }) => (members === 0 && lag !== 0n ? 'warning' : 'plain'),
+    rank: 2,
+  }),
+  state: text('STATE', ({ state }) => state, {
+    help: 'Stable: partitions are assigned. Empty: no active members. Most other states indicate a rebalance.',
+    tone: ({ state }) => (state === 'Stable' || state === 'Empty' ? 'dim' : 'warning'),
+    rank: 5,
+  }),
+  topics: text('TOPICS', ({ topics }) => topics.join(', '), {
+    help: 'The topics that the group consumes.',
+    tone: () => 'dim',
+    rank: 6,
+  }),
+  type: text('TYPE', ({ type }) => type || null, {
+    help: 'classic, consumer: each partition goes to one member. share: each record goes to one member. streams: Kafka Streams.',
+    tone: () => 'dim',
+    rank: 7,
+  }),
+}
+
+export const groupColumns: readonly Column<GroupView>[] = [
+  groupSummaryColumns.name,
+  groupSummaryColumns.lag,
+  groupSummaryColumns.behind,
   text('TREND', ({ trend }) => trend, {
     help: 'growing: producers outpace the group. draining: the group is catching up. drained: no lag.',
     tone: trendTone,
@@ -174,26 +218,10 @@ export const groupColumns: readonly Column<GroupView>[] = [
     line: ({ lags }) => lags,
     rank: 4,
   },
-  number('MEMBERS', ({ members }) => members, {
-    help: 'The number of active members.',
-    tone: ({ members, lag }) => (members === 0 && lag !== 0n ? 'warning' : 'plain'),
-    rank: 2,
-  }),
-  text('STATE', ({ state }) => state, {
-    help: 'Stable: partitions are assigned. Empty: no active members. Most other states indicate a rebalance.',
-    tone: ({ state }) => (state === 'Stable' || state === 'Empty' ? 'dim' : 'warning'),
-    rank: 5,
-  }),
-  text('TOPICS', ({ topics }) => topics.join(', '), {
-    help: 'The topics that the group consumes.',
-    tone: () => 'dim',
-    rank: 6,
-  }),
-  text('TYPE', ({ type }) => type || null, {
-    help: 'classic, consumer: each partition goes to one member. share: each record goes to one member. streams: Kafka Streams.',
-    tone: () => 'dim',
-    rank: 7,
-  }),
+  groupSummaryColumns.members,
+  groupSummaryColumns.state,
+  groupSummaryColumns.topics,
+  groupSummaryColumns.type,
 ]
 
 const brokerTones = {
@@ -482,12 +510,4 @@ export function sorted<Row>(rows: readonly Row[], sorting: Sorting<Row>): Row[] 
     }
     return left < right ? -direction : direction
   })
-}
-
-const padDigits = (name: string): string => name.replace(/\d+/g, (run) => run.padStart(20, '0'))
-
-/** Numbers in names count by their value, so `v2` comes before `v10`. */
-function compareNames(left: string, right: string): number {
-  const [a, b] = [padDigits(left), padDigits(right)]
-  return (a === b ? left < right : a < b) ? -1 : 1
 }

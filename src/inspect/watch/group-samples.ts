@@ -1,17 +1,18 @@
 /** The measurements of one group. */
 
 import { groupBy } from '../../base/group-by.ts'
+import { trimHost } from '../../base/host-name.ts'
 import type { GroupDescription } from '../../client/admin/describe-groups.ts'
 import { type GroupListing, isShareGroup } from '../../client/admin/list-groups.ts'
 import { keyOf } from '../../client/topic-partition.ts'
 import type { KafkaError } from '../../protocol/errors.ts'
 import { churnOf, churnWindowMs, eventsBetween, type MemberEvent } from '../groups/churn.ts'
 import { countHeld, hasLostRecords, isUpperBound } from '../lag/compute.ts'
-import { getKnown } from '../lag/figure.ts'
 import { listGaps, listWarnings } from '../lag/notes.ts'
 import type { PastOfGroup } from '../lag/past.ts'
 import { skipReverted } from '../lag/reverted.ts'
 import type { SampledGroup } from '../lag/sampler.ts'
+import { summarizeLag } from '../lag/summary.ts'
 import { type GroupLag, GroupTracker, type RatedRow } from '../lag/tracker.ts'
 import type { GroupDetail, GroupPartitionView, GroupView } from '../types.ts'
 import { Level } from './series.ts'
@@ -116,19 +117,13 @@ export class GroupSamples {
   view(): GroupView {
     const { groupId, type, state } = this.listing
     const measured = this.#measured
-    const isEmpty = measured === null || measured.rows.length === 0
     const next: GroupView = {
       id: groupId,
       type: type?.toLowerCase() ?? this.description?.type ?? '',
       state: state ?? this.description?.state ?? '',
       members: this.description?.members.length ?? 0,
       topics: this.#topics,
-      lag: isEmpty ? null : getKnown(measured.lag),
-      timeLagMs: isEmpty ? null : getKnown(measured.timeLagMs),
-      isLagLowerBound: measured?.lag.isLowerBound ?? false,
-      isTimeLagLowerBound: measured?.timeLagMs.isLowerBound ?? false,
-      ...(measured?.lag.isUpperBound && { isLagUpperBound: true }),
-      ...(measured?.timeLagMs.isUpperBound && { isTimeLagUpperBound: true }),
+      ...summarizeLag(measured),
       ...(measured?.rows.some((row) => countHeld(row) > 0n) && { isHeld: true }),
       notes: this.#notes,
       trend: measured?.trend ?? null,
@@ -158,7 +153,7 @@ export class GroupSamples {
         id: memberId,
         instanceId,
         clientId,
-        host: host.replace(/^\//, ''),
+        host: trimHost(host),
         assigned: assignment,
       })),
       partitions: this.rows.map((row): GroupPartitionView => {

@@ -1,9 +1,7 @@
-/** Measures the records and sizes of topics once, as `Watch` does continuously. */
-import { describeConfigs } from '../../client/admin/configs.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { within } from '../../client/within.ts'
-import { errorName } from '../../protocol/errors.ts'
 import { countOffsets } from '../lag/compute.ts'
+import { findDenseTopics } from '../lag/dense-topics.ts'
 import { earliest, latest, ledBy, readOffsetsOn } from './read-offsets.ts'
 import { type ReplicaSizes, readSizesOn } from './read-sizes.ts'
 import { TopicSamples } from './topic-samples.ts'
@@ -23,40 +21,53 @@ export interface TopicAmount extends Amount {
   readonly isLowerBound: boolean
 }
 
+export interface Measurement {
+  readonly topics: ReadonlyMap<string, TopicAmount>
+  /** The brokers that the metadata lists, but that didn't answer in time. */
+  readonly silentBrokers: readonly number[]
+}
+
 /** Returns what the brokers have answered in time, for the topics that `cluster.cache` has. */
 export async function measureTopics(
   cluster: Cluster,
   names: readonly string[],
   timeoutMs: number,
-): Promise<Map<string, TopicAmount>> {
+): Promise<Measurement> {
   const topics = new Map(
     names.flatMap((name) => {
       const metadata = cluster.cache.topics.get(name)
       return metadata === undefined ? [] : [[name, new TopicSamples(metadata)] as const]
     }),
   )
-  if (topics.size === 0) return new Map()
+  if (topics.size === 0) return { topics: new Map(), silentBrokers: [] }
   const sizes = new Map<number, ReplicaSizes>()
+  const silent = new Set(cluster.cache.brokers.keys())
   let dense: ReadonlySet<string> = new Set()
   const requests = [
-    ...[...cluster.cache.brokers.keys()].map((id) => measureBroker(cluster, id, { topics, sizes })),
+    ...[...silent].map((id) => measureBroker(cluster, id, { topics, sizes, silent })),
     findDenseTopics(cluster, [...topics.keys()]).then((found) => {
       dense = found
     }),
   ]
   await within(cluster.settings.host.clock, timeoutMs, Promise.allSettled(requests))
-  return new Map(
-    [...topics].map(([name, topic]) => [name, summarize(topic, sizes, dense.has(name))]),
-  )
+  return {
+    topics: new Map(
+      [...topics].map(([name, topic]) => [name, summarize(topic, sizes, dense.has(name))]),
+    ),
+    silentBrokers: [...silent],
+  }
+}
+
+interface Findings {
+  readonly topics: ReadonlyMap<string, TopicSamples>
+  readonly sizes: Map<number, ReplicaSizes>
+  readonly silent: Set<number>
 }
 
 async function measureBroker(
   cluster: Cluster,
   id: number,
-  {
-    topics,
-    sizes,
-  }: { topics: ReadonlyMap<string, TopicSamples>; sizes: Map<number, ReplicaSizes> },
+  { topics, sizes, silent }: Findings,
 ): Promise<void> {
   const connection = await cluster.broker(id)
   const led = ledBy(topics.values(), id)
@@ -68,30 +79,16 @@ async function measureBroker(
   await Promise.allSettled([
     readOffsetsOn(connection, led, earliest).then((found) => {
       for (const [name, starts] of found) topics.get(name)?.setStarts(starts)
+      if (led.size > 0) silent.delete(id)
     }),
     readOffsetsOn(connection, led, latest).then((found) => {
       for (const [name, ends] of found) topics.get(name)?.setEnds(0, ends, { isDetailed: false })
     }),
-    readSizesOn(connection, wanted).then((found) => found && sizes.set(id, found)),
+    readSizesOn(connection, wanted).then((found) => {
+      if (found !== null) sizes.set(id, found)
+      silent.delete(id)
+    }),
   ])
-}
-
-/**
- * The topics in which every offset is a record: they aren't compacted, and the cluster has never
- * had a transaction, whose first one creates the coordinator's topic.
- */
-async function findDenseTopics(cluster: Cluster, names: readonly string[]): Promise<Set<string>> {
-  const resources = names.map((name) => ({ type: 'topic' as const, name }))
-  const [{ topics }, configs] = await Promise.all([
-    cluster.metadata(['__transaction_state']),
-    describeConfigs(cluster, resources, { names: ['cleanup.policy'] }),
-  ])
-  if (errorName(topics[0]?.errorCode ?? 0) !== 'UNKNOWN_TOPIC_OR_PARTITION') return new Set()
-  return new Set(
-    [...configs].flatMap(([{ name }, result]) =>
-      result.ok && result.value[0]?.value === 'delete' ? name : [],
-    ),
-  )
 }
 
 function summarize(

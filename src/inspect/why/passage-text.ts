@@ -3,34 +3,49 @@ import type { Passage } from './passages.ts'
 
 export const noPassage = 'No group has committed an offset in this partition.'
 
-/** What a group has done with the record at this offset. The sentence follows the group's name. */
-export function passageText(
-  { committed, hasPassed, at, members, delivery, transaction, revertedAhead = 0n }: Passage,
-  offset: bigint,
-  timeText: (at: number) => string,
-): string {
+type FormatTime = (at: number) => string
+
+/**
+ * Where a group is, relative to the record at this offset. The sentence follows the group's name.
+ * A committed offset doesn't prove that a record was read, because a reset moves it too.
+ */
+export function passageText(passage: Passage, offset: bigint, formatTime: FormatTime): string {
+  const { hasPassed, at, members, isByMember, delivery, transaction } = passage
   if (delivery !== undefined) return `${delivery}.`
   if (transaction === 'aborted') {
     const place = hasPassed ? 'is past it' : "hasn't reached it yet"
     return `${place}. The record was aborted, so only a read_uncommitted consumer receives it.`
   }
   if (!hasPassed && transaction === 'open') {
-    return "hasn't consumed it yet. With read_committed, it can't until an open transaction ends."
+    return "hasn't reached it yet. With read_committed, it can't until an open transaction ends."
   }
   if (!hasPassed) {
-    const before = offset - committed - revertedAhead
+    const before = offset - passage.committed - (passage.revertedAhead ?? 0n)
     const others = before === 1n ? '1 record is' : `${exactText(before)} records are`
-    return `hasn't consumed it yet: ${before === 0n ? 'it is next' : `${others} ahead of it`}.`
+    return `hasn't reached it yet: ${before === 0n ? 'it is next' : `${others} ahead of it`}.`
   }
-  if (at === null) return "has consumed it, but the history doesn't show when."
-  const who = members.length === 0 ? '' : `: ${members.join(' or ')}`
-  return `committed past it at ${timeText(at)}${who}`
+  if (at === null) return 'is past it.'
+  if (!isByMember) return `is past it, since ${formatTime(at)}.`
+  return `is past it: ${members.join(' or ')} committed at ${formatTime(at)}.`
 }
 
-/** A line for each group, with times in UTC. */
-export const passageLines = (passages: readonly Passage[], offset: bigint): string[] =>
+/** The same for `why` in a pipe, where scripts rely on these words and on times in UTC. */
+export function formatPipedPassage(passage: Passage, offset: bigint): string {
+  const { hasPassed, at, members, delivery, transaction } = passage
+  const text = passageText(passage, offset, isoText)
+  if (delivery !== undefined || transaction === 'aborted') return text
+  if (!hasPassed) return text.replace("hasn't reached", "hasn't consumed")
+  if (at === null) return "has consumed it, but the history doesn't show when."
+  return `committed past it at ${isoText(at)}${members.length === 0 ? '' : `: ${members.join(' or ')}`}`
+}
+
+/** A line for each group. */
+export const passageLines = (
+  passages: readonly Passage[],
+  describe: (passage: Passage) => string,
+): string[] =>
   passages.length === 0
     ? [noPassage]
-    : passages.map((each) => `${each.group} ${passageText(each, offset, isoText)}`)
+    : passages.map((passage) => `${passage.group} ${describe(passage)}`)
 
 export const isoText = (at: number): string => new Date(at).toISOString()

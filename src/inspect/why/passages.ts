@@ -29,6 +29,8 @@ export interface Passage {
   readonly at: number | null
   /** The client ids of the members that held the partition at that time. */
   readonly members: readonly string[]
+  /** Set if the commit must have come from one of `members`, rather than from a reset. */
+  readonly isByMember?: true
   /** What a share group has made of the record, such as `has given it up: rejected`. */
   readonly delivery?: string
   /** `open`: the record is at or beyond the last stable offset. */
@@ -186,7 +188,7 @@ async function readHistories(
 export function passedAt(
   { committed, events }: GroupHistory,
   place: RecordPlace,
-): Pick<Passage, 'at' | 'members'> | null {
+): Pick<Passage, 'at' | 'members' | 'isByMember'> | null {
   const { points = [] } =
     committed.find((each) => each.topic === place.topic && each.partition === place.partition) ?? {}
   // A group that was reset may have read the record again.
@@ -196,13 +198,24 @@ export function passedAt(
   const at = points[index]?.at
   // An older commit may be before the first point, unless the group began after that.
   const isFirst = index === 0 && Number(events[0]?.timestamp ?? 0) < (at ?? 0) - 2 * sampleMs
-  return at === undefined || isFirst ? null : { at, members: holders(events, place, at) }
+  if (at === undefined || isFirst) return null
+  const { members, heldSince } = findHolders(events, place, at)
+  // Only an empty group can be reset. A first commit may be where a consumer started, though.
+  const before = points[index - 1]?.at
+  const isByMember = before !== undefined && heldSince <= Math.max(before, at - 2 * sampleMs)
+  return { at, members, ...(isByMember && { isByMember }) }
 }
 
-function holders(events: readonly HistoryEvent[], place: TopicPartition, at: number): string[] {
+/** `heldSince` is the time from which the partition always had a holder, up to `at`. */
+function findHolders(
+  events: readonly HistoryEvent[],
+  place: TopicPartition,
+  at: number,
+): { members: string[]; heldSince: number } {
   const names = new Map(events.map(({ memberId, clientId }) => [memberId, clientId]))
   let held: { memberId: string; until: number }[] = []
   let holder: string | null = null
+  let heldSince = Number.POSITIVE_INFINITY
   for (const { timestamp, kind, assigned, moved } of events) {
     const time = Number(timestamp)
     if (time > at) break
@@ -214,9 +227,10 @@ function holders(events: readonly HistoryEvent[], place: TopicPartition, at: num
       kind === 'assigned' && assigned.length === 1 ? assigned[0]!.memberId : holder
     const next: string | null = kind === 'emptied' ? null : move === undefined ? only : move.to
     if (holder !== null && next !== holder) held.push({ memberId: holder, until: time })
+    heldSince = next === null ? Number.POSITIVE_INFINITY : Math.min(heldSince, time)
     holder = next
   }
   held = held.filter(({ until }) => until > at - sampleMs)
   const ids = [...held.map(({ memberId }) => memberId), ...(holder === null ? [] : [holder])]
-  return [...new Set(ids.map((id) => names.get(id) ?? id))]
+  return { members: [...new Set(ids.map((id) => names.get(id) ?? id))], heldSince }
 }

@@ -230,8 +230,11 @@ const namesMax = 3
 
 export function namesOf(
   partitions: readonly { readonly topic: string; readonly partition: number }[],
+  separator = ' ',
 ): string {
-  const names = partitions.slice(0, namesMax).map(({ topic, partition }) => `${topic} ${partition}`)
+  const names = partitions
+    .slice(0, namesMax)
+    .map(({ topic, partition }) => topic + separator + partition)
   const more = partitions.length - names.length
   return more > 0 ? `${names.join(', ')} and ${more} more` : names.join(', ')
 }

@@ -2,7 +2,7 @@
 
 import { durationText } from '../../base/duration.ts'
 import { exactText, plural, sizeText } from '../../base/format.ts'
-import { nearest } from '../../base/nearest.ts'
+import { describeMissingName } from '../../base/missing-name.ts'
 import { UserError } from '../../base/user-error.ts'
 import { describeTopics, type TopicDescription } from '../../client/admin/describe-topics.ts'
 import { listTopics } from '../../client/admin/topics.ts'
@@ -80,9 +80,7 @@ export async function oneTopic({ cluster, name }: Side, topic: string): Promise<
     return orThrow(described)
   }
   const names = (await listTopics(cluster)).map((each) => each.name)
-  const meant = nearest(topic, names)
-  const hint = meant === null ? '' : `; did you mean ${meant}?`
-  throw new UserError(`topic ${topic} does not exist in ${name}${hint}`)
+  throw new UserError(`in ${name}, ${describeMissingName('topic', topic, names)}`)
 }
 
 export const hasRecords = (topics: readonly TopicPlan[]): boolean =>

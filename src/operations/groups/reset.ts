@@ -1,6 +1,6 @@
 /** Changes the committed offsets of a group, after a preview. */
 
-import { exactText } from '../../base/format.ts'
+import { trimHost } from '../../base/host-name.ts'
 import { describeAnyGroups } from '../../client/admin/any-groups.ts'
 import type { GroupDescription, MemberDescription } from '../../client/admin/describe-groups.ts'
 import { alterGroupOffsets, groupOffsets } from '../../client/admin/group-offsets.ts'
@@ -12,7 +12,15 @@ import { comparePartitions, keyOf, type TopicPartition } from '../../client/topi
 import { readOffsets } from '../../inspect/lag/offsets.ts'
 import { findExistingTopic } from '../../inspect/messages/existing-topic.ts'
 import { KafkaError } from '../../protocol/errors.ts'
-import { describeShareReset, readShareStates, type UnfinishedRecords } from './share-reset.ts'
+import {
+  describeEffect,
+  describeTotalEffect,
+  measureReset,
+  type ResetEffect,
+  readLogGaps,
+  unchanged,
+} from './reset-effect.ts'
+import { measureShareReset, readShareStates, type UnfinishedRecords } from './share-reset.ts'
 
 export type ResetTarget =
   | { readonly to: 'earliest' | 'latest' }
@@ -48,6 +56,8 @@ export interface ResetPreview {
   readonly rows: readonly ResetRow[]
   /** A sentence for each partition that keeps its offset. */
   readonly problems: readonly string[]
+  /** What the group would do, such as `replay 30 records`. */
+  readonly effect: string
 }
 
 export async function previewReset(cluster: Cluster, request: ResetRequest): Promise<ResetPreview> {
@@ -60,31 +70,35 @@ export async function previewReset(cluster: Cluster, request: ResetRequest): Pro
   const problems: string[] = []
   const led = wanted.filter((at) => {
     const hasLeader = cluster.leaderOf(at.topic, at.partition) !== null
-    if (!hasLeader) problems.push(`${at.topic} ${at.partition} has no leader.`)
+    if (!hasLeader) problems.push(`${keyOf(at)} has no leader.`)
     return hasLeader
   })
-  const [starts, ends, times] = await Promise.all([
+  const [starts, ends, times, findGaps] = await Promise.all([
     readOffsets({ cluster }, led, 'earliest'),
     readOffsets({ cluster }, led, 'latest'),
     target.to === 'time' ? readOffsets({ cluster }, led, BigInt(Math.floor(target.time))) : null,
+    readLogGaps(cluster, led),
   ])
+  const effects: ResetEffect[] = []
   const rows = led.flatMap((at): ResetRow[] => {
     const [start, end] = [starts.get(keyOf(at))!, ends.get(keyOf(at))!]
     const present = committed.get(keyOf(at)) ?? null
     const sought = offsetOf(target, { start, end, present, atTime: times?.get(keyOf(at)) })
     if (sought === null) {
-      problems.push(`${at.topic} ${at.partition} has no committed offset to shift.`)
+      problems.push(`${keyOf(at)} has no committed offset to shift.`)
       return []
     }
     const offset = sought < start ? start : sought > end ? end : sought
     const share = shares?.get(keyOf(at))
-    const text =
+    const log = { start, end, ...findGaps(at) }
+    const effect =
       share === undefined
-        ? changeText({ present, offset, start, end })
-        : (describeShareReset(share, offset, { start, end }) ?? unchanged)
-    return [{ ...at, committed: present, offset, text }]
+        ? measureReset(present, offset, log)
+        : measureShareReset(share, offset, log)
+    effects.push(effect)
+    return [{ ...at, committed: present, offset, text: describeEffect(effect) }]
   })
-  return { group, refusal, rows, problems }
+  return { group, refusal, rows, problems, effect: describeTotalEffect(effects) }
 }
 
 /**
@@ -116,8 +130,6 @@ export async function resetOffsets(
   const alter = isShared ? alterShareGroupOffsets : alterGroupOffsets
   for (const result of orThrow(await alter(cluster, group, offsets)).values()) orThrow(result)
 }
-
-const unchanged = 'stays'
 
 const listStarts = (shares: ReadonlyMap<string, UnfinishedRecords>): Map<string, bigint> =>
   new Map([...shares].map(([key, { start }]) => [key, start]))
@@ -152,8 +164,7 @@ function refusalOf(description: GroupDescription | null): string | null {
     : `Stop its members first: ${names.join(', ')}${more}.`
 }
 
-const nameOf = ({ clientId, host }: MemberDescription): string =>
-  `${clientId} on ${host.replace(/^\//, '')}`
+const nameOf = ({ clientId, host }: MemberDescription): string => `${clientId} on ${trimHost(host)}`
 
 async function listPartitions(
   cluster: Cluster,
@@ -192,15 +203,3 @@ function offsetOf(
       return present === null ? null : present + target.by
   }
 }
-
-/** Counts offsets that still exist. Some may have no record, after compaction or transactions. */
-export function changeText({ present, offset, start, end }: Log & { offset: bigint }): string {
-  if (present === offset) return unchanged
-  if (present === null) return `starts with ${records(end - offset)} to consume`
-  const reachable = present < start ? start : present > end ? end : present
-  if (offset < reachable) return `replays ${records(reachable - offset)}`
-  if (offset > reachable) return `skips ${records(offset - reachable)}`
-  return 'moves to a valid offset without skipping or replaying records'
-}
-
-const records = (count: bigint) => `${exactText(count)} ${count === 1n ? 'record' : 'records'}`

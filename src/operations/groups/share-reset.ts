@@ -1,7 +1,4 @@
-/**
- * A share group has a set of unfinished records instead of an offset. A reset replaces that set.
- */
-import { plural } from '../../base/format.ts'
+import { larger, smaller } from '../../base/bigint.ts'
 import { shareGroupOffsets } from '../../client/admin/share-groups.ts'
 import { readShareState, type ShareState } from '../../client/admin/share-state.ts'
 import type { Cluster } from '../../client/cluster.ts'
@@ -9,6 +6,7 @@ import { knowTopics } from '../../client/know-topics.ts'
 import { orThrow } from '../../client/result.ts'
 import { keyOf } from '../../client/topic-partition.ts'
 import { KafkaError } from '../../protocol/errors.ts'
+import { countRecords, type LogRange, type ResetEffect } from './reset-effect.ts'
 
 /** `finished` is null if the user may not read the share state. `start` may then be too low. */
 export type UnfinishedRecords = Pick<ShareState, 'start'> & {
@@ -35,31 +33,28 @@ export async function readShareStates(
   return states
 }
 
-/** Null if the reset changes nothing. `log` is the range of offsets that still exist. */
-export function describeShareReset(
+export function measureShareReset(
   { start, finished }: UnfinishedRecords,
   offset: bigint,
-  log: { readonly start: bigint; readonly end: bigint },
-): string | null {
-  const overlap = (from: bigint, to: bigint) => {
-    const [first, end] = [from > log.start ? from : log.start, to < log.end ? to : log.end]
-    return end > first ? end - first : 0n
-  }
-  if (finished === null) {
-    const dropped = plural(overlap(start, offset), 'unfinished record')
-    return `drops up to ${dropped}, and replays up to ${plural(overlap(offset, log.end), 'record')}`
-  }
+  log: LogRange,
+): ResetEffect {
+  const count = (from: bigint, to: bigint) => countRecords(log, from, to)
   const countFinished = (from: bigint, to: bigint) =>
-    finished.reduce(
-      (sum, range) =>
-        sum + overlap(range.start > from ? range.start : from, range.end < to ? range.end : to),
+    (finished ?? []).reduce(
+      (sum, range) => sum + count(larger(range.start, from), smaller(range.end, to)),
       0n,
     )
-  const dropped = overlap(start, offset) - countFinished(start, offset)
-  const replayed = overlap(offset, start) + countFinished(offset, log.end)
-  const effects = [
-    ...(dropped > 0n ? [`drops ${plural(dropped, 'unfinished record')}`] : []),
-    ...(replayed > 0n ? [`replays ${plural(replayed, 'record')}`] : []),
-  ]
-  return effects.length === 0 ? null : effects.join(', and ')
+  const skipped = count(start, offset) - countFinished(start, offset)
+  const replayed =
+    finished === null
+      ? count(offset, log.end)
+      : count(offset, start) + countFinished(offset, log.end)
+  return {
+    isMoved: skipped + replayed > 0n,
+    replayed,
+    skipped,
+    unread: null,
+    isUpperBound: finished === null || !log.isDense,
+    isShared: true,
+  }
 }

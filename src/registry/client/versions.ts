@@ -1,7 +1,7 @@
 /** Looks up the versions of a subject, and describes them. */
 
 import { inParallel } from '../../base/in-parallel.ts'
-import { nearest } from '../../base/nearest.ts'
+import { describeMissingName } from '../../base/missing-name.ts'
 import { terminalText } from '../../base/terminal-text.ts'
 import { UserError } from '../../base/user-error.ts'
 import { jsonLayout } from '../../record-json/json-layout.ts'
@@ -61,9 +61,7 @@ export async function missingText(registry: SchemaRegistry, subject: string): Pr
   if (subjects.includes(subject)) {
     return `${subject} only has versions ${ranges(await registry.listVersions(subject))}`
   }
-  const meant = nearest(subject, subjects)
-  const hint = meant === null ? '' : `; did you mean ${meant}?`
-  return `the registry has no subject ${subject}${hint}`
+  return describeMissingName('subject', subject, subjects)
 }
 
 /** The schema for people. Numbers keep all digits. */

@@ -1,5 +1,6 @@
 /** Calls for the users of a cluster and for its ACLs. */
 
+import { describeMissingName } from '../../base/missing-name.ts'
 import { UserError } from '../../base/user-error.ts'
 import { removeCredentials, setPassword } from '../../client/admin/scram.ts'
 import type { Cluster } from '../../client/cluster.ts'
@@ -34,7 +35,7 @@ export function accessCalls(cluster: Cluster, local: LocalCluster | null): CallT
       isChange: true,
       async run({ user }: { user: string }) {
         if (!(await removeCredentials(cluster, user)))
-          throw new UserError(`user ${user} does not exist`)
+          throw new UserError(describeMissingName('user', user))
         if (local !== null) keepPassword(local.host, local.home, { user, password: null })
       },
     },

@@ -194,7 +194,7 @@ test('delete removes a version or a subject, and with --permanent for good', asy
   expect(registry.send('GET', '/subjects?deleted=true')).toEqual([subject])
   expect((await remove(undefined, true)).out).toBe('deleted version 1 of orders-value\n')
   expect(registry.send('GET', '/subjects?deleted=true')).toEqual([])
-  await expect(remove()).rejects.toThrow('the registry has no subject orders-value')
+  await expect(remove()).rejects.toThrow('there is no subject orders-value')
 })
 
 test('a misspelt subject and a wrong version have a hint', async () => {

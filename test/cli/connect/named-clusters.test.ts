@@ -93,7 +93,11 @@ test('a client property named login is only a property', () => {
 test('an unknown name gets the nearest one, or the command that adds it', () => {
   save(profile({}))
   expect(() => clusterNamed('prodd', machine)).toThrow('did you mean prod?')
-  expect(() => clusterNamed('staging', machine)).toThrow('jackdaw clusters add staging HOST:PORT')
+  expect(() => clusterNamed('staging', machine)).toThrow(
+    expect.objectContaining({
+      hint: expect.stringContaining('jackdaw clusters add staging HOST:PORT'),
+    }),
+  )
 })
 
 test('a malformed JAAS login is refused, unless a config provider supplies it', () => {

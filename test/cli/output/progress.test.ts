@@ -6,19 +6,19 @@ test.each<{ total: Total; columns: number; shown: string; why: string }>([
   {
     total: { bytes: 4_000_000 },
     columns: 100,
-    shown: '[#####---------------] 25 %  10,000 records  1.0 MB  500.0 kB/s, 5,000 records/s',
+    shown: '[#####---------------] 25 %  10,000 records  976.6 KiB  488.3 KiB/s, 5,000 records/s',
     why: 'a file of known size has a percentage',
   },
   {
     total: { records: 5000 },
     columns: 100,
-    shown: '[####################] 100 %  10,000 records  1.0 MB  500.0 kB/s, 5,000 records/s',
+    shown: '[####################] 100 %  10,000 records  976.6 KiB  488.3 KiB/s, 5,000 records/s',
     why: 'the percentage is at most 100',
   },
   {
     total: null,
     columns: 100,
-    shown: '10,000 records  1.0 MB  500.0 kB/s, 5,000 records/s',
+    shown: '10,000 records  976.6 KiB  488.3 KiB/s, 5,000 records/s',
     why: 'a pipe of unknown size has no percentage',
   },
   { total: null, columns: 8, shown: '10,000 ', why: 'the text is cut to one line' },

@@ -1,110 +1,178 @@
-import { Chalk } from 'chalk'
+import { stripVTControlCharacters } from 'node:util'
+import fc from 'fast-check'
+import stringWidth from 'string-width'
 import { expect, test } from 'vitest'
-import { columns, fittingColumns } from '../../../src/cli/output/columns.ts'
-import { cutLine, tableText } from '../../../src/cli/output/table.ts'
+import { type Shape, type Sheet, toned } from '../../../src/cli/output/sheet.ts'
+import { formatTable } from '../../../src/cli/output/table.ts'
+import { scriptedMachine } from '../machine.ts'
 
-const colour = new Chalk({ level: 0 })
-const head = ['TOPIC', 'LAG']
-const name = 'a-topic-with-a-name-of-forty-characters.'
-
-test.each([
-  { width: 80, lines: [`TOPIC${' '.repeat(37)}LAG`, `${name}    7`], why: 'it fits' },
-  { width: 45, lines: [`TOPIC${' '.repeat(37)}LAG`, `${name}    7`], why: 'it fits exactly' },
-  {
-    width: 30,
-    lines: [`TOPIC${' '.repeat(22)}LAG`, `${name.slice(0, 25)}    7`, name.slice(25)],
-    why: 'a long name continues on the next line',
-  },
-])('a table on $width columns: $why', ({ width, lines }) => {
-  expect(written(width)).toEqual(lines)
-})
-
-test('a cell is wrapped between words, but a title is not', () => {
-  const rows = [['7', 'the offset is not within the range', colour.red('no')]]
-  const aligns = ['right', 'left', 'left'] as const
-  expect(tableText(['BEGINS AT', '', 'X'], rows, { aligns, colour, width: 36 })).toBe(
-    [
-      'BEGINS AT                     X',
-      '        7  the offset is not  no',
-      '           within the range',
-      '',
-    ].join('\n'),
-  )
-})
-
-test('each cell has its own line if the titles do not fit', () => {
-  const rows = [
-    ['orders', '0', '', '17'],
-    ['payments', '1', 'c-1', '4'],
-  ]
-  const aligns = ['left', 'right', 'left', 'right'] as const
-  const text = tableText(['TOPIC', 'PARTITION', 'CONSUMER', 'LAG'], rows, {
-    ...{ aligns, colour },
-    width: 30,
-  })
-  expect(text).toBe(
-    [
-      ...['TOPIC      orders', 'PARTITION  0', 'LAG        17', ''],
-      ...['TOPIC      payments', 'PARTITION  1', 'CONSUMER   c-1', 'LAG        4', ''],
-    ].join('\n'),
-  )
-})
-
-test.each([
-  { width: 80, lines: ['ID  PLACE       SIZE', ' 1  /some/path  7 B'], why: 'all fit' },
-  { width: 12, lines: ['ID  SIZE', ' 1  7 B'], why: 'the most expendable column is left out' },
-  { width: 3, lines: ['ID', ' 1'], why: 'both expendable columns are left out' },
-])('a table on $width columns drops columns: $why', ({ width, lines }) => {
-  const rows = [
-    ['ID', 'PLACE', 'SIZE'],
-    ['1', '/some/path', '7 B'],
-  ]
-  const text = fittingColumns(rows, { width, expendable: ['PLACE', 'SIZE'] })
-  expect(text.trimEnd().split('\n')).toEqual(lines)
-})
-
-test.each([1, 5, 12])('a table on %i columns keeps all text', (width) => {
-  const characters = (text: string) => [...text].filter((each) => /\S/.test(each)).sort()
-  expect(characters(written(width).join(''))).toEqual(characters(`TOPICLAG${name}7`))
-})
-
-function written(width: number): string[] {
-  const text = tableText(head, [[name, '7']], { aligns: ['left', 'right'], colour, width })
-  return text.trimEnd().split('\n')
+function draw(sheet: Sheet, columns: number, { isRedrawn = false, env = { NO_COLOR: '1' } } = {}) {
+  const machine = scriptedMachine({ terminal: true, columns, env })
+  return formatTable(sheet, machine, { isRedrawn }).split('\n').slice(0, -1)
 }
 
-test.each([
-  { line: 'short', width: 5, cut: 'short', why: 'it fits' },
-  { line: 'longer', width: 5, cut: 'long…', why: 'it is too long' },
+const long = 'a-topic-with-a-name-of-forty-characters.'
+const lags: Sheet = {
+  head: ['TOPIC', 'LAG'],
+  rows: [
+    ['orders', '12000'],
+    [long, '7'],
+  ],
+  shapes: ['left', 'count'],
+  verdict: 'Two are behind.',
+}
+
+test.each<{ why: string; sheet: Sheet; width: number; lines: string[] }>([
   {
-    line: '\u001b[1mab\u001b[22mcdef',
-    width: 4,
-    cut: '\u001b[1mab\u001b[22mc…',
-    why: 'colours take no width',
+    why: 'fits exactly',
+    sheet: lags,
+    width: 48,
+    lines: [
+      `${'TOPIC'.padEnd(45)}LAG`,
+      `${'orders'.padEnd(42)}12,000`,
+      `${long}       7`,
+      'Two are behind.',
+    ],
   },
   {
-    line: 'abcd\u001b[1mef\u001b[22m',
-    width: 4,
-    cut: 'abc…\u001b[1m\u001b[22m',
-    why: 'colours are reset after the cut',
+    why: 'gives a long name a line of its own',
+    sheet: lags,
+    width: 47,
+    lines: ['TOPIC      LAG', 'orders  12,000', long, '             7', 'Two are behind.'],
   },
   {
-    line: 'abc\u001b[1mdef\u001b[22m',
-    width: 4,
-    cut: 'abc\u001b[1m\u001b[22m',
-    why: 'the cut is at a colour',
+    why: 'puts a long name of a later column below its row',
+    sheet: {
+      head: ['ID', 'MEMBER'],
+      rows: [
+        ['1', long],
+        ['2', 'me'],
+      ],
+      shapes: ['right', 'left'],
+    },
+    width: 42,
+    lines: ['ID  MEMBER', ' 1', '  MEMBER', `  ${long}`, ' 2  me'],
   },
-])('a line is cut to $width: $why', ({ line, width, cut }) => {
-  expect(cutLine(line, width)).toBe(cut)
+  {
+    why: 'turns a repeated name into a heading',
+    sheet: {
+      head: ['TOPIC', 'P'],
+      rows: [
+        ['a', '0'],
+        ['a', '1'],
+        ['b', '0'],
+        ['b', '1'],
+      ],
+      shapes: ['heading', 'right'],
+    },
+    width: 80,
+    lines: ['a', 'P', '0', '1', 'b', '0', '1'],
+  },
+  {
+    why: "keeps names that don't repeat in their column",
+    sheet: {
+      head: ['TOPIC', 'P'],
+      rows: [
+        ['a', '0'],
+        ['b', '0'],
+      ],
+      shapes: ['heading', 'right'],
+    },
+    width: 80,
+    lines: ['TOPIC  P', 'a      0', 'b      0'],
+  },
+  {
+    why: 'wraps prose between words',
+    sheet: {
+      head: ['BEGINS AT', '', 'X'],
+      rows: [['7', 'the offset is not within the range', 'no']],
+      shapes: ['right', 'prose', 'left'],
+    },
+    width: 34,
+    lines: [
+      'BEGINS AT                       X',
+      '        7  the offset is not    no',
+      '           within the range',
+    ],
+  },
+  {
+    why: 'shortens secondary text',
+    sheet: {
+      head: ['G', 'TOPICS'],
+      rows: [
+        ['a', long],
+        ['b', `orders, ${long}`],
+      ],
+      shapes: ['left', 'aside'],
+    },
+    width: 28,
+    lines: ['G  TOPICS', 'a  a-topic-with…-characters.', 'b  orders, a-topic-with-a-n…'],
+  },
+  {
+    why: 'leaves out the least important column first',
+    sheet: {
+      head: ['ID', 'PLACE', 'SIZE'],
+      rows: [['1', '/some/path', '7 B']],
+      shapes: ['right', 'left', 'right'],
+      expendable: ['PLACE', 'SIZE'],
+    },
+    width: 12,
+    lines: ['ID  SIZE', ' 1   7 B'],
+  },
+  {
+    why: 'moves columns below their row if not even the titles fit',
+    sheet: {
+      head: ['TOPIC', 'PARTITION', 'CONSUMER', 'LAG'],
+      rows: [
+        ['orders', '0', '', '17'],
+        ['payments', '1', 'c-1', '4'],
+      ],
+      shapes: ['left', 'right', 'left', 'right'],
+    },
+    width: 20,
+    lines: [
+      'TOPIC     PARTITION',
+      'orders            0',
+      '  LAG  17',
+      'payments          1',
+      '  CONSUMER  c-1',
+      '  LAG  4',
+    ],
+  },
+  {
+    why: "puts a title's details below a long name",
+    sheet: { title: { name: long, details: '3 partitions' }, head: [], rows: [], shapes: [] },
+    width: 50,
+    lines: [long, '  3 partitions'],
+  },
+])('at $width columns, a table $why', ({ sheet, width, lines }) => {
+  expect(draw(sheet, width)).toEqual(lines)
+})
+
+test('a pipe gets every cell as it is, and no verdict', () => {
+  const sheet: Sheet = { ...lags, shapes: ['heading', 'count'], expendable: ['LAG'] }
+  expect(formatTable(sheet, scriptedMachine({ columns: 20 })).split('\n')).toEqual([
+    `${'TOPIC'.padEnd(44)}LAG`,
+    `${'orders'.padEnd(42)}12000`,
+    `${long}      7`,
+    '',
+  ])
+})
+
+test('a table that is redrawn shortens names, so that each row is one line', () => {
+  expect(draw(lags, 30, { isRedrawn: true }).slice(0, 3)).toEqual([
+    'TOPIC                      LAG',
+    'orders                  12,000',
+    'a-topic-wit…haracters.       7',
+  ])
 })
 
 test('a table that is drawn in several parts keeps its columns aligned', () => {
-  const rows = Array.from({ length: 1000 }, (_, index) => [
-    index === 654 ? '日本語の名前' : 'a',
-    `${index}`,
+  const rows = Array.from({ length: 1000 }, (_, row) => [
+    row === 654 ? '日本語の名前' : 'a',
+    `${row}`,
   ])
-  const options = { aligns: ['left', 'right'] as const, colour, width: 80 }
-  const lines = tableText(['NAME', 'N'], rows, options).trimEnd().split('\n')
+  const lines = draw({ head: ['NAME', 'N'], rows, shapes: ['left', 'right'] }, 80)
   expect(lines).toHaveLength(1001)
   expect([lines[0], lines[1], lines[655], lines[1000]]).toEqual([
     'NAME            N',
@@ -114,10 +182,81 @@ test('a table that is drawn in several parts keeps its columns aligned', () => {
   ])
 })
 
-test('columns are aligned by display width', () => {
-  const rows = [
-    ['NAME', 'LAG'],
-    ['注文履歴', '7'],
-  ]
-  expect(columns(rows)).toBe('NAME      LAG\n注文履歴    7\n')
+const controls = {
+  '\x1b[2J': '\\u001b[2J',
+  '\r': '\\r',
+  '\n': '\\n',
+  '\t': '\\t',
+  '\x9b': '\\u009b',
+  '\u202e': '\\u202e',
+}
+const pieces = [
+  ...'abcxyz09.-_é注文履歴한🎉',
+  'e\u0301',
+  '👩‍💻',
+  'checkout.',
+  ...Object.keys(controls),
+]
+const toShown = (text: string) =>
+  Object.entries(controls).reduce(
+    (shown, [control, escaped]) => shown.replaceAll(control, escaped),
+    text,
+  )
+
+const generateText = (maxLength: number) =>
+  fc
+    .array(fc.constantFrom(...pieces), { minLength: 1, maxLength, size: 'max' })
+    .map((parts) => parts.join(''))
+const words = fc
+  .array(generateText(4), { minLength: 1, maxLength: 12 })
+  .map((parts) => parts.join(' '))
+const number = fc.bigInt({ min: 0n, max: 10n ** 12n }).map(String)
+const name = fc.oneof(generateText(8), generateText(50))
+const cells = {
+  left: name,
+  heading: name,
+  right: number,
+  count: number,
+  prose: words,
+  aside: words,
+}
+
+const sheets = fc
+  .array(fc.constantFrom<Shape>('left', 'right', 'count', 'prose', 'aside'), { maxLength: 6 })
+  .chain((rest) =>
+    fc.constantFrom<Shape>('left', 'heading').map((first) => [first, ...rest, 'count' as const]),
+  )
+  .chain((shapes) =>
+    fc
+      .array(fc.tuple(...shapes.map((shape) => cells[shape])), { minLength: 1, maxLength: 6 })
+      .map((rows) => ({ head: shapes.map((_, column) => `TITLE${column}`), rows, shapes })),
+  )
+
+test('at any width, no name or number is lost, and no text controls the terminal', () => {
+  const property = fc.property(sheets, fc.integer({ min: 40, max: 200 }), (sheet, width) => {
+    const tinted = {
+      ...sheet,
+      rows: sheet.rows.map((row) => row.map((text) => toned(text, 'warning'))),
+    }
+    const coloured = draw(tinted, width, { env: { NO_COLOR: '' } })
+    expect(coloured.join('').replaceAll(/\x1b\[(1|2|22|33|39)m/g, '')).not.toMatch(
+      /[\x00-\x1f\x7f-\x9f\u202e]/,
+    )
+    const lines = coloured.map(stripVTControlCharacters)
+    expect(lines.map((line) => line.trimEnd())).toEqual(draw(sheet, width))
+    const printed = new Set(lines.flatMap((line) => line.split(' ')))
+    for (const row of sheet.rows) {
+      for (const [column, text] of row.entries()) {
+        const shape = sheet.shapes[column]
+        const expected = shape === 'count' ? BigInt(text).toLocaleString('en') : toShown(text)
+        if (shape !== 'aside')
+          for (const word of expected.split(' ')) expect(printed).toContain(word)
+      }
+    }
+    // Only a line with nothing but one name may be too wide.
+    expect(lines.filter((line) => stringWidth(line) > width && line.trim().includes(' '))).toEqual(
+      [],
+    )
+  })
+  fc.assert(property, { seed: 111, numRuns: 300 })
 })

@@ -13,7 +13,7 @@ test.each([
     what: 'a broker that closes the connection, as a TLS listener does',
     ...{
       cause: lost,
-      says: 'topics: b:9092 closed the connection; run "jackdaw doctor b:9092" to find out why\n',
+      says: 'jackdaw topics: b:9092 closed the connection; run "jackdaw doctor b:9092" to find out why\n',
     },
   },
   { what: 'a refused login, which the tool reports itself', cause: refused, says: '' },

@@ -79,7 +79,7 @@ test.each([
   [`consumer-groups --delete --group g --execute ${kafka}`, /^$/],
   [`acls --remove --topic t --operation Read --force ${kafka}`, /^$/],
   [`topics --alter --topic t --config a=b ${kafka}`, /^refused: Option combination/],
-  ['groups reset g --to-latest', /^Nothing was changed[^\n]*\n$/],
+  ['groups reset g --to-latest', /^$/],
   ['groups reset g --to-latest --yes', /^$/],
   ['groups reset g --from-file f --execute', /^$/],
   ['consumer-groups --history --describe --group g', /^$/],

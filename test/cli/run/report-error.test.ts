@@ -67,7 +67,7 @@ test.each<{ error: Error; line: string; why: string }>([
   const machine = scriptedMachine({ terminal: true })
   expect(reportError(error, { tool: consoleConsumer, machine })).toBe(1)
   expect(machine.out()).toBe('')
-  expect(machine.err().split('\n')[0]).toBe(`console-consumer: ${line}`)
+  expect(machine.err().split('\n')[0]).toBe(`jackdaw console-consumer: ${line}`)
 })
 
 test.each([

@@ -168,9 +168,9 @@ describe('a share group with records in work and given up', { timeout: 180_000 }
       'given-up workers --send-to jobs',
       'every other group that consumes jobs also receives them again',
     ],
-    ['given-up workers --send-to nowhere', 'topic nowhere does not exist'],
+    ['given-up workers --send-to nowhere', 'there is no topic nowhere'],
     ['given-up workers 0:4 --forget', '0:4 is not an archived record'],
-    ['deliveries worker', 'group worker does not exist; did you mean workers?'],
+    ['deliveries worker', 'there is no group worker; did you mean workers?'],
   ])('jackdaw %s is refused', async (words, text) => {
     const stderr = expect.stringContaining(text)
     expect(await session.sh(`jackdaw ${words}`)).toMatchObject({ code: 1, stdout: '', stderr })

@@ -63,7 +63,7 @@ test.each(['classic', 'consumer'])(
     const live = session.start(
       `exec consumer-groups --reset-offsets --group ${protocol} --topic t --to-earliest --dry-run --wait --timeout 45000`,
     )
-    await live.outputs((output) => output.includes('waiting for members'), 45_000)
+    await live.outputs((output) => output.includes('waiting for '), 45_000)
     for (const each of [first, second]) {
       each.child.kill('SIGINT')
       await each.finished
@@ -82,9 +82,7 @@ test.each(['classic', 'consumer'])(
     const reset = await live.finished
     expect(reset.code).toBe(0)
     expect(String(reset.stderr)).toMatch(
-      new RegExp(
-        `^waiting for members of group '${protocol}': .*\\((first|second)\\) from 127\\.0\\.0\\.1`,
-      ),
+      new RegExp(`^waiting for (first|second) on 127\\.0\\.0\\.1.* to leave ${protocol}\n`),
     )
     expect(String(reset.stdout)).toMatch(new RegExp(`^${protocol} +t +\\d +0 *$`, 'm'))
   },

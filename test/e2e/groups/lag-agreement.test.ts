@@ -293,7 +293,7 @@ test.each([
 test.each([
   ['both --topic a --until-lag 0', 0, ''],
   ['b --output prometheus', 0, 'measuring the groups of that topic'],
-  ['b --max-lag 15', 1, 'group b does not exist'],
+  ['b --max-lag 15', 1, 'there is no group b'],
   ['b --until-lag 15 --timeout 1000', 1, 'use --topic b'],
   ['--topic b --max-lag 15', 0, ''],
   ['both --topic a:0,7 --max-lag 99', 1, 'no lag was measured for a:7'],
@@ -301,8 +301,8 @@ test.each([
   ['--topic b --max-lag 14', 1, 'group both has a lag of 15'],
   ['only-b --topic a --max-lag 9', 1, "group only-b doesn't consume a"],
   ['only-b --topic a', 1, "group only-b doesn't consume a"],
-  ['both --topic missing', 1, 'topic missing does not exist'],
-  ['unread --max-lag 9', 1, 'group unread does not exist'],
+  ['both --topic missing', 1, 'there is no topic missing'],
+  ['unread --max-lag 9', 1, 'there is no group unread'],
   ['--topic unread --max-lag 9', 1, 'no group consumes unread'],
 ])('jackdaw lag %s exits with %i', async (words, code, text) => {
   const result = await run(`lag ${words}`)

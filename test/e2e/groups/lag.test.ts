@@ -236,7 +236,7 @@ describe.each(servers)('with %s', (name, isThere, startServer) => {
       expect(nobody).toMatchObject({ code: 2, stdout: '' })
       expect(await ask('--group never-seen --max-lag 5')).toMatchObject({
         code: 1,
-        stderr: 'group never-seen does not exist\n',
+        stderr: 'there is no group never-seen\n',
       })
     })
 

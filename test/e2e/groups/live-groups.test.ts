@@ -74,9 +74,7 @@ test('a reset with --wait names the members immediately, and is refused after --
   const begun = performance.now()
   const { code, stdout, stderr } = await session.sh(reset('busy', '--wait --timeout 1500'))
   expect(performance.now() - begun).toBeGreaterThanOrEqual(1500)
-  expect(stderr).toMatch(
-    /^waiting for members of group 'busy': i-\S+ \(first, instance i\) from 127\.0\.0\.1\n$/,
-  )
+  expect(stderr).toBe('waiting for first (instance i) on 127.0.0.1 to leave busy\n')
   // Kafka's tool exits with 0, but a script that passes --wait wasn't written for it.
   expect({ code, first: stdout.trim().split('\n')[0] }).toEqual({ code: 1, first: refused('busy') })
   await stopped(consumer)
@@ -89,11 +87,10 @@ test('at a terminal, a refused reset names the members and their hosts, and what
   const consumer = await reading('shown', { 'client.id': 'first' })
   const { stdout } = await session.sh(`script -qec "${reset('shown', '')}" /dev/null < /dev/null`)
   const lines = stdout.replaceAll('\r', '').split('\n')
-  expect(lines).toContain(refused('shown'))
-  expect(lines).toContainEqual(
-    expect.stringMatching(/^members of group 'shown': first-\S+ \(first\) from 127\.0\.0\.1$/),
+  expect(lines.join('\n')).toContain(
+    "jackdaw consumer-groups: shown still has members, so it wasn't reset\n",
   )
-  expect(lines).toContain('Stop them, or add --wait to wait for them to leave.')
+  expect(lines).toContain('Stop first on 127.0.0.1, or add --wait to wait for them to leave.')
   await stopped(consumer)
 })
 

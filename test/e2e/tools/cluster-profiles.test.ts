@@ -62,7 +62,7 @@ test('clusters adds a cluster, tries it and forgets it', async () => {
   expect((await sh('jackdaw clusters remove mute && jackdaw clusters remove closed')).code).toBe(0)
   expect(await sh('jackdaw clusters remove hree')).toMatchObject({
     code: 1,
-    stderr: 'jackdaw clusters: there is no cluster profile named hree; did you mean here?\n',
+    stderr: 'jackdaw clusters: there is no cluster profile hree; did you mean here?\n',
   })
 })
 

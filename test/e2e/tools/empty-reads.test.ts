@@ -182,7 +182,9 @@ test('--tail merges many fetches by time, and keeps the order of each partition'
 
 test.skipIf(!hasTerminals)('at a terminal, --tail and a wait say what they do', async () => {
   const { text } = await atTerminal(session, 'jackdaw consume shop,other --tail 1')
-  expect(text).toMatch(/^reading the last 1 from each of 5 partitions\n.* other:0:0 .* shop:2:2 /s)
+  expect(text).toMatch(
+    /^reading the last 1 from each of 5 partitions\n.* other-0 at 0 .* shop-2 at 2 /s,
+  )
   const typed = [{ prompt: 'waiting for new records', keys: '\x03' }]
   const waiting = await atTerminal(session, 'jackdaw consume shop', typed)
   expect(waiting.text).toContain('without --from-beginning')

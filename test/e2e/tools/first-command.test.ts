@@ -68,7 +68,7 @@ test.skipIf(!hasTerminals)('an existing cluster only grows if a person agrees', 
   expect(await countBrokers()).toBe(1)
   expect(await answer(create, 'y\r')).toMatchObject({
     code: 0,
-    text: expect.stringContaining('Created topic t.'),
+    text: expect.stringContaining('Created topic t with 1 partition and 2 replicas.'),
   })
   expect(await countBrokers()).toBe(2)
 })

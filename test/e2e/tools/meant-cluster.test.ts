@@ -79,7 +79,7 @@ test.each([
 test('a reset rejects a group without offsets', async () => {
   const { code, stdout, stderr } = await local.sh('jackdaw groups reset typo --to-earliest -y')
   expect({ code, stdout }).toEqual({ code: 1, stdout: '' })
-  expect(stderr).toContain("the group typo doesn't exist")
+  expect(stderr).toContain('there is no group typo')
 })
 
 test('short forms print only data to stdout, and have their own help', async () => {

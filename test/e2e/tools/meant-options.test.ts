@@ -217,14 +217,14 @@ test('topics describe --json has the records and sizes', async () => {
 })
 
 test.skipIf(!hasTerminals).each([
-  ['default', '', 'Retention: 7d  Cleanup policy: delete'],
+  ['default', '', ', kept for 7d\n'],
   [
     'both',
     '-c retention.ms=90m -c retention.bytes=1048576',
-    'Retention: 1h 30m or 1.0 MiB per partition',
+    ', kept for 1h 30m or up to 1.0 MiB per partition\n',
   ],
-  ['state', '-c cleanup.policy=compact', 'Retention: the latest record of each key'],
-  ['endless', '-c retention.ms=-1', 'Retention: unlimited'],
+  ['state', '-c cleanup.policy=compact', ', compacted\n'],
+  ['endless', '-c retention.ms=-1', ', kept forever\n'],
 ])('at a terminal, topics describe shows the retention of %s', async (name, configs, line) => {
   await succeed(`jackdaw topics create ${name} ${configs}`)
   expect((await atTerminal(session, `jackdaw topics describe ${name}`)).text).toContain(line)

@@ -334,7 +334,7 @@ test.skipIf(!hasTerminals)(
 $ ${command}
 There is no ${kind} ${typed}, but there is ${meant}. Create ${typed}? [y/N]
 < n
-${name}: the ${kind} ${typed} was not created
+${name.startsWith('jackdaw') ? name : `jackdaw ${name}`}: the ${kind} ${typed} was not created
 [1]`
     const [topics, groups] = [
       ['ordres', 'orders'],
@@ -351,7 +351,7 @@ $ echo a | jackdaw produce ordres
 There is no topic ordres, but there is orders. Create ordres? [y/N]
 < y
 jackdaw produce: the topic ordres did not exist and was created
-Wrote 1 record to ordres (one per line).
+Wrote 1 record to ordres-0 at offset 0 (one per line).
 $ jackdaw produce orders a.json
 jackdaw produce: a.json is a file
 Use --file a.json <any>

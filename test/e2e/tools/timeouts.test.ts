@@ -67,6 +67,6 @@ describe.skipIf(!hasTerminals)('at a terminal', () => {
     await session.sh('jackdaw pause 1')
     const { stdout } = await typed('jackdaw topics --list')
     await session.sh('jackdaw resume 1')
-    expect(stdout.trim()).toBe('topics: broker 1 is paused: jackdaw resume 1')
+    expect(stdout.trim()).toBe('jackdaw topics: broker 1 is paused: jackdaw resume 1')
   })
 })

@@ -43,7 +43,7 @@ test.skipIf(!hasTerminals)(
     )
     await expectScreen(
       'jackdaw topics describe orders',
-      /\n 0 1 1 1 1,200 [\d.]+ KiB\n 1 2 2 2 1 \d+ B\nRecords: 1,201 /,
+      / 1,201 records, [^$]*\n 0 1 1 1,200 [\d.]+ KiB\n 1 2 2 1 \d+ B\nEvery partition has a leader/,
     )
     expect(await succeed('jackdaw topics list --output table')).toBe('__own\norders\nusers\n')
   },
@@ -61,7 +61,7 @@ test.skipIf(!hasTerminals)('the figures of a broker that hangs are question mark
   try {
     await expectScreen(
       `jackdaw topics list -b ${brokers[0]!.address}`,
-      /\norders 2 1 \? [\d.]+ KiB\+\n/,
+      /\norders 2 1 \? [\d.]+ KiB\+ 1 (unreachable|without a leader)\n/,
     )
   } finally {
     await succeed('jackdaw resume 2')
@@ -100,10 +100,7 @@ test.skipIf(!hasTerminals)('sizes that are denied are question marks', async () 
   await succeed(`acls --add --allow-principal 'User:*' --operation ClusterAction --cluster`)
   // The local socket is exempt from ACLs.
   const { brokers } = await session.status()
-  await expectScreen(
-    `jackdaw topics describe users -b ${brokers[0]!.address}`,
-    /\n 0 1 1 1 ≤1 \?\n/,
-  )
+  await expectScreen(`jackdaw topics describe users -b ${brokers[0]!.address}`, /\n 0 1 1 ≤1 \?\n/)
 })
 
 test('--help begins with the short forms', async () => {

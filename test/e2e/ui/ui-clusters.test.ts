@@ -142,9 +142,9 @@ describe.skipIf(!hasBrowser)(`two clusters in a browser${missingBrowser}`, () =>
     const readers = page.getByRole('region', { name: 'Read by' })
     await open('/topics/orders')
     await page.getByRole('gridcell', { name: '3', exact: true }).last().click()
-    await readers.getByText("billing hasn't consumed it yet: 1 record is ahead of it.").waitFor()
+    await readers.getByText("billing hasn't reached it yet: 1 record is ahead of it.").waitFor()
     await open('/topics/orders?open=0-0')
-    await readers.getByText(/billing (committed past|has consumed) it/).waitFor()
+    await readers.getByText(/billing is past it/).waitFor()
     expect(visitor.faults).toEqual([])
   })
 

@@ -267,7 +267,7 @@ describe.skipIf(!hasBrowser)(
       await page.getByRole('button', { name: 'Reset offsets' }).click()
       const dialog = page.getByRole('dialog')
       await dialog
-        .getByText(/replays \d+ records/)
+        .getByText(/replays (up to )?\d+ records/)
         .first()
         .waitFor()
       await dialog.getByRole('button', { name: 'Reset' }).click()
@@ -276,7 +276,10 @@ describe.skipIf(!hasBrowser)(
       await page.getByRole('button', { name: 'Reset offsets' }).click()
       await dialog.getByLabel('Reset to').selectOption('shift')
       await dialog.getByLabel('Records', { exact: true }).fill('5')
-      await dialog.getByText('skips 5 records').first().waitFor()
+      await dialog
+        .getByText(/skips (up to )?5 records/)
+        .first()
+        .waitFor()
     })
 
     test('a header with a stack trace is collapsed, and leaves room for the names', async () => {

@@ -288,5 +288,5 @@ test('rare matches keep their bytes when the response is released', async () => 
 
 test('a missing topic is reported at once', async () => {
   const { search } = await begin(1)
-  await expect(search({ topic: 'u' })).rejects.toThrow('topic u does not exist')
+  await expect(search({ topic: 'u' })).rejects.toThrow('there is no topic u')
 })

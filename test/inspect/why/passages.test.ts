@@ -32,7 +32,7 @@ test.each<[string, GroupHistory, ReturnType<typeof passedAt>]>([
       ],
       [joined(1000, 'a'), moved(1000, null, 'a'), joined(20_000, 'b'), moved(20_000, 'a', 'b')],
     ),
-    { at: 50_000, members: ['c-b'] },
+    { at: 50_000, members: ['c-b'], isByMember: true },
   ],
   [
     'both members if the partition moved between two samples',
@@ -43,7 +43,7 @@ test.each<[string, GroupHistory, ReturnType<typeof passedAt>]>([
       ],
       [joined(1000, 'a'), moved(1000, null, 'a'), joined(48_000, 'b'), moved(48_000, 'a', 'b')],
     ),
-    { at: 50_000, members: ['c-a', 'c-b'] },
+    { at: 50_000, members: ['c-a', 'c-b'], isByMember: true },
   ],
   [
     'the last time if the group was reset',
@@ -55,7 +55,34 @@ test.each<[string, GroupHistory, ReturnType<typeof passedAt>]>([
       ],
       [joined(1000, 'a'), moved(1000, null, 'a')],
     ),
-    { at: 90_000, members: ['c-a'] },
+    { at: 90_000, members: ['c-a'], isByMember: true },
+  ],
+  [
+    'no reader if the group was empty just before, because a reset may have skipped the record',
+    history(
+      [
+        [10_000, 5n],
+        [50_000, 18n],
+      ],
+      [joined(1000, 'a'), moved(1000, null, 'a'), event(47_000, 'emptied')],
+    ),
+    { at: 50_000, members: ['c-a'] },
+  ],
+  [
+    'no reader if a member joined just after a possible reset',
+    history(
+      [
+        [10_000, 5n],
+        [50_000, 18n],
+      ],
+      [joined(48_000, 'a'), moved(48_000, null, 'a')],
+    ),
+    { at: 50_000, members: ['c-a'] },
+  ],
+  [
+    'no reader for a first commit, because the member may have started past the record',
+    history([[50_000, 18n]], [joined(41_000, 'a'), moved(41_000, null, 'a')]),
+    { at: 50_000, members: ['c-a'] },
   ],
   [
     'nothing if the record was read before the history begins',

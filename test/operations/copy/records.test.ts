@@ -33,7 +33,9 @@ copyTest(
     expect(await copy({ dryRun: true })).toBe(true)
     expect(await copy({ confirm: async () => false })).toBe(true)
     await expect(copy({ yes: false })).rejects.toThrow('requires confirmation')
-    await expect(copy({ one: { topic: 'absent', name: 't' } })).rejects.toThrow('does not exist')
+    await expect(copy({ one: { topic: 'absent', name: 't' } })).rejects.toThrow(
+      'in old, there is no topic absent',
+    )
     await expect(copy({ target: source })).rejects.toThrow('into itself')
     await expect(copy({ target: source, one: null })).rejects.toThrow('the same cluster')
     await expect(copy({ source: target, one: null })).rejects.toThrow('the same cluster')

@@ -48,7 +48,7 @@ test('resending returns records to the topic in their header, with the same byte
   expect(result).toEqual({
     sent: [{ topic: 'orders', count: 2 }],
     withoutTarget: 1,
-    problems: ['topic no-such-topic does not exist'],
+    problems: ['there is no topic no-such-topic'],
     missing: 1,
     error: null,
     uncertain: 0,
@@ -140,7 +140,9 @@ test('a record is produced with headers, and a tombstone without a value', async
   expect(await produce({ value: null })).toEqual({ partition: 0, offset: 1n })
   expect(recordsOf(orders)).toMatchObject([{ timestamp: 7n, headers }, { value: null }])
   await expect(produce({ partition: 1 })).rejects.toThrow('orders has no partition 1')
-  await expect(produce({ topic: 'oders' })).rejects.toThrow('topic oders does not exist')
+  await expect(produce({ topic: 'oders' })).rejects.toThrow(
+    'there is no topic oders; did you mean orders?',
+  )
   expect(scripted.topics.has('oders')).toBe(false)
 })
 

@@ -1,4 +1,5 @@
 import { join } from 'node:path'
+import { plural } from '../../../base/format.ts'
 import { brokerIds } from '../../../cluster/brokers.ts'
 import { assertNotMoving } from '../../../cluster/graduation.ts'
 import { findHome } from '../../../cluster/home.ts'
@@ -6,15 +7,17 @@ import { formatCommand } from '../../../inspect/connect-options.ts'
 import * as operations from '../../../operations/brokers.ts'
 import type { Move } from '../../../operations/replicas.ts'
 import { brokersNamed } from '../../local/ids.ts'
-import { introduction } from '../../local/introduction.ts'
+import { announceBrokers, describeStart, introduction } from '../../local/introduction.ts'
 import { warnAboutData } from '../../output/data-warning.ts'
+import { announce, announceLine } from '../../output/messages.ts'
 import type { Context } from '../../run/context.ts'
 
 export async function addBroker(context: Context): Promise<void> {
-  const { stdout, stderr } = context.machine
+  const { stderr } = context.machine
   const { id, brokers, suggestedMoves } = await operations.addBroker(context, {
-    onStarted: (broker) => stdout.write(`${introduction(broker, false)}\n`),
-    onVotersChanged: (voters) => stdout.write(describeVoters(voters)),
+    onStarted: (broker) =>
+      announce(context, describeStart([broker], new Set()), `${introduction(broker, false)}\n`),
+    onVotersChanged: (voters) => announceLine(context, describeVoters(voters)),
   })
   stderr.write(
     `new topics and partitions can use broker ${id} immediately; existing partitions stay ` +
@@ -30,11 +33,16 @@ export async function removeBroker(context: Context, named: string): Promise<voi
   assertNotMoving(host, home)
   const [id] = brokersNamed(brokerIds(host, home), [named]) as [number]
   const losses = await operations.removeBroker(context, id, {
-    onMoved: (count) => machine.stdout.write(`${count} partitions moved away from broker ${id}\n`),
-    onVotersChanged: (voters) => machine.stdout.write(describeVoters(voters)),
+    onMoved: (count) =>
+      announce(
+        context,
+        `Moved ${plural(count, 'partition')} away from broker ${id}.`,
+        `${count} partitions moved away from broker ${id}\n`,
+      ),
+    onVotersChanged: (voters) => announceLine(context, describeVoters(voters)),
   })
   for (const { text } of losses) warnAboutData(machine, 'jackdaw', text)
-  machine.stdout.write(`broker ${id} removed\n`)
+  announceBrokers(machine, [id], 'removed')
 }
 
 const planFile = 'more-copies.json'
@@ -63,5 +71,5 @@ function formatReassignment({ home, machine }: Context, words: readonly string[]
 
 const describeVoters = (voters: readonly number[]): string =>
   voters.length === 1
-    ? `broker ${voters[0]} is the only voter of the metadata quorum\n`
-    : `brokers ${voters.join(', ')} are the voters of the metadata quorum\n`
+    ? `broker ${voters[0]} is the only voter of the metadata quorum`
+    : `brokers ${voters.join(', ')} are the voters of the metadata quorum`

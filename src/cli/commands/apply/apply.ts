@@ -14,6 +14,7 @@ import { withNamedCluster } from '../../connect/cluster.ts'
 import { withRegistryOf } from '../../connect/cluster-registry.ts'
 import { findNamed, listRegistryUrls } from '../../connect/find-registry.ts'
 import { offerMoreBrokers } from '../../local/needed-brokers.ts'
+import { announceLine } from '../../output/messages.ts'
 import type { Context } from '../../run/context.ts'
 
 export interface ApplyOptions extends ConnectOptions {
@@ -45,7 +46,7 @@ export async function apply(
       const prepared = await planApply(cluster, file, at)
       const { lines, kept, notes, expired } = prepared
       for (const line of lines) stdout.write(`${line}\n`)
-      if (lines.length === 0) stdout.write(`nothing to change for ${path}\n`)
+      if (lines.length === 0) announceLine({ machine }, `nothing to change for ${path}`)
       if (kept.length > 0) stderr.write(`jackdaw: ${keptText(kept, path)}\n`)
       for (const note of [...notes, ...expired]) stderr.write(`jackdaw: ${note}\n`)
       const inherited =
@@ -57,7 +58,7 @@ export async function apply(
       }
       if (plan) return lines.length === 0 ? exitCodes.done : exitCodes.wouldChange
       await prepared.execute()
-      if (lines.length > 0) stdout.write(`applied ${path}\n`)
+      if (lines.length > 0) announceLine({ machine }, `applied ${path}`)
       return exitCodes.done
     }
     return hasSchemas(file)

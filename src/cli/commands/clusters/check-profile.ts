@@ -23,18 +23,13 @@ import type { NamedCluster } from '../../connect/settings/named-clusters.ts'
 import { resolveVariables } from '../../connect/settings/providers.ts'
 import { openRoute } from '../../connect/settings/route-flags.ts'
 import { protectionOf } from '../../connect/settings/security/protection.ts'
-import { colours } from '../../output/table.ts'
+import { formatFinding } from '../../output/findings.ts'
 import type { Machine } from '../../run/machine.ts'
 
 const timeoutMs = 10_000
 
 export async function checkProfile(profile: NamedCluster, machine: Machine): Promise<void> {
-  const colour = colours(machine)
-  const marks = { good: colour.green('ok'), bad: colour.red('NO') }
-  const print = ({ verdict, text, advice }: Finding) => {
-    const more = advice === undefined ? '' : `\n    ${terminalText(advice)}`
-    machine.stdout.write(`${marks[verdict]}  ${terminalText(text)}${more}\n`)
-  }
+  const print = (finding: Finding) => machine.stdout.write(formatFinding(finding, machine))
   try {
     for await (const finding of examineProfile(profile, machine)) print(finding)
   } catch (error) {

@@ -1,6 +1,7 @@
 /** `jackdaw clusters`: lists the clusters with names and whether they answer. */
 
 import { isAbsolute, resolve } from 'node:path'
+import { plural } from '../../../base/format.ts'
 import { nearest } from '../../../base/nearest.ts'
 import { describeName } from '../../../base/secret-settings.ts'
 import { terminalText } from '../../../base/terminal-text.ts'
@@ -28,8 +29,10 @@ import {
 } from '../../connect/settings/named-clusters.ts'
 import { resolveVariables } from '../../connect/settings/providers.ts'
 import { openRoute, type RouteFlags, selectRouteFlags } from '../../connect/settings/route-flags.ts'
-import { columns } from '../../output/columns.ts'
 import { shows } from '../../output/display.ts'
+import { announceLine } from '../../output/messages.ts'
+import { sheetOf, toned } from '../../output/sheet.ts'
+import { formatTable } from '../../output/table.ts'
 import type { Context } from '../../run/context.ts'
 import type { Machine } from '../../run/machine.ts'
 import { applies } from '../../run/terminal-rules.ts'
@@ -59,33 +62,42 @@ export async function listClusters(
   for (const { route } of clusters) await openRoute(route, machine).catch(() => {})
   const all = await Promise.all(clusters.map((each) => tryToReach(each, machine)))
   if (json) return machine.stdout.write(`${JSON.stringify(all)}\n`)
-  if (shows('layout', machine)) machine.stdout.write(localClusters({ host, home }))
+  if (shows('layout', machine)) machine.stdout.write(localClusters({ machine, host, home }))
   if (all.length === 0) {
-    machine.stdout.write(
-      'no cluster profiles; run "jackdaw clusters add NAME HOST:PORT" to add one\n',
+    announceLine(
+      { machine },
+      'no cluster profiles; run "jackdaw clusters add NAME HOST:PORT" to add one',
     )
     return
   }
-  const rows = all.map(({ name, addresses, securityProtocol, brokers, error }) => [
-    name,
-    addresses,
-    securityProtocol,
-    error ?? `reachable, ${brokers} ${brokers === 1 ? 'broker' : 'brokers'}`,
+  const sheet = sheetOf(all, [
+    ['NAME', 'left', ({ name }) => terminalText(name)],
+    ['ADDRESS', 'left', ({ addresses }) => terminalText(addresses)],
+    ['SECURITY', 'left', ({ securityProtocol }) => terminalText(securityProtocol)],
+    [
+      'STATE',
+      'prose',
+      ({ brokers, error }) =>
+        error === null
+          ? `reachable, ${plural(brokers!, 'broker')}`
+          : toned(terminalText(error), 'bad'),
+    ],
   ])
-  const text = columns([['NAME', 'ADDRESS', 'SECURITY', 'STATE'], ...rows])
-  machine.stdout.write(text.split('\n').map(terminalText).join('\n'))
+  machine.stdout.write(formatTable(sheet, machine))
 }
 
 /** A table of the clusters of this user, followed by a blank line. Empty if there are none. */
-function localClusters({ host, home }: Pick<Context, 'host' | 'home'>): string {
+function localClusters({ machine, host, home }: Context): string {
   const rows = knownRoots(host, home).map((root) => {
     const { run } = findHome(root, {})
     const at = { ...home, root, run }
     const isRunning = answeringBrokers(host, at).length > 0
     const addresses = brokerIds(host, at).map((id) => addressIn(host, at, id))
-    return [root, addresses.join(','), isRunning ? 'runs' : 'stopped'].map(terminalText)
+    return [root, addresses.join(','), isRunning ? 'running' : 'stopped']
   })
-  return rows.length === 0 ? '' : `${columns([['LOCAL CLUSTER', 'ADDRESS', 'STATE'], ...rows])}\n`
+  const head = ['LOCAL CLUSTER', 'ADDRESS', 'STATE']
+  const text = formatTable({ head, rows, shapes: ['left', 'left', 'left'] }, machine)
+  return rows.length === 0 ? '' : `${text}\n`
 }
 
 async function tryToReach(cluster: NamedCluster, machine: Machine): Promise<Tried> {
@@ -191,7 +203,8 @@ export function removeCluster(machine: Machine, name: string): void {
   const clusters = readClusters(machine)
   if (!clusters.delete(name)) throw unknownCluster(name, clusters)
   writeClusters(machine.env, clusters.values())
-  machine.stdout.write(
-    `removed ${name} from ${clustersFile(machine.env)}; the cluster itself is unchanged\n`,
+  announceLine(
+    { machine },
+    `removed ${name} from ${clustersFile(machine.env)}; the cluster itself is unchanged`,
   )
 }

@@ -13,9 +13,11 @@ import {
 import { readDeliveries } from '../../../inspect/groups/read-deliveries.ts'
 import { type Column, givenUpColumns, inFlightColumns } from '../../../inspect/watch/columns.ts'
 import { withReadOnlyCluster } from '../../connect/cluster.ts'
+import { colours } from '../../output/colours.ts'
 import { shows } from '../../output/display.ts'
 import { jsonLine } from '../../output/json.ts'
-import { colours, sheetText } from '../../output/table.ts'
+import { shareColumn, sheetOf, toned } from '../../output/sheet.ts'
+import { formatTable } from '../../output/table.ts'
 import type { Context } from '../../run/context.ts'
 import type { Machine } from '../../run/machine.ts'
 import { withoutStart } from '../../run/without-start.ts'
@@ -59,16 +61,18 @@ function deliveriesText(group: string, found: Deliveries, machine: Machine): str
   ): string => {
     if (rows.length === 0) return ''
     const shown = shows('layout', machine) ? rows.slice(0, rowsMax) : rows
-    const sheet = {
-      head: columns.map((column) => column.title),
-      rows: shown.map((row) => columns.map(({ text }) => terminalText(text(row)))),
-      aligns: columns.map(({ isNumber }) => (isNumber ? ('right' as const) : ('left' as const))),
-    }
-    const expendable = columns.filter(({ rank }) => rank > 1).map((column) => column.title)
     const more = total - countOf(shown)
-    const rest =
-      more > 0 ? colour.dim(`and ${plural(more, 'more record')}; use --json to list all\n`) : ''
-    return `\n${colour.bold(title)}\n${sheetText(sheet, machine, { expendable })}${rest}`
+    const rest = `and ${plural(more, 'more record')}; use --json to list all`
+    const sheet = sheetOf(
+      shown,
+      columns.map((column) => shareColumn(column)),
+      {
+        title: { name: title },
+        expendable: columns.filter(({ rank }) => rank > 1).map((column) => column.title),
+        notes: more > 0 ? [toned(rest, 'dim')] : [],
+      },
+    )
+    return `\n${formatTable(sheet, machine)}`
   }
   const { inFlight, givenUp, acquiredCount, releasedCount, givenUpCount } = found
   const limit = `at most ${found.deliveryCountMax} deliveries`

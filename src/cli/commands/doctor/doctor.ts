@@ -1,4 +1,4 @@
-import { terminalText } from '../../../base/terminal-text.ts'
+import { plural } from '../../../base/format.ts'
 import { addressText, parseBootstrap } from '../../../client/bootstrap.ts'
 import { Cluster } from '../../../client/cluster.ts'
 import type { ClientOptions } from '../../../client/settings.ts'
@@ -7,8 +7,7 @@ import { findHome } from '../../../cluster/home.ts'
 import { findOrStartLocal } from '../../../cluster/local.ts'
 import { clusterHost } from '../../../cluster/system-host.ts'
 import type { Address } from '../../../host/net.ts'
-import { type ConnectOptions, formatCommand } from '../../../inspect/connect-options.ts'
-import { KafkaError } from '../../../protocol/errors.ts'
+import type { ConnectOptions } from '../../../inspect/connect-options.ts'
 import { parseAddresses } from '../../connect/addresses.ts'
 import { rejectOtherCredentials } from '../../connect/other-cluster.ts'
 import { type Finding, routeAdvice } from '../../connect/reachability.ts'
@@ -18,9 +17,13 @@ import { clusterNamed } from '../../connect/settings/named-clusters.ts'
 import { resolveVariables } from '../../connect/settings/providers.ts'
 import { openRoute, type RouteFlags, selectRouteFlags } from '../../connect/settings/route-flags.ts'
 import { Options } from '../../options/options.ts'
-import { causeLines } from '../../output/cause-lines.ts'
 import { shows } from '../../output/display.ts'
+import { formatFinding } from '../../output/findings.ts'
+import { announce } from '../../output/messages.ts'
+import { toned } from '../../output/sheet.ts'
+import { formatNotes } from '../../output/table.ts'
 import type { Machine } from '../../run/machine.ts'
+import { describeCauses } from './causes.ts'
 import { examine } from './examine.ts'
 import { examineCluster } from './examine-cluster.ts'
 import type { Access } from './examine-login.ts'
@@ -49,12 +52,14 @@ export async function doctor(
   const localAddresses = settings === null ? findLocalAddresses : findLocalLogins
   const addresses =
     named === undefined ? await localAddresses(machine, home) : parseAddresses(named)
-  const { colours } = await import('../../output/table.ts')
-  const colour = colours(machine)
-  const marks = { good: colour.green('ok'), bad: colour.red('NO') }
+  const isBrief = shows('layout', machine) && settings === null
   let client: Cluster | undefined
   async function* examineAll(): AsyncGenerator<Finding> {
-    const reached = yield* examineAddresses(addresses, settings, { route, flags: profile?.login })
+    const reached = yield* examineAddresses(addresses, settings, {
+      route,
+      flags: profile?.login,
+      isBrief,
+    })
     if (reached !== null) {
       client = new Cluster({
         ...reached,
@@ -72,26 +77,26 @@ export async function doctor(
     const tested = { name: '', addresses: '', settings, ...profile, route: routeFlags }
     yield* examineRegistry(options, tested, machine)
   }
-  let isGood = true
+  let failures = 0
   for await (const finding of examineAll()) {
-    if (finding.verdict === 'bad') isGood = false
-    const advice = finding.advice === undefined ? '' : `\n    ${finding.advice}`
-    const mark = finding.isWarning ? colour.yellow('!!') : marks[finding.verdict]
-    machine.stdout.write(`${mark} ${finding.text}${advice}\n`)
-    if (finding.mayNeedRoute && route === undefined) {
-      machine.stdout.write(`    ${routeAdvice}\n`)
-    }
+    if (finding.verdict === 'bad') failures++
+    const more = finding.mayNeedRoute && route === undefined ? [routeAdvice] : []
+    machine.stdout.write(formatFinding(finding, machine, ...more))
   }
-  if (!isGood) {
+  if (failures > 0) {
     client?.close()
-    if (shows('layout', machine))
-      machine.stdout.write(await runningElsewhere(machine, addresses, home))
+    if (!shows('layout', machine)) return 1
+    const verdict = toned(`${plural(failures, 'check')} failed.`, 'bad')
+    machine.stdout.write(
+      formatNotes([...(await runningElsewhere(machine, addresses, home)), verdict], machine),
+    )
     return 1
   }
   if (client === undefined) return 0
   const target = cluster === undefined ? named && { bootstrapServer: named } : { cluster }
   const options = { ...(home && { home }), ...target, ...(commandConfig && { commandConfig }) }
-  for (const line of await whyLines(machine, client, options)) machine.stdout.write(`${line}\n`)
+  machine.stdout.write(await describeCauses(machine, client, options))
+  announce({ machine }, 'Clients can use this cluster.')
   return 0
 }
 
@@ -107,68 +112,32 @@ async function runningElsewhere(
   machine: Machine,
   tried: readonly Address[],
   named: string | undefined,
-): Promise<string> {
+): Promise<string[]> {
   const ports = tried.flatMap((each) =>
     'host' in each && /^(localhost$|127\.|::1$)/i.test(each.host) ? [each.port] : [],
   )
-  if (ports.length === 0) return ''
+  if (ports.length === 0) return []
   const { keeperOf, runningClusters } = await import('../../../cluster/ports.ts')
   const home = findHome(named, machine.env)
   const running = runningClusters(clusterHost, home)
   const keepers = ports.map((port) => keeperOf(clusterHost, home, port))
-  if (running.some(({ root }) => keepers.includes(root))) return ''
-  const lines = [
+  if (running.some(({ root }) => keepers.includes(root))) return []
+  return [
     ...ports.flatMap((port, i) =>
-      keepers[i] === null ? [] : `port ${port} belongs to the stopped cluster in ${keepers[i]}`,
+      keepers[i] === null ? [] : `Port ${port} belongs to the stopped cluster in ${keepers[i]}.`,
     ),
     ...running.map(
       ({ root, addresses }) =>
-        `${root === home.root ? 'your cluster' : `the cluster in ${root}`} listens on ${addresses.join(',')}`,
+        `${root === home.root ? 'Your cluster' : `The cluster in ${root}`} listens on ${addresses.join(',')}.`,
     ),
   ]
-  return lines.map((line) => `    ${terminalText(line)}\n`).join('')
-}
-
-/** A diagnosis reads every partition and group, which takes too long beyond this. */
-const diagnosedPartitionsMax = 2000
-const shownCausesMax = 3
-
-/** What else can keep records from arriving. Clients can use the cluster, so it is no failure. */
-async function whyLines(
-  machine: Machine,
-  cluster: Cluster,
-  options: ConnectOptions,
-): Promise<string[]> {
-  const why = formatCommand(['why'], options)
-  try {
-    const count = [...cluster.cache.topics.values()].reduce(
-      (sum, { partitions }) => sum + partitions.length,
-      0,
-    )
-    if (count > diagnosedPartitionsMax) return [`To check the topics and groups too, run "${why}".`]
-    const { explain } = await import('../../../inspect/why/explain.ts')
-    const { causes } = await explain(cluster, null, { ...options, watchMs: 0 })
-    const more = causes.length - shownCausesMax
-    return [
-      ...causes
-        .slice(0, shownCausesMax)
-        .flatMap((cause) => causeLines(cause, { mark: '!! ', machine })),
-      ...(more > 0 ? [`!! and ${more} more; to see all, run "${why}"`] : []),
-    ]
-  } catch (error) {
-    if (error instanceof KafkaError)
-      return [`!! topics and groups weren't checked: ${error.message}`]
-    throw error
-  } finally {
-    cluster.close()
-  }
 }
 
 /** Examines all addresses at the same time. Returns the options of a client for those that work. */
 async function* examineAddresses(
   addresses: readonly Address[],
   settings: ReadonlyMap<string, string> | null,
-  access: Access,
+  { isBrief, ...access }: Access & { readonly isBrief: boolean },
 ): AsyncGenerator<Finding, ClientOptions | null> {
   const login = settings === null ? null : await import('./examine-login.ts')
   const collect = async (address: Address) => {
@@ -182,13 +151,35 @@ async function* examineAddresses(
     }
   }
   const results = await Promise.all(addresses.map(collect))
-  for (const { findings } of results) yield* findings
+  const isFine = ({ findings }: (typeof results)[number]) =>
+    findings.every(({ verdict, isWarning }) => verdict === 'good' && !isWarning)
+  const fine = isBrief ? results.filter(isFine) : []
+  if (fine.length > 0)
+    yield summarizeAddresses(
+      fine.map(({ address }) => address),
+      addresses,
+    )
+  for (const result of results) if (!fine.includes(result)) yield* result.findings
   const working = results.filter(({ protection }) => protection !== null)
   // The brokers advertise other addresses on a socket than over TCP.
   const alike = working.filter(({ address }) => 'host' in address === 'host' in working[0]!.address)
   return alike.length === 0
     ? null
     : { ...alike[0]!.protection, bootstrap: alike.map(({ address }) => address) }
+}
+
+/** One line for the addresses that have passed every check. */
+function summarizeAddresses(fine: readonly Address[], all: readonly Address[]): Finding {
+  if (all.length === 1) return { verdict: 'good', text: `${addressText(all[0]!)} responds` }
+  const count = (some: readonly Address[], isPort: boolean) =>
+    some.filter((at) => 'host' in at === isPort).length
+  const parts = [true, false]
+    .filter((isPort) => count(all, isPort) > 0)
+    .map(
+      (isPort) =>
+        `${count(fine, isPort)} of ${plural(count(all, isPort), isPort ? 'port' : 'socket')}`,
+    )
+  return { verdict: 'good', text: `${parts.join(' and ')} respond` }
 }
 
 /** The listeners of the local cluster that require a login. */

@@ -7,9 +7,9 @@ import type { DrillEvent, DrillReport, DrillResult } from '../../../drill/report
 import { listKeyEvents } from '../../../drill/reports/text.ts'
 import type { Listener } from '../../../drill/run-drills.ts'
 import { findErrors } from '../../../drill/service-log.ts'
+import { colours } from '../../output/colours.ts'
 import { shows } from '../../output/display.ts'
 import { turning } from '../../output/ora.ts'
-import { colours } from '../../output/table.ts'
 import type { Machine } from '../../run/machine.ts'
 
 const verdictWidth = 14

@@ -88,7 +88,7 @@ export async function runRedrive(
     }
     // The counts of an incomplete dry run would mislead.
     if (options.json) machine.stdout.write(formatJson(report))
-    else if (execute || isPreview) machine.stdout.write(formatText(report))
+    else if (execute || isPreview) machine.stdout.write(formatText(report, machine))
     for (const warning of execute || isPreview ? listWarnings(summary) : []) reporter.warn(warning)
     if (problem !== null) reporter.warn(problem, ...(isPermanent ? [] : [advice]))
     if (signal !== null) return exitCodeOf[signal]

@@ -10,8 +10,9 @@ import {
   type Summary,
 } from '../../../operations/redrive/summary.ts'
 import type { Readers } from '../../../operations/redrive/targets.ts'
-import { columns } from '../../output/columns.ts'
 import { jsonLine } from '../../output/json.ts'
+import { formatTable } from '../../output/table.ts'
+import type { Machine } from '../../run/machine.ts'
 
 type Report = {
   readonly request: RedriveRequest
@@ -55,8 +56,8 @@ export function formatJson(report: Report): string {
   })
 }
 
-export const formatText = (report: Report): string =>
-  report.request.isDryRun ? formatPreview(report) : formatOutcome(report)
+export const formatText = (report: Report, machine: Machine): string =>
+  report.request.isDryRun ? formatPreview(report, machine) : formatOutcome(report)
 
 function formatOutcome({ request, summary }: Report): string {
   const { sent, skipped, sentEarlier, aborted, uncertain } = summary
@@ -73,7 +74,7 @@ function formatOutcome({ request, summary }: Report): string {
   return formatLines([sentences.filter(Boolean).join(' '), ...listProblems(summary)])
 }
 
-function formatPreview(report: Report): string {
+function formatPreview(report: Report, machine: Machine): string {
   const { request, summary, readers, needsAllowWrites, now } = report
   const { total, frameworks, sentEarlier, reasons, skipped } = summary
   const writers = frameworks.size === 0 ? '' : ` from ${joinWords(frameworks)}`
@@ -84,6 +85,7 @@ function formatPreview(report: Report): string {
     terminalText(reason || unknown),
     newest < 0 ? unknown : `${durationText(Math.max(now - newest, 0))} ago`,
   ])
+  const head = ['COUNT', 'TO', 'REASON', 'NEWEST']
   const count = countSent(summary)
   const flags = needsAllowWrites ? '--allow-writes --execute' : '--execute'
   const next =
@@ -92,9 +94,7 @@ function formatPreview(report: Report): string {
       : `Nothing was sent. Add ${flags} to send ${plural(count, 'record')}`
   return (
     formatLines([`${request.topic} has ${plural(total, 'dead letter')}${writers}${earlier}.`]) +
-    (rows.length === 0
-      ? ''
-      : columns([['COUNT', 'TO', 'REASON', 'NEWEST'], ...rows], (column) => column === 0)) +
+    formatTable({ head, rows, shapes: ['right', 'left', 'prose', 'left'] }, machine) +
     formatLines([
       ...[...summary.sent.keys()].map((topic) => describeReaders(report, topic)),
       readers?.isComplete === false &&

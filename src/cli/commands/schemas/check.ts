@@ -1,12 +1,14 @@
 /** `jackdaw schemas check` and `register`: a file, and the versions of a subject. */
 
 import { basename } from 'node:path'
+import { formatSuggestion } from '../../../base/missing-name.ts'
 import { terminalText } from '../../../base/terminal-text.ts'
 import { checkFile, isRegistered, registerFile } from '../../../registry/client/register.ts'
 import { isDeclined } from '../../../registry/client/registry-error.ts'
 import { parseReference, readSchemaFile } from '../../../registry/client/schema-file.ts'
-import { missingText, summarize } from '../../../registry/client/versions.ts'
+import { summarize } from '../../../registry/client/versions.ts'
 import { findRegistry, type RegistryOptions } from '../../connect/find-registry.ts'
+import { announceLine } from '../../output/messages.ts'
 import type { Machine } from '../../run/machine.ts'
 
 interface FileOptions extends RegistryOptions {
@@ -34,7 +36,7 @@ export async function registerSchema(
   const { id, version } = registered
   const outcome = wasRegistered ? 'already registered' : 'registered'
   const text = `${outcome} under ${subject} as version ${version}, with id ${id}`
-  machine.stdout.write(`${terminalText(text)}\n`)
+  announceLine({ machine }, text)
   return 0
 }
 
@@ -54,7 +56,7 @@ export async function checkSchema(
   const summary = await summarize(registry, subject)
   const text =
     summary === null
-      ? `${basename(file)} is a valid schema, but ${await missingText(registry, subject)}`
+      ? `${basename(file)} is a valid schema, but the registry has no subject ${subject}${formatSuggestion(subject, await registry.listSubjects())}`
       : `${basename(file)} is compatible with ${subject} (${summary.compatibility})`
   machine.stdout.write(`${terminalText(text)}\n`)
   return 0

@@ -1,10 +1,10 @@
 /** `jackdaw schemas delete` */
 
-import { terminalText } from '../../../base/terminal-text.ts'
 import { refused } from '../../../compat/tool-error.ts'
 import { RegistryError, type SchemaRegistry } from '../../../registry/client/schema-registry.ts'
 import { ranges, versionNumber, withSubjectHint } from '../../../registry/client/versions.ts'
 import { findRegistry, type RegistryOptions } from '../../connect/find-registry.ts'
+import { announceLine } from '../../output/messages.ts'
 import type { Machine } from '../../run/machine.ts'
 
 export async function deleteSchemas(
@@ -21,7 +21,7 @@ export async function deleteSchemas(
     throw refused('it is already soft-deleted; use --permanent to delete it permanently', error)
   })
   const text = `deleted version${deleted.length === 1 ? '' : 's'} ${ranges(deleted)} of ${subject}`
-  machine.stdout.write(`${terminalText(text)}\n`)
+  announceLine({ machine }, text)
 }
 
 async function deleteUsually(

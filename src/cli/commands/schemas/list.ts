@@ -3,8 +3,9 @@
 import { terminalText } from '../../../base/terminal-text.ts'
 import { ranges, summarizeAll } from '../../../registry/client/versions.ts'
 import { findRegistry, type RegistryOptions } from '../../connect/find-registry.ts'
-import { columns } from '../../output/columns.ts'
 import { jsonLine } from '../../output/json.ts'
+import { announceLine } from '../../output/messages.ts'
+import { formatTable } from '../../output/table.ts'
 import type { Machine } from '../../run/machine.ts'
 
 export async function listSchemas(
@@ -15,14 +16,17 @@ export async function listSchemas(
   const subjects = await summarizeAll(registry, await registry.listSubjects())
   if (json) return machine.stdout.write(jsonLine(subjects))
   if (subjects.length === 0) {
-    machine.stdout.write(
-      'the registry has no schemas; run "jackdaw schemas register FILE --subject NAME" to ' +
-        'add one\n',
+    announceLine(
+      { machine },
+      'the registry has no schemas; run "jackdaw schemas register FILE --subject NAME" to add one',
     )
     return
   }
   const rows = subjects.map(({ subject, type, versions, compatibility }) =>
     [subject, type, ranges(versions), compatibility].map(terminalText),
   )
-  machine.stdout.write(columns([['SUBJECT', 'TYPE', 'VERSIONS', 'COMPATIBILITY'], ...rows]))
+  const head = ['SUBJECT', 'TYPE', 'VERSIONS', 'COMPATIBILITY']
+  const isOne = subjects.every(({ versions }) => versions.length === 1)
+  const shapes = ['left', 'left', isOne ? 'right' : 'left', 'left'] as const
+  machine.stdout.write(formatTable({ head, rows, shapes }, machine))
 }

@@ -1,7 +1,9 @@
 import { brokerIds, stopBrokers } from '../../../cluster/brokers.ts'
 import { pauseOrResume } from '../../../cluster/pause.ts'
 import { brokersNamed } from '../../local/ids.ts'
+import { announceBrokers } from '../../local/introduction.ts'
 import { shows } from '../../output/display.ts'
+import { announce } from '../../output/messages.ts'
 import type { Context } from '../../run/context.ts'
 
 /** Stops brokers. With `hard` it kills them (SIGKILL), as a crash would. */
@@ -12,10 +14,10 @@ export async function kill(
 ): Promise<void> {
   const ids = brokersNamed(brokerIds(host, home), named)
   const stopped = await stopBrokers(host, home, ids, hard ? 'SIGKILL' : 'SIGTERM')
-  for (const id of stopped) machine.stdout.write(`broker ${id} ${hard ? 'killed' : 'stopped'}\n`)
+  announceBrokers(machine, stopped, hard ? 'killed' : 'stopped')
   if (!shows('remarks', machine)) return
   for (const id of ids.filter((id) => !stopped.includes(id))) {
-    machine.stderr.write(`broker ${id} is not running\n`)
+    machine.stderr.write(`Broker ${id} is not running.\n`)
   }
 }
 
@@ -44,6 +46,7 @@ async function send(
   for (const id of brokersNamed(brokerIds(host, home), named)) {
     const { done, wasSo } = words[signal]
     const isDone = await pauseOrResume(host, home, id, signal)
-    machine.stdout.write(`broker ${id} ${isDone ? done : wasSo}\n`)
+    if (isDone) announceBrokers(machine, [id], done)
+    else announce({ machine }, `Broker ${id} ${wasSo}.`, `broker ${id} ${wasSo}\n`)
   }
 }

@@ -1,17 +1,17 @@
 import { brokerIds, isSupervised, statusOf, stopBrokers } from '../../../cluster/brokers.ts'
 import { stopOnPurpose, withForeground } from '../../../cluster/foreground-link.ts'
 import { brokersNamed } from '../../local/ids.ts'
+import { announceBrokers } from '../../local/introduction.ts'
 import { start } from '../../local/start.ts'
+import { announce } from '../../output/messages.ts'
 import type { Context } from '../../run/context.ts'
 
 export async function stop(context: Context, named: readonly string[] = []): Promise<void> {
   const { machine, host, home } = context
   const stopped = await stopOnPurpose(host, home, brokersNamed(brokerIds(host, home), named))
-  machine.stdout.write(
-    stopped.length === 0
-      ? `no broker is running in ${home.root}\n`
-      : stopped.map((id) => `broker ${id} stopped\n`).join(''),
-  )
+  const none = `broker is running in ${home.root}`
+  if (stopped.length === 0) announce(context, `No ${none}.`, `no ${none}\n`)
+  else announceBrokers(machine, stopped, 'stopped')
 }
 
 /** Restarts only the brokers that were running. */

@@ -51,7 +51,7 @@ export async function top(
         return await showConsole({ machine, cluster, where: options, decoder, watch, local })
       }
       const view = await waitForPass(watch)
-      stdout.write(plainTables(view))
+      stdout.write(plainTables(view, machine))
       return !watch.hasFailed && !watch.hasUnmeasuredGroups && isComplete(view) ? 0 : 1
     } finally {
       stderr.isOpen = true

@@ -1,5 +1,6 @@
 /** `jackdaw user`: creates and removes users that can log in to the local cluster. */
 
+import { describeMissingName } from '../../../base/missing-name.ts'
 import { lastWord } from '../../../base/shell-word.ts'
 import {
   describeUserScramCredentials,
@@ -13,8 +14,9 @@ import { findOrStartLocal } from '../../../cluster/local.ts'
 import { keepPassword, newPassword } from '../../../cluster/passwords.ts'
 import { securedAddresses } from '../../../cluster/secure.ts'
 import { readTextFile } from '../../../host/files.ts'
-import { columns } from '../../output/columns.ts'
 import { jsonLine } from '../../output/json.ts'
+import { announce, announceLine } from '../../output/messages.ts'
+import { formatTable } from '../../output/table.ts'
 import type { Context } from '../../run/context.ts'
 
 export interface AddUserOptions {
@@ -29,7 +31,7 @@ export async function addUser(
   name: string,
   { password: given, passwordFile }: AddUserOptions,
 ): Promise<void> {
-  const { machine, host } = context
+  const { host } = context
   if (name === '') throw new ClusterError('the user name is empty')
   if (given !== undefined && passwordFile !== undefined) {
     throw new ClusterError('--password cannot be used with --password-file')
@@ -43,7 +45,11 @@ export async function addUser(
     securedAddresses(host, context.home).length === 0
       ? ' once the cluster has a SASL listener: run "jackdaw stop", then "jackdaw start --secure"'
       : `; run "jackdaw user config --for java ${lastWord(name)}" to print the client settings`
-  machine.stdout.write(`${name} can log in${made}${next}\n`)
+  announce(
+    context,
+    `Added user ${name}, who can log in${made}${next}`,
+    `${name} can log in${made}${next}\n`,
+  )
 }
 
 /** Resolves when the user can log in to each broker. */
@@ -81,7 +87,7 @@ export async function listUsers(
     return
   }
   if (users.length === 0) {
-    stdout.write('no users; run "jackdaw user add NAME" to create one\n')
+    announceLine(context, 'no users; run "jackdaw user add NAME" to create one')
     return
   }
   const rows = users.map(({ user, result }) => [
@@ -91,15 +97,17 @@ export async function listUsers(
       .sort()
       .join(', '),
   ])
-  stdout.write(columns([['USER', 'LOGS IN WITH'], ...rows.sort(([a], [b]) => (a! < b! ? -1 : 1))]))
+  rows.sort(([a], [b]) => (a! < b! ? -1 : 1))
+  const head = ['USER', 'LOGS IN WITH']
+  stdout.write(formatTable({ head, rows, shapes: ['left', 'left'] }, context.machine))
 }
 
 /** Removes a user. Open connections of this user stay open. */
 export async function removeUser(context: Context, name: string): Promise<void> {
   const existed = await withLocalCluster(context, (cluster) => removeCredentials(cluster, name))
-  if (!existed) throw new ClusterError(`user ${name} does not exist`)
+  if (!existed) throw new ClusterError(describeMissingName('user', name))
   keepPassword(context.host, context.home, { user: name, password: null })
-  context.machine.stdout.write(`${name} can no longer log in\n`)
+  announce(context, `Removed user ${name}.`, `${name} can no longer log in\n`)
 }
 
 async function withLocalCluster<T>(

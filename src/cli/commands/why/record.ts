@@ -10,10 +10,18 @@ import { refused } from '../../../compat/tool-error.ts'
 import type { ConnectOptions } from '../../../inspect/connect-options.ts'
 import { readReverted, skipReverted } from '../../../inspect/lag/reverted.ts'
 import { describeGaps, Gaps } from '../../../inspect/why/gaps.ts'
-import { isoText, passageLines } from '../../../inspect/why/passage-text.ts'
-import { passagesOf } from '../../../inspect/why/passages.ts'
+import {
+  formatPipedPassage,
+  isoText,
+  passageLines,
+  passageText,
+} from '../../../inspect/why/passage-text.ts'
+import { type Passage, passagesOf } from '../../../inspect/why/passages.ts'
 import { withReadOnlyCluster } from '../../connect/cluster.ts'
+import { shows } from '../../output/display.ts'
 import { jsonLine } from '../../output/json.ts'
+import { formatNotes } from '../../output/table.ts'
+import { formatTime } from '../../output/times.ts'
 import type { Context } from '../../run/context.ts'
 import { withoutStart } from '../../run/without-start.ts'
 import { listMissing } from './missing.ts'
@@ -38,7 +46,7 @@ export async function whyRecord(
     const { offset } = orThrow((await listOffsets(cluster, [end])).get(end)!)
     if (at.offset >= offset) {
       throw refused(
-        `that record doesn't exist yet: the log end offset of ${topic} ${at.partition} is ${offset}`,
+        `that record doesn't exist yet: the log end offset of ${keyOf(at)} is ${offset}`,
       )
     }
     const reverted = (await readReverted(cluster)).get(keyOf(at))
@@ -46,12 +54,13 @@ export async function whyRecord(
       throw refused(`${topic} ${place} was removed when the cluster was reverted to its checkpoint`)
     }
     const time = (await recordTimes(cluster, [at])).get(at)
-    const writtenAt = time?.ok && time.value !== null ? isoText(Number(time.value)) : null
+    const written = time?.ok && time.value !== null ? Number(time.value) : null
+    const writtenAt = written === null ? null : isoText(written)
     const gaps = new Gaps()
     const passages = await passagesOf(cluster, at, { gaps })
     const limits = describeGaps(gaps.list())
     if (json) {
-      const groups = passages.map((each) => ({
+      const groups = passages.map(({ isByMember: _, ...each }) => ({
         ...each,
         at: each.at === null ? null : isoText(each.at),
       }))
@@ -59,14 +68,21 @@ export async function whyRecord(
         jsonLine({ version: 1, ...at, writtenAt, groups, ...listMissing(gaps.list()) }),
       )
     } else {
-      const written =
-        writtenAt === null ? 'was deleted or is unreadable' : `was written at ${writtenAt}`
+      const fate =
+        written === null
+          ? 'was deleted or is unreadable'
+          : `was written at ${formatTime(written, machine, { hasMs: true })}`
+      const isLaidOut = shows('layout', machine)
+      const describe = (passage: Passage) =>
+        isLaidOut
+          ? passageText(passage, at.offset, (moment) => formatTime(moment, machine))
+          : formatPipedPassage(passage, at.offset)
       const lines = [
-        `${topic} ${place} ${written}.`,
-        ...(passages.length === 0 && limits.length > 0 ? [] : passageLines(passages, at.offset)),
+        `${isLaidOut ? `${keyOf(at)} at ${at.offset}` : `${topic} ${place}`} ${fate}.`,
+        ...(passages.length === 0 && limits.length > 0 ? [] : passageLines(passages, describe)),
         ...limits,
       ]
-      machine.stdout.write(lines.map((line) => `${terminalText(line)}\n`).join(''))
+      machine.stdout.write(formatNotes(lines.map(terminalText), machine))
     }
     if (passages.some(({ hasPassed }) => !hasPassed)) return 1
     return limits.length > 0 ? 2 : passages.length > 0 ? 0 : 1

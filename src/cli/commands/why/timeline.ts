@@ -6,8 +6,9 @@ import { listLaneLines } from '../../../inspect/why/lane-lines.ts'
 import { readLanes } from '../../../inspect/why/lanes.ts'
 import { withReadOnlyCluster } from '../../connect/cluster.ts'
 import { padToWidth, widthOf } from '../../output/characters.ts'
+import { colours } from '../../output/colours.ts'
 import { jsonLine } from '../../output/json.ts'
-import { colours } from '../../output/table.ts'
+import { formatTime } from '../../output/times.ts'
 import type { Context } from '../../run/context.ts'
 import { withoutStart } from '../../run/without-start.ts'
 
@@ -32,7 +33,7 @@ export async function printTimeline(
   const width = lines.reduce((most, { who }) => Math.max(most, widthOf(who)), 0)
   for (const { at, who, kind, text } of lines) {
     const paint = kind === 'error' || kind === 'removed' ? colour.red : (plain: string) => plain
-    const time = colour.dim(new Date(at).toISOString())
+    const time = colour.dim(formatTime(at, machine, { hasMs: true }))
     machine.stdout.write(`${time}  ${padToWidth(who, width)}  ${paint(terminalText(text))}\n`)
   }
   const isEmpty = lines.length === 0 && lanes.missing.length === 0

@@ -6,13 +6,15 @@ import { listReports, type Report } from '../../../cluster/incidents.ts'
 import { describeOtherBuilds } from '../../../cluster/other-builds.ts'
 import type { ConnectOptions } from '../../../inspect/connect-options.ts'
 import { formatCommand } from '../../../inspect/connect-options.ts'
+import type { Tone } from '../../../inspect/watch/columns.ts'
 import type { Answer, Kind, ShownFinding } from '../../../inspect/why/cause.ts'
 import { explain, possibilities } from '../../../inspect/why/explain.ts'
 import { withReadOnlyCluster } from '../../connect/cluster.ts'
 import { abridgeReports, findAwaited } from '../../local/recovery-notes.ts'
 import { causeLines } from '../../output/cause-lines.ts'
+import { colours, paint } from '../../output/colours.ts'
 import { jsonLine } from '../../output/json.ts'
-import { colours } from '../../output/table.ts'
+import { getWidth, wrapProse } from '../../output/prose.ts'
 import type { Context } from '../../run/context.ts'
 import { withoutStart } from '../../run/without-start.ts'
 import { listMissing } from './missing.ts'
@@ -51,23 +53,27 @@ export async function why(
     return exitCode
   }
   const colour = colours(machine)
+  const wrap = (text: string, tone: Tone) =>
+    wrapProse(terminalText(text), getWidth(machine.stdout)).map((line) => paint(line, tone, colour))
   const lines = causes.flatMap((cause, i) =>
     causeLines(cause, { mark: causes.length > 1 ? `${i + 1}. ` : '', machine }),
   )
-  if (!isComplete)
-    lines.unshift(colour.yellow(terminalText(news)), ...(lines.length > 0 ? [''] : []))
-  else if (causes.length === 0) lines.push(colour.green(terminalText(news)))
-  if (causes.length === 0 && answer.checked !== undefined) lines.push(colour.dim(answer.checked))
+  if (!isComplete) lines.unshift(...wrap(news, 'warning'), ...(lines.length > 0 ? [''] : []))
+  else if (causes.length === 0) lines.push(...wrap(news, 'good'))
+  if (causes.length === 0 && answer.checked !== undefined)
+    lines.push(...wrap(answer.checked, 'dim'))
   for (const note of notes.slice(0, notesMax))
     lines.push('', ...causeLines(note, { mark: 'Note: ', machine }))
   if (notes.length > notesMax) lines.push('', `--json has all ${notes.length} notes.`)
   const unsaid = limits.filter((limit) => !news.endsWith(limit))
-  if (unsaid.length > 0) lines.push('', ...unsaid.map((limit) => colour.dim(terminalText(limit))))
+  if (unsaid.length > 0) lines.push('', ...unsaid.flatMap((limit) => wrap(limit, 'dim')))
   if (possible.length > 0) {
     const width = Math.max(...possible.map(({ command }) => command.length))
     lines.push('', "Causes that a broker can't detect:")
+    const fits = possible.every(({ text }) => width + text.length + 5 <= getWidth(machine.stdout))
     for (const { text, command } of possible) {
-      lines.push(`   ${colour.cyan(command.padEnd(width))}  ${text}`)
+      if (fits) lines.push(`   ${colour.cyan(command.padEnd(width))}  ${text}`)
+      else lines.push(...wrap(`   ${text}`, 'plain'), `     ${colour.cyan(command)}`)
     }
   }
   machine.stdout.write(`${lines.join('\n')}\n`)

@@ -6,9 +6,9 @@
  */
 
 import { dirname, join } from 'node:path'
-import { nearest } from '../../../base/nearest.ts'
+import { describeMissingName, formatSuggestion } from '../../../base/missing-name.ts'
 import { configFolder } from '../../../cluster/home.ts'
-import { refused, type ToolError } from '../../../compat/tool-error.ts'
+import { refused, ToolError } from '../../../compat/tool-error.ts'
 import { systemDisk } from '../../../host/disk.ts'
 import { readTextFile } from '../../../host/files.ts'
 import { isPrivateFile } from '../../../host/private-folder.ts'
@@ -153,12 +153,10 @@ export function unknownCluster(
   name: string,
   clusters: ReadonlyMap<string, NamedCluster>,
 ): ToolError {
-  const meant = nearest(name, clusters.keys())
-  const hint =
-    meant === null
-      ? `add it with "jackdaw clusters add ${name} HOST:PORT"`
-      : `did you mean ${meant}?`
-  return refused(`there is no cluster profile named ${name}; ${hint}`)
+  const isTypo = formatSuggestion(name, clusters.keys()) !== ''
+  return new ToolError(describeMissingName('cluster profile', name, clusters.keys()), {
+    hint: isTypo ? null : `To add it, run "jackdaw clusters add ${name} HOST:PORT".`,
+  })
 }
 
 export function ensureLogin(settings: ReadonlyMap<string, string>, place: string): void {

@@ -1,10 +1,15 @@
+import { compareNames } from '../../../base/compare-names.ts'
+import { plural } from '../../../base/format.ts'
 import { comparePartitions, type TopicPartition } from '../../../client/topic-partition.ts'
-import { plainLines, sheetOf } from '../../output/declared-columns.ts'
+import { shows } from '../../output/display.ts'
 import { jsonLine } from '../../output/json.ts'
+import { plainLines } from '../../output/kafka-tables.ts'
+import { type Cell, sheetOf } from '../../output/sheet.ts'
 import type { Machine } from '../../run/machine.ts'
+import { formatHost } from './cells.ts'
 import { remark, type Show } from './shared.ts'
 import { jsonState } from './states.ts'
-import type { GroupView } from './view.ts'
+import type { GroupView, MemberView } from './view.ts'
 
 /** `--describe --members`. */
 export async function showMembers(
@@ -59,26 +64,44 @@ export function assignmentText(partitions: readonly TopicPartition[]): string {
   return [...byTopic].map(([topic, numbers]) => `${topic}:${numbers}`).join(';')
 }
 
+interface MembersOptions {
+  readonly verbose: boolean
+  readonly machine: Machine
+  /** The lag of each member by its ID, in the order in which to list them. */
+  readonly lags?: ReadonlyMap<string | null, Cell> | undefined
+}
+
 /** The members and their partitions, as a table for a terminal. */
 export async function membersTable(
   { group, members, targetAssignmentEpoch }: GroupView,
-  { verbose, machine }: { verbose: boolean; machine: Machine },
+  { verbose, machine, lags }: MembersOptions,
 ): Promise<string> {
-  const { colours, sheetText } = await import('../../output/table.ts')
-  const colour = colours(machine)
-  const shown = (value: unknown) => (value === null ? colour.dim('-') : String(value))
+  const { formatTable } = await import('../../output/table.ts')
   const hasInstances = members.some(({ instanceId }) => instanceId !== null)
-  const sheet = sheetOf(members, [
-    ['CONSUMER', 'left', ({ consumerId }) => consumerId],
-    hasInstances && ['INSTANCE', 'left', ({ instanceId }) => shown(instanceId)],
-    ['HOST', 'left', ({ host }) => host],
-    ['CLIENT', 'left', ({ clientId }) => clientId],
-    ['PARTITIONS', 'right', ({ assignment }) => assignment.length],
-    verbose && ['EPOCH', 'right', ({ epoch }) => shown(epoch)],
-    verbose && ['ASSIGNED', 'left', ({ assignment }) => assignmentText(assignment)],
-    verbose && ['TARGET EPOCH', 'right', () => shown(targetAssignmentEpoch)],
-    verbose && ['TARGET', 'left', ({ target }) => assignmentText(target ?? [])],
-  ])
-  const count = `${members.length} ${members.length === 1 ? 'member' : 'members'}`
-  return `${colour.bold(group)}  ${count}\n${sheetText(sheet, machine)}`
+  const isLaidOut = shows('layout', machine)
+  const ranks = new Map([...(lags?.keys() ?? [])].map((id, rank) => [id, rank]))
+  const rank = ({ consumerId }: MemberView) => ranks.get(consumerId) ?? -1
+  const sorted = isLaidOut
+    ? members.toSorted((a, b) => rank(a) - rank(b) || compareNames(a.consumerId, b.consumerId))
+    : members
+  // A member's ID usually begins with its client ID.
+  const hasClients =
+    !isLaidOut || members.some(({ consumerId, clientId }) => !consumerId.startsWith(clientId))
+  const sheet = sheetOf(
+    sorted,
+    [
+      ['CONSUMER', 'left', ({ consumerId }) => consumerId],
+      hasInstances && ['INSTANCE', 'left', ({ instanceId }) => instanceId],
+      ['HOST', 'left', ({ host }) => formatHost(host, machine)],
+      hasClients && ['CLIENT', 'left', ({ clientId }) => clientId],
+      ['PARTITIONS', 'right', ({ assignment }) => assignment.length],
+      lags !== undefined && ['LAG', 'right', ({ consumerId }) => lags.get(consumerId) ?? '?'],
+      verbose && ['EPOCH', 'right', ({ epoch }) => epoch],
+      verbose && ['ASSIGNED', 'left', ({ assignment }) => assignmentText(assignment)],
+      verbose && ['TARGET EPOCH', 'right', () => targetAssignmentEpoch],
+      verbose && ['TARGET', 'left', ({ target }) => assignmentText(target ?? [])],
+    ],
+    { title: { name: group, details: plural(members.length, 'member') } },
+  )
+  return formatTable(sheet, machine)
 }

@@ -1,6 +1,7 @@
 import { addressOf, addressText } from '../../../client/bootstrap.ts'
-import { plainLines, sheetOf } from '../../output/declared-columns.ts'
 import { jsonLine } from '../../output/json.ts'
+import { plainLines } from '../../output/kafka-tables.ts'
+import { sheetOf } from '../../output/sheet.ts'
 import type { Machine } from '../../run/machine.ts'
 import { remark, type Show } from './shared.ts'
 import type { GroupView } from './view.ts'
@@ -63,7 +64,7 @@ export async function statesTable(
   groups: readonly GroupView[],
   { verbose, machine }: { verbose: boolean; machine: Machine },
 ): Promise<string> {
-  const { sheetText } = await import('../../output/table.ts')
+  const { formatTable } = await import('../../output/table.ts')
   const addressOfGroup = ({ coordinator: { host, port, id } }: GroupView) =>
     `${addressText(addressOf(host, port))} (${id})`
   const sheet = sheetOf(groups, [
@@ -75,5 +76,5 @@ export async function statesTable(
     verbose && ['TARGET EPOCH', 'right', (each) => each.targetAssignmentEpoch ?? '-'],
     ['MEMBERS', 'right', ({ members }) => members.length],
   ])
-  return sheetText(sheet, machine)
+  return formatTable(sheet, machine)
 }

@@ -2,6 +2,9 @@
  * Finds the groups that still have members, because their offsets cannot be reset, and can wait
  * until they are empty.
  */
+
+import { compareNames } from '../../../base/compare-names.ts'
+import { trimHost } from '../../../base/host-name.ts'
 import { describeGroups } from '../../../client/admin/describe-groups.ts'
 import { executionError, runtimeError } from '../../../compat/exceptions.ts'
 import { pause } from '../../../host/clock.ts'
@@ -32,7 +35,9 @@ export async function findLiveGroups(
   for (let isFirst = true; ; isFirst = false) {
     const live = await look(admin, groups, describe)
     if (!wait || live.size === 0 || clock.monotonic() >= deadline) return live
-    if (isFirst) for (const view of live.values()) stderr.write(`waiting for ${membersOf(view)}\n`)
+    if (isFirst)
+      for (const view of live.values())
+        stderr.write(`waiting for ${nameMembers(view)} to leave ${view.group}\n`)
     await pause(clock, lookEveryMs)
   }
 }
@@ -56,14 +61,18 @@ async function look(
 
 /** Tells a person which members have to stop before the offsets can be reset. */
 export function whoIsThere(view: GroupView): string {
-  return `${membersOf(view)}\nStop them, or add --wait to wait for them to leave.\n`
+  return `Stop ${nameMembers(view)}, or add --wait to wait for them to leave.\n`
 }
 
-function membersOf({ group, members }: GroupView): string {
-  const each = members.map(({ consumerId, clientId, instanceId, host }) => {
-    const instance = instanceId === null ? '' : `, instance ${instanceId}`
-    return `${consumerId} (${clientId}${instance}) from ${host.replace(/^\//, '')}`
+const namesMax = 5
+
+function nameMembers({ members }: GroupView): string {
+  const names = members.map(({ clientId, instanceId, host }) => {
+    const instance = instanceId === null ? '' : ` (instance ${instanceId})`
+    return `${clientId}${instance} on ${trimHost(host)}`
   })
-  const who = each.length === 0 ? 'none yet' : each.join('; ')
-  return `members of group '${group}': ${who}`
+  const more = names.length > namesMax ? ` and ${names.length - namesMax} more` : ''
+  return names.length === 0
+    ? 'its members'
+    : names.sort(compareNames).slice(0, namesMax).join(', ') + more
 }

@@ -1,23 +1,30 @@
-import { widthOf } from '../../output/characters.ts'
-import { plainLines } from '../../output/declared-columns.ts'
-import { shows } from '../../output/display.ts'
-import type { Machine } from '../../run/machine.ts'
-import type { Target } from './scenarios.ts'
-
-/** The new offset of a group in a partition. */
-export type GroupTarget = Target & { readonly group: string }
+import { chosenForm, isScreen } from '../../output/form.ts'
+import { plainLines } from '../../output/kafka-tables.ts'
+import type { Run } from '../requests.ts'
+import type { GroupTarget } from './scenarios.ts'
 
 /** Kafka's table of new offsets. */
-export function plainPlan(offsets: readonly GroupTarget[], machine: Machine): string {
-  const lines = plainLines(
-    offsets,
-    [
-      ['GROUP', { min: 15 }, ({ group }) => group],
-      ['TOPIC', { min: 15 }, ({ topic }) => topic],
-      ['PARTITION', 10, ({ partition }) => partition],
-      ['NEW-OFFSET', 0, ({ offset }) => offset],
-    ],
-    shows('layout', machine) ? widthOf : undefined,
-  )
+export function plainPlan(offsets: readonly GroupTarget[]): string {
+  const lines = plainLines(offsets, [
+    ['GROUP', { min: 15 }, ({ group }) => group],
+    ['TOPIC', { min: 15 }, ({ topic }) => topic],
+    ['PARTITION', 10, ({ partition }) => partition],
+    ['NEW-OFFSET', 0, ({ offset }) => offset],
+  ])
   return `\n${lines.join('\n')}\n`
+}
+
+/**
+ * What a terminal shows instead, or null for any other reader. It reads the current offsets, so
+ * call it before the commit, and print it afterwards.
+ */
+export async function preparePreview(
+  plan: readonly GroupTarget[],
+  run: Run,
+  { isShared = false } = {},
+): Promise<string | null> {
+  const { options, admin, machine } = run
+  if (options.has('export') || !isScreen(chosenForm(options, machine), machine)) return null
+  const { formatPreview, measurePlan } = await import('./preview.ts')
+  return formatPreview(await measurePlan(admin.cluster, plan, { isShared }), run)
 }

@@ -9,6 +9,9 @@ import type { Options } from '../../options/options.ts'
 export type Target = TopicPartition & { readonly offset: bigint }
 
 /** The requests and the output that a scenario needs. */
+/** The new offset of a group in a partition. */
+export type GroupTarget = Target & { readonly group: string }
+
 export type Scene = {
   earliest(partitions: readonly TopicPartition[]): Promise<ReadonlyMap<string, bigint>>
   latest(partitions: readonly TopicPartition[]): Promise<ReadonlyMap<string, bigint>>
@@ -24,9 +27,9 @@ export type Scene = {
   /** What `--to-datetime` or `--by-duration` means, in milliseconds since the epoch. */
   time(): number
   /** Prints to stdout, as Kafka's tool does. */
-  say(text: string): void
+  say(text: string, sentence: string): void
   /** Logs a warning. */
-  warn(message: string): void
+  warn(message: string, sentence: string): void
 }
 
 /**
@@ -106,12 +109,14 @@ export async function moveWithinBounds(wanted: readonly Target[], scene: Scene):
     if (end !== undefined && target.offset > end) {
       scene.warn(
         `New offset (${target.offset}) is higher than latest offset for topic partition ${name}. Value will be set to ${end}`,
+        `${name} ends at ${end}, so it's reset to that instead of ${target.offset}`,
       )
       return { ...target, offset: end }
     }
     if (start !== undefined && target.offset < start) {
       scene.warn(
         `New offset (${target.offset}) is lower than earliest offset for topic partition ${name}. Value will be set to ${start}`,
+        `${name} begins at ${start}, so it's reset to that instead of ${target.offset}`,
       )
       return { ...target, offset: start }
     }
@@ -139,6 +144,7 @@ async function findByTime(
   for (const { topic, partition } of without) {
     scene.say(
       `\nWarn: Partition ${partition} from topic ${topic} is empty. Falling back to latest known offset.\n`,
+      `${topic}-${partition} has no record at or after that time, so it moves to its end`,
     )
   }
   const ends = without.length === 0 ? new Map<string, bigint>() : await scene.latest(without)

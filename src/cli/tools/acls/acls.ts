@@ -1,3 +1,4 @@
+import { plural } from '../../../base/format.ts'
 import { createAcls, deleteAcls, describeAcls } from '../../../client/admin/acls.ts'
 import { exceptionText, javaError, ofRequest, textOf } from '../../../compat/exceptions.ts'
 import { ToolError, usageError } from '../../../compat/tool-error.ts'
@@ -15,11 +16,13 @@ import { describeError } from '../../../protocol/describe-error.ts'
 import { readTargetOptions } from '../../connect/target.ts'
 import { principalsOf } from '../../options/principals.ts'
 import { confirm } from '../../output/confirm.ts'
+import { warnAboutData } from '../../output/data-warning.ts'
+import { announce } from '../../output/messages.ts'
 import { show } from '../../output/show.ts'
 import { adminTool, type Run } from '../../run/admin-tool.ts'
 import { isForPerson, isKafkaScript } from '../../run/audience.ts'
 import type { Call } from '../../run/invocation.ts'
-import type { Machine } from '../../run/machine.ts'
+import { commandName, type Machine } from '../../run/machine.ts'
 import { withHelp } from '../../run/reports.ts'
 import { applies } from '../../run/terminal-rules.ts'
 import type { Tool } from '../../run/tool.ts'
@@ -61,9 +64,10 @@ const admin = adminTool(aclsDeclaration, {
 
 export const tool: Tool = { ...admin, checkWords: refuseProfileAsResource }
 
-const wildcardWarning =
-  'acls: * is only a wildcard when it is the whole name of a literal pattern; here it matches a literal *.\n' +
-  'To match names that start with "orders", use the name orders with --resource-pattern-type prefixed.\n'
+const wildcardWarning = [
+  '* is only a wildcard when it is the whole name of a literal pattern; here it matches a literal *.',
+  'To match names that start with "orders", use the name orders with --resource-pattern-type prefixed.',
+] as const
 
 function describeUpgrade({ options }: Call<AclsOption>): string {
   const upgrade = ['features', 'upgrade', '--release-version', '4.4']
@@ -104,10 +108,12 @@ async function add({ options, cluster, machine, form }: Run<AclsOption>): Promis
       resource.resourceName.includes('*') &&
       (patternType === patternTypes.PREFIXED || resource.resourceName !== '*'),
   )
-  if (hasWildcard && isForPerson(machine)) machine.stderr.write(wildcardWarning)
+  if (hasWildcard && isForPerson(machine))
+    warnAboutData(machine, commandName('acls', machine), ...wildcardWarning)
   for (const host of new Set(wanted.flatMap(({ entries }) => entries.map(({ host }) => host)))) {
     const warning = findHostWarning(host)
-    if (warning !== null && !isKafkaScript(machine)) machine.stderr.write(`acls: ${warning}\n`)
+    if (warning !== null && !isKafkaScript(machine))
+      warnAboutData(machine, commandName('acls', machine), warning)
   }
   const print = (text: string) => form === 'plain' && machine.stdout.write(text)
   const added: Acl[] = []
@@ -133,6 +139,7 @@ async function add({ options, cluster, machine, form }: Run<AclsOption>): Promis
   }
   if (form === 'plain') return
   await show(shownAcls(added, 'These ACLs already exist.\n'), { form, machine })
+  if (added.length > 0) announce({ machine, form }, `Added ${plural(added.length, 'ACL')}.`)
 }
 
 async function list({ options, cluster, machine, form }: Run<AclsOption>): Promise<void> {
@@ -220,8 +227,7 @@ async function removeForPerson(
   }
   const removed = await deleteAcls(cluster, filters)
   if (form === 'json') return show(shownAcls(removed, ''), { form, machine })
-  const count = removed.length === 1 ? 'One ACL was' : `${removed.length} ACLs were`
-  machine.stderr.write(`${count} removed.\n`)
+  machine.stderr.write(`Removed ${plural(removed.length, 'ACL')}.\n`)
 }
 
 /** The question must not get into standard output, which may be a file. */

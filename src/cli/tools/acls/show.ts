@@ -50,7 +50,7 @@ export function shownAcls(acls: readonly Acl[], none: string): Shown {
     table: () => ({
       head: ['RESOURCE', 'NAME', 'PATTERN', 'PRINCIPAL', 'HOST', 'OPERATION', 'PERMISSION'],
       rows: rows.map((row) => Object.values(row)),
-      aligns: Array.from({ length: 7 }, () => 'left' as const),
+      shapes: Array.from({ length: 7 }, () => 'left' as const),
     }),
   }
 }

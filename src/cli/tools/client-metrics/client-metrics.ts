@@ -177,7 +177,7 @@ function shown(subscriptions: readonly Subscription[]): Shown {
         const interval = `${values.get('interval.ms')} ms`
         return [name, interval, values.get('metrics') || 'none', values.get('match') || 'all']
       }),
-      aligns: ['left', 'right', 'left', 'left'],
+      shapes: ['left', 'right', 'left', 'left'],
     }),
   }
 }
@@ -189,7 +189,7 @@ function plainText({ name, settings }: Subscription): string {
 
 async function list({ cluster, machine, form }: Run<ClientMetricsOption>): Promise<void> {
   const names = await listNames(cluster, 'client-metrics')
-  const sheet = { head: ['NAME'], rows: names.map((name) => [name]), aligns: ['left'] as const }
+  const sheet = { head: ['NAME'], rows: names.map((name) => [name]), shapes: ['left'] as const }
   const plain = () => `${names.join('\n')}\n`
   await show({ json: () => names, plain, none, table: () => sheet }, { form, machine })
 }

@@ -14,7 +14,7 @@ import {
 } from '../../../compat/exceptions.ts'
 import { ToolError } from '../../../compat/tool-error.ts'
 import { KafkaError } from '../../../protocol/errors.ts'
-import { plainLines } from '../../output/declared-columns.ts'
+import { plainLines } from '../../output/kafka-tables.ts'
 import { adminEvent } from '../../output/log.ts'
 import { type Shown, show } from '../../output/show.ts'
 import { type Command, commandTool } from '../../run/command-tool.ts'
@@ -34,7 +34,7 @@ const clusterId: Command<ClusterOption> = ({ withCluster, form }) =>
       {
         json: () => ({ clusterId: id }),
         plain: () => `${sentence}\n`,
-        table: () => ({ head: ['CLUSTER ID'], rows: [[id ?? '-']], aligns: ['left'] }),
+        table: () => ({ head: ['CLUSTER ID'], rows: [[id ?? '-']], shapes: ['left'] }),
       },
       { form, machine },
     )
@@ -137,7 +137,7 @@ function endpoints({ nodes }: ClusterDescription, type: 'broker' | 'controller')
         state(node.isFenced),
         type,
       ]),
-      aligns: ['right', 'left', 'left', 'left', 'left'],
+      shapes: ['right', 'left', 'left', 'left', 'left'],
     }),
   }
 }

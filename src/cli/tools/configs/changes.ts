@@ -1,8 +1,11 @@
+import { joinWords } from '../../../base/format.ts'
+import { mayHoldSecret } from '../../../base/secret-settings.ts'
 import { illegalArgument } from '../../../compat/exceptions.ts'
 import { javaSplit } from '../../../compat/java/text.ts'
 import { javaHashMapOrder } from '../../../protocol/java-hash-map.ts'
 import { readProperties } from '../../connect/settings/file.ts'
 import type { Options } from '../../options/options.ts'
+import { formatConfigValue } from '../../output/config-value.ts'
 import type { ConfigsOption } from './declaration.ts'
 
 export type Changes = {
@@ -59,3 +62,18 @@ export function parseChanges(text: string): [name: string, value: string][] {
 /** Turns `a=1,2` into `a=[1,2]`, so that `parseChanges` reads it as one value. */
 export const bracketList = (pair: string): string =>
   pair.replace(/^([^=]+)=([^=[\],]*,[^=[\]]*)$/, '$1=[$2]')
+
+/** The sentence that confirms the changes. `owner` is such as `broker 1`. */
+export function describeChanges({ set, removed }: Changes, owner: string): string {
+  const formatValue = (name: string, value: string) =>
+    mayHoldSecret(name) ? 'a hidden value' : formatConfigValue(name, value) || 'an empty value'
+  const values = [...set].map(
+    ([name, value], index) =>
+      `${name}${index === 0 ? ` of ${owner}` : ''} to ${formatValue(name, value)}`,
+  )
+  const sentences = [
+    set.size > 0 && `Set ${joinWords(values)}.`,
+    removed.length > 0 && `Removed ${joinWords(removed)} from ${owner}.`,
+  ]
+  return sentences.filter(Boolean).join(' ') || `Changed nothing in ${owner}.`
+}

@@ -15,6 +15,7 @@ export type EntityConfigs = {
 
 export function shownConfigs(
   found: readonly EntityConfigs[],
+  formatValue = (_name: string, value: string): string => value,
 ): Pick<Shown, 'json' | 'table' | 'none'> {
   return {
     json: () =>
@@ -29,11 +30,11 @@ export function shownConfigs(
         entries.map((entry) => [
           `${one(type)} ${name === '' ? 'defaults' : name}`,
           entry.name,
-          entry.sensitive ? '(hidden)' : (entry.value ?? ''),
+          entry.sensitive ? '(hidden)' : formatValue(entry.name, entry.value ?? ''),
           placeOf(entry),
         ]),
       ),
-      aligns: ['left', 'left', 'left', 'left'],
+      shapes: ['heading', 'left', 'left', 'left'],
     }),
     none: 'Nothing is set; use --all to include the defaults.\n',
   }
@@ -101,7 +102,7 @@ export function shownQuotas(
             : [[`user-principal '${user}'`, 'SCRAM', result.error.message]],
         ),
       ],
-      aligns: ['left', 'left', 'right'],
+      shapes: ['heading', 'left', 'right'],
     }),
   }
 }

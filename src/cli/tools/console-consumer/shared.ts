@@ -1,5 +1,6 @@
 /** What the console consumer and the console share consumer have in common. */
 
+import { joinWords, plural } from '../../../base/format.ts'
 import { terminalText } from '../../../base/terminal-text.ts'
 import { isException, textOf } from '../../../compat/exceptions.ts'
 import { isClosedPipe, refused, ToolError } from '../../../compat/tool-error.ts'
@@ -11,6 +12,7 @@ import type { Formatter } from '../../formatters/formatter.ts'
 import type { Options } from '../../options/options.ts'
 import { shows } from '../../output/display.ts'
 import { logEvent } from '../../output/log.ts'
+import { printProblem } from '../../output/messages.ts'
 import { Progress } from '../../output/progress.ts'
 import { isForPerson } from '../../run/audience.ts'
 import { commandName, type Machine } from '../../run/machine.ts'
@@ -30,10 +32,21 @@ export function reportsOf(logger: string) {
     },
     log(machine: Machine, message: string, error: unknown): void {
       const { stderr, clock } = machine
-      if (isForPerson(machine)) stderr.write(`${describeError(error)}\n`)
+      if (isForPerson(machine))
+        printProblem(machine, commandName('jackdaw', machine), describeError(error))
       else stderr.write(logEvent(clock, 'ERROR', message, { logger, error }))
     },
   }
+}
+
+/** `topics` is empty for a pattern. Scripts may rely on Kafka's words. */
+export function printTotal(count: number, topics: readonly string[], machine: Machine): void {
+  const source = topics.length === 0 ? '' : ` from ${joinWords(topics)}`
+  machine.stderr.write(
+    shows('remarks', machine)
+      ? `Read ${plural(count, 'record')}${source}.\n`
+      : `Processed a total of ${count} messages\n`,
+  )
 }
 
 export function makeFormatter(choice: FormatterChoice, machine: Machine): Promise<Formatter> {

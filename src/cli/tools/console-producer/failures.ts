@@ -40,6 +40,7 @@ export class Failures {
   count = 0
   /** The number of records that the brokers have acknowledged. */
   deliveredCount = 0
+  lastDelivery: Delivery | null = null
   /**
    * The number of lines that failed before the producer got any. Its record numbers start after
    * them.
@@ -67,8 +68,9 @@ export class Failures {
     return this.count === 0 || isKafkaScript(this.#machine) ? 0 : 1
   }
 
-  noteDelivery({ count }: Delivery): void {
-    this.deliveredCount += count
+  noteDelivery(delivery: Delivery): void {
+    this.deliveredCount += delivery.count
+    this.lastDelivery = delivery
   }
 
   take({ topic, records, mayBeAppended = false }: DeliveryFailure): void {

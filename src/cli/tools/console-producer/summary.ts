@@ -1,5 +1,7 @@
 /** The line with which `produce` says what it stored. */
 import { exactText, plural } from '../../../base/format.ts'
+import type { Delivery } from '../../../client/producer/settings.ts'
+import { keyOf } from '../../../client/topic-partition.ts'
 import type { InputOptions } from '../../../record-input/options.ts'
 import type { Reading } from '../../../record-input/reading.ts'
 import { shows } from '../../output/display.ts'
@@ -16,12 +18,18 @@ export function reportSummary({ plan, reading, doubts, failures, invocation }: J
   const total = plural(count, 'record')
   const records = failedCount === 0 ? total : `${exactText(deliveredCount)} of ${total}`
   const how = count === 0 ? 'the input has none' : describeReading(reading, plan.input)
-  machine.stderr.write(`Wrote ${records} to ${plan.topic}${how && ` (${how})`}.\n`)
+  const place = count === 1 ? describePlace(failures.lastDelivery) : null
+  machine.stderr.write(`Wrote ${records} to ${place ?? plan.topic}${how && ` (${how})`}.\n`)
   for (const { problem, advice } of doubts.list('remark')) {
     const sentence = `${problem[0]!.toUpperCase()}${problem.slice(1)}.`
     machine.stderr.write(`${advice === undefined ? sentence : `${sentence} ${advice}`}\n`)
   }
 }
+
+/** With acks=0, no broker reports the offset. */
+const describePlace = (delivery: Delivery | null): string | null =>
+  delivery &&
+  `${keyOf(delivery)}${delivery.baseOffset < 0n ? '' : ` at offset ${delivery.baseOffset}`}`
 
 function describeReading(reading: Reading, options: InputOptions): string {
   const { key } = reading

@@ -23,6 +23,7 @@ import {
   limit,
   makeFormatter,
   printShutdown,
+  printTotal,
   progressOf,
   reportsOf,
   schemasFor,
@@ -104,7 +105,7 @@ async function run(invocation: LazyInvocation<ConsoleShareConsumerOption>): Prom
     progress?.clear()
     cancelNote()
     await close(consumer, machine)
-    machine.stderr.write(`Processed a total of ${consumption.count} messages\n`)
+    printTotal(consumption.count, options.all('topic'), machine)
     if (options.has('enable-systest-events')) printShutdown(machine)
   }
   return signalCode ?? code

@@ -109,7 +109,7 @@ async function prolong(
   await show(
     {
       json: () => ({ expiresAt: new Date(endsAt).toISOString() }),
-      table: () => ({ head: ['EXPIRYDATE'], rows: [[minute(endsAt)]], aligns: ['left'] }),
+      table: () => ({ head: ['EXPIRYDATE'], rows: [[minute(endsAt)]], shapes: ['left'] }),
     },
     { form, machine },
   )
@@ -178,7 +178,7 @@ function shown(tokens: readonly DelegationToken[]): Shown {
       })),
     plain: () => [head, ...rows].map(line).join(''),
     none: 'No matching tokens.\n',
-    table: () => ({ head, rows, aligns: head.map(() => 'left' as const) }),
+    table: () => ({ head, rows, shapes: head.map(() => 'left' as const) }),
   }
 }
 

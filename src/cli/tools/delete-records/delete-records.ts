@@ -1,3 +1,4 @@
+import { plural } from '../../../base/format.ts'
 import { describeTopics } from '../../../client/admin/describe-topics.ts'
 import { deleteRecords } from '../../../client/admin/offsets.ts'
 import { noSuchTopic } from '../../../client/admin/topics.ts'
@@ -92,6 +93,7 @@ function logFailures(results: Results, machine: Machine): void {
 
 function shown(results: Results): Shown {
   const rows = [...results]
+  const done = rows.filter(([, result]) => result.ok).length
   return {
     json: () =>
       rows.map(([{ topic, partition }, result]) => ({
@@ -117,7 +119,8 @@ function shown(results: Results): Shown {
         result.ok ? String(result.value.lowWatermark) : '-',
         result.ok ? '' : result.error.message,
       ]),
-      aligns: ['left', 'right', 'right', 'left'],
+      shapes: ['heading', 'right', 'right', 'prose'],
+      verdict: `Deleted the records before these offsets in ${plural(done, 'partition')}${done < rows.length ? `, and failed in ${rows.length - done}` : ''}.`,
     }),
   }
 }

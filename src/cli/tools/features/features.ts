@@ -54,7 +54,7 @@ function shown({ features, epoch }: ClusterFeatures): Shown {
     table: () => ({
       head: ['FEATURE', 'MIN', 'MAX', 'LEVEL'],
       rows,
-      aligns: ['left', 'right', 'right', 'right'],
+      shapes: ['left', 'right', 'right', 'right'],
     }),
   }
 }
@@ -144,7 +144,7 @@ const versionMapping: Command<FeaturesOption> = async ({ options, form, machine 
       table: () => ({
         head: ['FEATURE', 'LEVEL'],
         rows: levels.map(([name, level]) => [name, levelText(name, level)]),
-        aligns: ['left', 'right'],
+        shapes: ['left', 'right'],
       }),
     },
     { form, machine },
@@ -178,7 +178,7 @@ const dependencies: Command<FeaturesOption> = async ({ options, form, machine })
           String(level),
           needs.map(([other, least]) => full(other, least)).join(', ') || '-',
         ]),
-        aligns: ['left', 'right', 'left'],
+        shapes: ['left', 'right', 'prose'],
       }),
     },
     { form, machine },

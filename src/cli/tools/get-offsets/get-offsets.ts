@@ -1,14 +1,16 @@
+import { describeMissingName } from '../../../base/missing-name.ts'
 import { describeTopics } from '../../../client/admin/describe-topics.ts'
 import { listOffsets, type OffsetSpec } from '../../../client/admin/offsets.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import { orThrow } from '../../../client/result.ts'
-import { keyOf, type TopicPartition } from '../../../client/topic-partition.ts'
+import { comparePartitions, keyOf, type TopicPartition } from '../../../client/topic-partition.ts'
 import { exceptionOf, javaError, javaText, textOf } from '../../../compat/exceptions.ts'
 import { ToolError } from '../../../compat/tool-error.ts'
 import { describeError } from '../../../protocol/describe-error.ts'
 import type { KafkaError } from '../../../protocol/errors.ts'
 import { listCandidates } from '../../connect/topic-candidates.ts'
 import { ensureAddresses, requireOptions } from '../../options/checks.ts'
+import { isScreen } from '../../output/form.ts'
 import { type Gaps, toMissing } from '../../output/gaps.ts'
 import { logOffsetFault } from '../../output/offset-faults.ts'
 import { show } from '../../output/show.ts'
@@ -41,7 +43,8 @@ export const tool = adminTool(getOffsetsDeclaration, {
     }
   },
   async act({ cluster, wanted, machine, form, gaps }) {
-    await show(shown(await readOffsets(cluster, wanted, machine, gaps), gaps), { form, machine })
+    const found = await readOffsets(cluster, wanted, machine, gaps)
+    await show(shown(found, gaps, { isSorted: isScreen(form, machine) }), { form, machine })
   },
   failure: (error) =>
     exceptionOf(error) === terseException ? inOneLine(error) : traced(error, { lead }),
@@ -119,9 +122,20 @@ async function findPartitions(
       .map(({ partition }) => ({ topic, partition }))
   })
   if (found.length === 0) {
+    const known = topics.map(({ name }) => name)
+    const isName =
+      pattern !== undefined &&
+      /^[\w.-]+$/.test(pattern) &&
+      !known.includes(pattern) &&
+      names.length === 0
     throw javaError(
       terseException,
       'Could not match any topic-partitions with the specified filters',
+      {
+        sentence: isName
+          ? describeMissingName('topic', pattern, known)
+          : 'no partition matches the filters',
+      },
     )
   }
   return found.sort((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1))
@@ -133,7 +147,7 @@ function skip(at: TopicPartition, error: KafkaError, { stderr }: Machine): void 
   )
 }
 
-function shown(found: readonly Found[], gaps: Gaps) {
+function shown(found: readonly Found[], gaps: Gaps, { isSorted }: { isSorted: boolean }) {
   const unknown = gaps.missing.map((missing) => {
     const { topic, partition } = missing
     return { topic, partition, offset: null, timestamp: null, missing: [missing] }
@@ -143,8 +157,10 @@ function shown(found: readonly Found[], gaps: Gaps) {
     plain: () => found.map((each) => `${each.topic}:${each.partition}:${each.offset}\n`).join(''),
     table: () => ({
       head: ['TOPIC', 'PARTITION', 'OFFSET'],
-      rows: found.map(({ topic, partition, offset }) => [topic, String(partition), String(offset)]),
-      aligns: ['left', 'right', 'right'] as const,
+      rows: (isSorted ? found.toSorted(comparePartitions) : found).map(
+        ({ topic, partition, offset }) => [topic, String(partition), String(offset)],
+      ),
+      shapes: ['heading', 'right', 'right'] as const,
     }),
   }
 }

@@ -7,6 +7,7 @@ import { left } from '../../../compat/java/text.ts'
 import { type ToolError, usageError } from '../../../compat/tool-error.ts'
 import { refuseTogether } from '../../options/checks.ts'
 import type { Options } from '../../options/options.ts'
+import { isScreen } from '../../output/form.ts'
 import type { Gaps } from '../../output/gaps.ts'
 import { type Shown, show } from '../../output/show.ts'
 import { adminTool } from '../../run/admin-tool.ts'
@@ -24,7 +25,14 @@ export const tool = adminTool(groupsDeclaration, {
     return filterOf(options)
   },
   async act({ cluster, wanted, form, machine, gaps }) {
-    await show(shown(await listMatching(cluster, wanted, gaps)), { form, machine })
+    const found = await listMatching(cluster, wanted, gaps)
+    if (found.length === 0 || !isScreen(form, machine)) return show(shown(found), { form, machine })
+    const [{ formatGroupList }, { listed }] = await Promise.all([
+      import('../../groups/list-table.ts'),
+      import('../../groups/requests.ts'),
+    ])
+    const how = { cluster, isFolded: true }
+    machine.stdout.write(await formatGroupList(found.map(listed), how, machine))
   },
   failure,
   parserFailure: withHelp,
@@ -90,6 +98,6 @@ function shown(found: readonly GroupListing[]): Shown {
       return [`${line(head)}\n`, ...rows.map((row) => `${line(row)} \n`)].join('')
     },
     none: 'No matching groups.\n',
-    table: () => ({ head, rows, aligns: ['left', 'left', 'left'] }),
+    table: () => ({ head, rows, shapes: ['left', 'left', 'left'] }),
   }
 }

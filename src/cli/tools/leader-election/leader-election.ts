@@ -1,3 +1,4 @@
+import { plural } from '../../../base/format.ts'
 import {
   type Elected,
   type ElectionType,
@@ -85,7 +86,8 @@ function shown(type: ElectionType, results: readonly Elected[]): Shown {
         outcome(each) === 'valid' ? 'already the leader' : outcome(each),
         each.result.ok || outcome(each) === 'valid' ? '' : each.result.error.message,
       ]),
-      aligns: ['left', 'right', 'left', 'left'],
+      shapes: ['heading', 'right', 'left', 'prose'],
+      verdict: `Elected a new leader for ${whose('elected').length} of ${plural(results.length, 'partition')}.`,
     }),
   }
 }

@@ -97,7 +97,7 @@ function shown(found: readonly BrokerDirs[], topics: ReadonlySet<string>): Shown
             : [[String(id), path, '', '', '', '', error.message]],
         ),
       ),
-      aligns: ['right', 'left', 'left', 'right', 'right', 'right', 'left'],
+      shapes: ['right', 'heading', 'left', 'right', 'count', 'count', 'prose'],
     }),
   }
 }

@@ -1,6 +1,6 @@
 import { zeroUuid } from '../../../base/uuid.ts'
 import type { Endpoint, Quorum, QuorumReplica } from '../../../client/admin/quorum.ts'
-import { prettyTable } from '../../output/columns.ts'
+import { prettyTable } from '../../output/kafka-tables.ts'
 import type { Shown } from '../../output/show.ts'
 
 export type QuorumStatus = {
@@ -64,7 +64,7 @@ export function shownStatus(status: QuorumStatus): Shown {
   return {
     json: () => status,
     plain: () => rows.map(([name, value]) => `${name!.padEnd(24)}${value}\n`).join(''),
-    table: () => ({ head: ['', ''], rows, aligns: ['left', 'left'] }),
+    table: () => ({ head: ['', ''], rows, shapes: ['left', 'left'] }),
   }
 }
 
@@ -128,7 +128,7 @@ export function shownReplicas(
     table: () => ({
       head: ['NODE', 'DIRECTORY', 'LOG END', 'LAG', 'FETCHED', 'CAUGHT UP', 'STATUS'],
       rows,
-      aligns: ['right', 'left', 'right', 'right', 'right', 'right', 'left'],
+      shapes: ['right', 'left', 'right', 'right', 'right', 'right', 'left'],
     }),
   }
 }

@@ -71,7 +71,7 @@ function sheet(current: readonly Target[], proposed: readonly Target[]) {
       const [now, next] = [each.replicas.join(','), then.get(keyOf(each))!]
       return [each.topic, String(each.partition), now, next, now === next ? 'stays' : '']
     }),
-    aligns: ['left', 'right', 'left', 'left', 'left'],
+    shapes: ['heading', 'right', 'left', 'left', 'left'],
   } as const
 }
 

@@ -77,7 +77,7 @@ async function list({ cluster, machine, form }: Run<ReassignPartitionsOption>): 
           each.addingReplicas.join(','),
           each.removingReplicas.join(','),
         ]),
-        aligns: ['left', 'right', 'left', 'left', 'left'],
+        shapes: ['heading', 'right', 'left', 'left', 'left'],
       }),
     },
     { form, machine },

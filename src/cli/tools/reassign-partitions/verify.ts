@@ -64,7 +64,7 @@ function shown(partitions: readonly Progress[], dirMoves: readonly DirProgress[]
     table: () => ({
       head: ['TOPIC', 'PARTITION', 'REPLICAS NOW', 'WANTED', ''],
       rows: [...partitions.map(partitionRow), ...dirMoves.map(dirRow)],
-      aligns: ['left', 'right', 'left', 'left', 'left'],
+      shapes: ['heading', 'right', 'left', 'left', 'prose'],
     }),
   }
 }

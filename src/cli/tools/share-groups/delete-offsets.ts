@@ -1,16 +1,18 @@
 import { deleteShareGroupOffsets } from '../../../client/admin/share-groups.ts'
 import { javaText } from '../../../compat/exceptions.ts'
 import type { KafkaError } from '../../../protocol/errors.ts'
+import { announceOffsetDeletions } from '../../groups/delete-offsets.ts'
 import type { Run } from '../../groups/requests.ts'
-import { plainLines } from '../../output/declared-columns.ts'
-import { chosenForm } from '../../output/form.ts'
+import { chosenForm, isScreen } from '../../output/form.ts'
 import { jsonLine } from '../../output/json.ts'
+import { plainLines } from '../../output/kafka-tables.ts'
 import { failureCode } from '../../run/invocation.ts'
 
 type Row = { readonly topic: string; readonly error: KafkaError | null }
 
 /** `--delete-offsets`: forgets whole topics. */
-export async function deleteOffsets({ options, admin, machine }: Run): Promise<number> {
+export async function deleteOffsets(run: Run): Promise<number> {
+  const { options, admin, machine } = run
   const topics = [...new Set(options.all('topic'))].sort()
   const { cluster, timeoutMs } = admin
   const group = options.text('group')!
@@ -20,11 +22,20 @@ export async function deleteOffsets({ options, admin, machine }: Run): Promise<n
     return { topic, error: outcome.ok ? null : outcome.error }
   })
   const first = rows.find(({ error }) => error !== null)?.error ?? null
-  machine.stdout.write(
-    chosenForm(options, machine) === 'json'
-      ? jsonLine(rows.map(({ topic, error }) => ({ topic, fault: error && javaText(error) })))
-      : `${lead(first)}${plainRows(rows)}`,
-  )
+  const form = chosenForm(options, machine)
+  if (isScreen(form, machine)) {
+    const whole = rows.map((row) => ({ ...row, partition: null }))
+    await announceOffsetDeletions(
+      group,
+      { error: result.ok ? null : result.error, rows: whole },
+      run,
+    )
+  } else
+    machine.stdout.write(
+      form === 'json'
+        ? jsonLine(rows.map(({ topic, error }) => ({ topic, fault: error && javaText(error) })))
+        : `${lead(first)}${plainRows(rows)}`,
+    )
   return first === null ? 0 : failureCode({ options, machine })
 }
 

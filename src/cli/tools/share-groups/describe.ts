@@ -8,15 +8,17 @@ import { comparePartitions, type TopicPartition } from '../../../client/topic-pa
 import { explainLeaderless } from '../../../client/unavailable.ts'
 import { executionError, runtimeError } from '../../../compat/exceptions.ts'
 import { KafkaError } from '../../../protocol/errors.ts'
+import { formatCount, toLagCell } from '../../groups/describe/cells.ts'
 import { assignmentText, membersTable } from '../../groups/describe/members.ts'
 import { remark, type Show } from '../../groups/describe/shared.ts'
 import { jsonState, statesTable } from '../../groups/describe/states.ts'
 import type { GroupView } from '../../groups/describe/view.ts'
 import { selectGroups } from '../../groups/list-by-type.ts'
 import { type Admin, describeInOrder, type Run } from '../../groups/requests.ts'
-import { plainLines, sheetOf } from '../../output/declared-columns.ts'
 import { chosenForm } from '../../output/form.ts'
 import { jsonLine } from '../../output/json.ts'
+import { plainLines } from '../../output/kafka-tables.ts'
+import { sheetOf } from '../../output/sheet.ts'
 
 /** `--describe`: prints offsets, members or state, one group after the other. */
 export async function describe(run: Run): Promise<undefined> {
@@ -169,21 +171,19 @@ async function offsetsTable(
   rows: readonly ShareOffset[],
   machine: Show['machine'],
 ): Promise<string> {
-  const { colours, sheetText } = await import('../../output/table.ts')
-  const colour = colours(machine)
-  const shown = (value: unknown) => (value === null ? colour.dim('-') : String(value))
-  const lagText = (lag: bigint | null) => {
-    if (lag === null) return colour.dim('-')
-    return lag === 0n ? colour.green('0') : colour.yellow(String(lag))
-  }
-  const sheet = sheetOf(rows, [
-    ['TOPIC', 'left', ({ topic }) => topic],
-    ['PARTITION', 'right', ({ partition }) => partition],
-    ['START', 'right', ({ startOffset }) => shown(startOffset)],
-    ['LAG', 'right', ({ lag }) => lagText(lag)],
-  ])
+  const { formatTable } = await import('../../output/table.ts')
   const untouched = rows.filter(({ startOffset }) => startOffset === null).length
   const parts = untouched === 1 ? 'one partition' : `${untouched} partitions`
   const rest = untouched === 0 ? '' : `, and unknown in ${parts} without an acknowledgement`
-  return `${colour.bold(group)}  lag ${lagText(totalOf(rows))}${rest}\n${sheetText(sheet, machine)}`
+  const sheet = sheetOf(
+    rows,
+    [
+      ['TOPIC', 'heading', ({ topic }) => topic],
+      ['PARTITION', 'right', ({ partition }) => partition],
+      ['START', 'right', ({ startOffset }) => startOffset],
+      ['LAG', 'count', ({ lag }) => (lag === null ? null : toLagCell(lag))],
+    ],
+    { title: { name: group, details: `lag ${formatCount(totalOf(rows), machine)}${rest}` } },
+  )
+  return formatTable(sheet, machine)
 }

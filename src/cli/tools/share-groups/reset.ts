@@ -11,11 +11,10 @@ import { confirmNewNames } from '../../connect/new-names.ts'
 import type { Run } from '../../groups/requests.ts'
 import { findLiveGroups, whoIsThere } from '../../groups/reset/active-groups.ts'
 import { choosePartitions, ensurePartitions } from '../../groups/reset/partitions.ts'
-import { plainPlan } from '../../groups/reset/plan.ts'
+import { plainPlan, preparePreview } from '../../groups/reset/plan.ts'
 import { exportText, planTargets } from '../../groups/reset/reset.ts'
 import type { Target } from '../../groups/reset/scenarios.ts'
 import { resetTime } from '../../groups/reset/time.ts'
-import { shows } from '../../output/display.ts'
 import { chosenForm } from '../../output/form.ts'
 import { jsonLine } from '../../output/json.ts'
 import { failureCode } from '../../run/invocation.ts'
@@ -41,13 +40,14 @@ export async function resetOffsets(run: Run): Promise<number> {
       ),
   })
   if (options.has('from-file') && targets.length === 0) return failureCode({ options, machine })
+  const plan = targets.map((target) => ({ ...target, group }))
+  const preview = await preparePreview(plan, run, { isShared: true })
   if (options.has('execute')) {
     await confirmNewNames('group', [group], { cluster: admin.cluster, machine })
     await alter(run, group, targets)
   }
-  const plan = targets.map((target) => ({ ...target, group }))
   const isJson = chosenForm(options, machine) === 'json'
-  const text = options.has('export') ? exportText(plan, options) : plainPlan(plan, machine)
+  const text = options.has('export') ? exportText(plan, options) : (preview ?? plainPlan(plan))
   machine.stdout.write(isJson ? jsonLine(plan) : text)
   return 0
 }
@@ -56,8 +56,9 @@ async function ensureEmpty(group: string, { options, admin, machine }: Run): Pro
   const waiting = { wait: options.has('wait'), machine, describe: describeShareGroups }
   const view = (await findLiveGroups(admin, [group], waiting)).get(group)
   if (view === undefined) return
-  if (shows('remarks', machine)) machine.stderr.write(whoIsThere(view))
-  throw new ToolError(`Share group '${group}' is not empty.`)
+  const output = { stderr: `Share group '${group}' is not empty.\n` }
+  const hint = whoIsThere(view).trimEnd()
+  throw new ToolError(`${group} still has members, so it wasn't reset`, { output, hint })
 }
 
 async function alter(

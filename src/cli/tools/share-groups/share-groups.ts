@@ -1,11 +1,10 @@
 import { javaText } from '../../../compat/exceptions.ts'
 import { describeError } from '../../../protocol/describe-error.ts'
-import { chooseDeletable, deleteAll, plainDeletions } from '../../groups/delete.ts'
+import { chooseDeletable, deleteAll, printDeletions } from '../../groups/delete.ts'
 import { failureOf, failureOfCall, suggestGroup } from '../../groups/failures.ts'
 import { list } from '../../groups/list-by-type.ts'
 import { adminOf, type Run, readUserTimeoutMs } from '../../groups/requests.ts'
 import { chosenForm } from '../../output/form.ts'
-import { jsonLine } from '../../output/json.ts'
 import { adminTool } from '../../run/admin-tool.ts'
 import { isForPerson } from '../../run/audience.ts'
 import { failureCode } from '../../run/invocation.ts'
@@ -49,6 +48,6 @@ async function deleteGroups(run: Run): Promise<number> {
   const describe = form === 'table' ? describeError : javaText
   const { refused, left } = await chooseDeletable(run, 'share', describe)
   const deletions = [...refused, ...(await deleteAll(admin, left, describe))]
-  machine.stdout.write(form === 'json' ? jsonLine(deletions) : plainDeletions('share', deletions))
+  await printDeletions('share', deletions, run)
   return deletions.some(({ fault }) => fault !== null) ? failureCode({ options, machine }) : 0
 }

@@ -1,3 +1,4 @@
+import { trimHost } from '../../../base/host-name.ts'
 import { terminalText } from '../../../base/terminal-text.ts'
 import { describeGroups, type MemberDescription } from '../../../client/admin/describe-groups.ts'
 import { removeMembers } from '../../../client/admin/remove-members.ts'
@@ -39,7 +40,7 @@ function membersOf<M>(result: Result<{ readonly members: readonly M[] }>): reado
 }
 
 function stillActive(group: string, members: readonly MemberDescription[]) {
-  const who = members.map(({ clientId, host }) => `${clientId} from ${host.replace(/^\//, '')}`)
+  const who = members.map(({ clientId, host }) => `${clientId} from ${trimHost(host)}`)
   return javaError(
     illegalState,
     `Consumer group '${group}' is still active and has following members: ${listText(members.map(javaMember))}. Make sure to stop all running application instances before running the reset tool. You can use option '--force' to remove active members from the group.`,

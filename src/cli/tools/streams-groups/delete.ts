@@ -1,10 +1,10 @@
 import { javaText } from '../../../compat/exceptions.ts'
 import { describeError } from '../../../protocol/describe-error.ts'
-import { chooseDeletable, type Deletion, deleteAll, plainDeletions } from '../../groups/delete.ts'
+import { chooseDeletable, type Deletion, deleteAll, printDeletions } from '../../groups/delete.ts'
 import type { Run } from '../../groups/requests.ts'
 import { deleteInternalTopics } from '../../groups/streams-topics.ts'
-import { chosenForm } from '../../output/form.ts'
-import { jsonLine } from '../../output/json.ts'
+import { chosenForm, isScreen } from '../../output/form.ts'
+import { announce } from '../../output/messages.ts'
 import { failureCode } from '../../run/invocation.ts'
 import { internalTopicsOf } from './internal-topics.ts'
 import { describeGroup } from './requests.ts'
@@ -30,8 +30,10 @@ export async function deleteGroups(run: Run): Promise<number> {
     for (const { topic } of failures) say(`Failed to delete internal topic: ${topic}\n`)
     ofTopics.push({ group, fault: failures[0] === undefined ? null : describe(failures[0].error) })
   }
-  machine.stdout.write(form === 'json' ? jsonLine(deletions) : plainDeletions('streams', deletions))
-  if (ofTopics.length > 0) say(topicDeletionsText(ofTopics))
+  await printDeletions('streams', deletions, run)
+  if (ofTopics.every(({ fault }) => fault === null) && isScreen(form, machine))
+    for (const { group } of ofTopics) announce(run, `Deleted the internal topics of ${group}.`)
+  else if (ofTopics.length > 0) say(topicDeletionsText(ofTopics))
   return [...deletions, ...ofTopics].some(({ fault }) => fault !== null)
     ? failureCode({ options, machine })
     : 0

@@ -7,9 +7,10 @@ import { addressOf, addressText } from '../../../client/bootstrap.ts'
 import type { Show } from '../../groups/describe/shared.ts'
 import { selectGroups } from '../../groups/list-by-type.ts'
 import type { Run } from '../../groups/requests.ts'
-import { plainLines, sheetOf } from '../../output/declared-columns.ts'
 import { chosenForm } from '../../output/form.ts'
 import { jsonLine } from '../../output/json.ts'
+import { plainLines } from '../../output/kafka-tables.ts'
+import { sheetOf } from '../../output/sheet.ts'
 import { offsetsView } from './offsets.ts'
 import { describeGroup } from './requests.ts'
 import type { View } from './view.ts'
@@ -60,7 +61,7 @@ function stateView(group: Group, { verbose, machine }: Show): View {
       return `${remark}${lines.join('\n')}\n`
     },
     async table() {
-      const { sheetText } = await import('../../output/table.ts')
+      const { formatTable } = await import('../../output/table.ts')
       const sheet = sheetOf(
         [group],
         [
@@ -72,7 +73,7 @@ function stateView(group: Group, { verbose, machine }: Show): View {
           ['MEMBERS', 'right', () => members.length],
         ],
       )
-      return sheetText(sheet, machine) + (state === 'NotReady' ? notReady : '')
+      return formatTable(sheet, machine) + (state === 'NotReady' ? notReady : '')
     },
   }
 }
@@ -101,18 +102,18 @@ function membersView(group: Group, { verbose, machine }: Show): View {
     plain: () => (members.length === 0 ? '' : plainMembers(group, { verbose })),
     async table() {
       if (members.length === 0) return `${terminalText(noMembers(group))}\n`
-      const { colours, sheetText } = await import('../../output/table.ts')
+      const { formatTable } = await import('../../output/table.ts')
       const hasStandbys = members.some(({ assignment }) => assignment.standbyTasks.length > 0)
       const sheet = sheetOf(members, [
         ['CLIENT', 'left', ({ clientId }) => terminalText(clientId)],
         verbose && ['MEMBER', 'left', ({ memberId }) => terminalText(memberId)],
         verbose && ['EPOCH', 'right', ({ memberEpoch }) => memberEpoch],
-        ['TASKS', 'left', ({ assignment }) => taskNames(assignment.activeTasks)],
-        hasStandbys && ['STANDBY', 'left', ({ assignment }) => taskNames(assignment.standbyTasks)],
-        verbose && ['TARGET', 'left', (each) => taskNames(each.targetAssignment.activeTasks)],
+        ['TASKS', 'prose', ({ assignment }) => taskNames(assignment.activeTasks)],
+        hasStandbys && ['STANDBY', 'prose', ({ assignment }) => taskNames(assignment.standbyTasks)],
+        verbose && ['TARGET', 'prose', (each) => taskNames(each.targetAssignment.activeTasks)],
       ])
-      const title = colours(machine).bold(terminalText(group.groupId))
-      return `${title}  ${group.state}\n${sheetText(sheet, machine)}`
+      const title = { name: terminalText(group.groupId), details: group.state }
+      return formatTable({ ...sheet, title }, machine)
     },
   }
 }

@@ -6,10 +6,12 @@ import {
 } from '../../../client/admin/streams-groups.ts'
 import { comparePartitions, keyOf, type TopicPartition } from '../../../client/topic-partition.ts'
 import { readOffsets } from '../../../inspect/lag/offsets.ts'
+import { formatCount, toLagCell } from '../../groups/describe/cells.ts'
 import type { Show } from '../../groups/describe/shared.ts'
 import { type Admin, readCommittedOffsets } from '../../groups/requests.ts'
 import { inKafkasOrder } from '../../groups/reset/scenarios.ts'
-import { plainLines, sheetOf } from '../../output/declared-columns.ts'
+import { plainLines } from '../../output/kafka-tables.ts'
+import { sheetOf } from '../../output/sheet.ts'
 import type { View } from './view.ts'
 
 type Row = TopicPartition & {
@@ -46,18 +48,20 @@ export async function offsetsView(group: Group, admin: Admin, how: Show): Promis
       return members.length === 0 ? '' : `${lines.join('\n')}\n`
     },
     async table() {
-      const { colours, sheetText } = await import('../../output/table.ts')
-      const colour = colours(machine)
-      const lagText = (lag: bigint) => (lag === 0n ? colour.green : colour.yellow)(String(lag))
-      const sheet = sheetOf(rows, [
-        ['TOPIC', 'left', ({ topic }) => topic],
-        ['PARTITION', 'right', ({ partition }) => partition],
-        ['OFFSET', 'right', ({ currentOffset }) => currentOffset ?? colour.dim('-')],
-        ['END', 'right', ({ logEndOffset }) => logEndOffset],
-        ['LAG', 'right', ({ lag }) => lagText(lag)],
-      ])
-      const title = `${colour.bold(terminalText(groupId))}  ${group.state}, lag ${lagText(totalLag)}`
-      return `${title}\n${rows.length === 0 ? '' : sheetText(sheet, machine)}`
+      const { formatTable } = await import('../../output/table.ts')
+      const details = `${group.state}, lag ${formatCount(totalLag, machine)}`
+      const sheet = sheetOf(
+        rows,
+        [
+          ['TOPIC', 'heading', ({ topic }) => topic],
+          ['PARTITION', 'right', ({ partition }) => partition],
+          ['OFFSET', 'right', ({ currentOffset }) => currentOffset],
+          ['END', 'right', ({ logEndOffset }) => logEndOffset],
+          ['LAG', 'count', ({ lag }) => toLagCell(lag)],
+        ],
+        { title: { name: terminalText(groupId), details } },
+      )
+      return formatTable(sheet, machine)
     },
   }
 }

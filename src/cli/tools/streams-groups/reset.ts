@@ -10,13 +10,14 @@ import { selectGroups } from '../../groups/list-by-type.ts'
 import { type Describe, type Run, readCommittedOffsets } from '../../groups/requests.ts'
 import { findLiveGroups } from '../../groups/reset/active-groups.ts'
 import { ensurePartitions, namedPartitions } from '../../groups/reset/partitions.ts'
-import { type GroupTarget, plainPlan } from '../../groups/reset/plan.ts'
+import { plainPlan, preparePreview } from '../../groups/reset/plan.ts'
 import { commit, exportText, planTargets, refuseLive } from '../../groups/reset/reset.ts'
+import type { GroupTarget } from '../../groups/reset/scenarios.ts'
 import { resetTimeOnce } from '../../groups/reset/time.ts'
 import { deleteInternalTopics, isNamedAsInternal } from '../../groups/streams-topics.ts'
-import { plainLines } from '../../output/declared-columns.ts'
 import { chosenForm } from '../../output/form.ts'
 import { jsonLine } from '../../output/json.ts'
+import { plainLines } from '../../output/kafka-tables.ts'
 import { isForPerson } from '../../run/audience.ts'
 import { failureCode } from '../../run/invocation.ts'
 import { applies } from '../../run/terminal-rules.ts'
@@ -46,6 +47,8 @@ export async function resetOffsets(run: Run): Promise<number> {
       targets.map((target) => ({ ...target, group })),
     )
   }
+  const plan = [...plans.values()].flat()
+  const preview = await preparePreview(plan, run)
   if (options.has('execute')) {
     await confirmNewNames('group', [...plans.keys()], { cluster: admin.cluster, machine })
   }
@@ -55,7 +58,7 @@ export async function resetOffsets(run: Run): Promise<number> {
     await commit(admin, group, targets)
     if (!(await deleteState(group, run))) isComplete = false
   }
-  machine.stdout.write(planText([...plans.values()].flat(), groups.length, run))
+  machine.stdout.write(preview ?? planText(plan, groups.length, run))
   if (isForPerson(machine) && options.has('execute') && plans.size > 0) reportLocalState(run)
   return isComplete ? 0 : failureCode({ options, machine })
 }
@@ -131,7 +134,7 @@ function planText(plan: readonly GroupTarget[], groupCount: number, run: Run): s
   if (form === 'json') return jsonLine(plan)
   if (options.has('export')) return exportText(plan, options)
   if (groupCount === 0) return '\n'
-  if (form === 'table') return plan.length === 0 ? '' : plainPlan(plan, machine)
+  if (form === 'table') return plan.length === 0 ? '' : plainPlan(plan)
   const lines = plainLines(plan, [
     ['GROUP', 30, ({ group }) => group],
     ['TOPIC', 30, ({ topic }) => topic],

@@ -1,18 +1,20 @@
+import { refused } from '../../../compat/tool-error.ts'
+import { announce } from '../../output/messages.ts'
 import type { Run } from '../../run/admin-tool.ts'
-import { bracketList, buildChanges, parseChanges } from '../configs/changes.ts'
+import { buildChanges, describeChanges } from '../configs/changes.ts'
 import { alterResource, readConfigs } from '../configs/resources.ts'
 import type { TopicsOption } from './declaration.ts'
+import { parseConfigLists } from './topic-options.ts'
 
 /** Parses `--config` and `--delete-config`, and returns the function that applies them. */
-export function prepareConfigChange({
-  options,
-  cluster,
-  machine,
-  presentation,
-}: Run<TopicsOption>): (topics: readonly string[]) => Promise<void> {
-  // As with --create, a single value may contain commas without the brackets that `configs` needs.
-  const pairs = options.all('config').flatMap((text) => parseChanges(bracketList(text)))
+export function prepareConfigChange(
+  run: Run<TopicsOption>,
+): (topics: readonly string[]) => Promise<void> {
+  const { options, cluster, presentation } = run
+  const pairs = parseConfigLists(options.all('config'))
   const changes = buildChanges(pairs, options.all('delete-config'))
+  if (changes.set.size + changes.removed.length === 0)
+    throw refused('--delete-config requires the name of a config')
   return async (topics) => {
     if (changes.removed.length > 0) {
       // A broker accepts the deletion of any name.
@@ -26,7 +28,11 @@ export function prepareConfigChange({
     }
     for (const name of topics) {
       await alterResource(cluster, { type: 'topics', name, changes })
-      machine.stdout.write(`Completed updating config for topic ${name}.\n`)
+      announce(
+        run,
+        describeChanges(changes, name),
+        `Completed updating config for topic ${name}.\n`,
+      )
     }
   }
 }

@@ -1,20 +1,15 @@
-import { durationText } from '../../../base/duration.ts'
-import { bytesText } from '../../../base/format.ts'
 import { zeroUuid } from '../../../base/uuid.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import { illegalArgument } from '../../../compat/exceptions.ts'
 import { parseUuid } from '../../../compat/java/uuid.ts'
+import type { Measurement } from '../../../inspect/watch/measure-topics.ts'
 import type { Options } from '../../options/options.ts'
-import { sheetOf } from '../../output/declared-columns.ts'
-import { shows } from '../../output/display.ts'
-import type { Form } from '../../output/form.ts'
+import { isScreen } from '../../output/form.ts'
 import type { Gaps } from '../../output/gaps.ts'
 import { jsonLine } from '../../output/json.ts'
 import type { Run } from '../../run/admin-tool.ts'
-import type { Machine } from '../../run/machine.ts'
 import type { TopicsOption } from './declaration.ts'
-import type { Amounts, Figures } from './figures.ts'
-import { findTopicsOrFail, internalTopics } from './selection.ts'
+import { findTopicsOrFail } from './selection.ts'
 import { listTopicNames } from './shared.ts'
 import {
   findLiveBrokers,
@@ -27,13 +22,8 @@ import {
   type TopicView,
 } from './topic-view.ts'
 
-export async function describe({
-  options,
-  cluster,
-  machine,
-  form,
-  gaps,
-}: Run<TopicsOption>): Promise<void> {
+export async function describe(run: Run<TopicsOption>): Promise<void> {
+  const { options, cluster, machine, form, gaps } = run
   const views = await chooseTopics(options, cluster, gaps)
   const report: Report = {
     underReplicated: options.has('under-replicated-partitions'),
@@ -44,18 +34,18 @@ export async function describe({
   }
   const live = report.unavailable ? await findLiveBrokers(cluster) : new Set<number>()
   const shown = reported(views, { report, liveBrokers: live })
-  const isNamed = options.has('topic') || options.has('topic-id')
-  const hasFigures =
-    form === 'table' && shows('layout', machine) && showsHeaders(report) && !report.overrides
-  const names = shown.map(({ name }) => name)
+  if (form === 'plain') return machine.stdout.write(plainTopics(shown, report))
   if (form === 'json') {
-    const amounts = await (await import('./figures.ts')).readAmounts(cluster, names)
-    return machine.stdout.write(jsonLine(shown.map((topic) => jsonTopic(topic, amounts))))
+    const names = shown.map(({ name }) => name)
+    const { topics } = await (await import('./figures.ts')).readAmounts(cluster, names)
+    return machine.stdout.write(jsonLine(shown.map((topic) => jsonTopic(topic, topics))))
   }
-  const figures = hasFigures
-    ? await (await import('./figures.ts')).readFigures(cluster, names)
-    : null
-  await showTopics(shown, { report, form, machine, isNamed, figures })
+  const { formatDescriptions, formatPipedDescriptions } = await import('./describe-table.ts')
+  machine.stdout.write(
+    isScreen(form, machine)
+      ? await formatDescriptions(shown, { all: views, report }, run)
+      : formatPipedDescriptions(shown, report, run),
+  )
 }
 
 async function chooseTopics(
@@ -74,7 +64,10 @@ async function chooseTopics(
   const known = await idsOf(cluster)
   if (known.has(topicId)) return readTopicViewById(cluster, topicId, gaps)
   if (options.has('if-exists')) return []
-  throw illegalArgument(`TopicId '${topicId}' does not exist as expected`)
+  throw illegalArgument(
+    `TopicId '${topicId}' does not exist as expected`,
+    `there is no topic with the ID ${topicId}`,
+  )
 }
 
 async function idsOf(cluster: Cluster): Promise<ReadonlySet<string>> {
@@ -82,20 +75,8 @@ async function idsOf(cluster: Cluster): Promise<ReadonlySet<string>> {
   return new Set([...cluster.cache.topics.values()].map(({ topicId }) => topicId))
 }
 
-/** `isNamed`: the command line names the topics. */
-type Showing = { report: Report; machine: Machine; isNamed: boolean; figures: Figures | null }
-
-async function showTopics(
-  topics: readonly TopicView[],
-  { report, form, machine, isNamed, figures }: Showing & { form: Form },
-): Promise<void> {
-  const { stdout } = machine
-  if (form === 'plain') stdout.write(plainTopics(topics, report))
-  else stdout.write(await topicsTable(topics, { report, machine, isNamed, figures }))
-}
-
 /** The JSON output that docs/reference/json-output.md documents. */
-function jsonTopic(topic: TopicView, amounts: Amounts) {
+function jsonTopic(topic: TopicView, amounts: Measurement['topics']) {
   const amount = amounts.get(topic.name)
   return {
     topic: topic.name,
@@ -163,85 +144,4 @@ function partitionLine(topic: string, view: PartitionView): string {
       : `\tAdding Replicas: ${reassignment.adding}\tRemoving Replicas: ${reassignment.removing}`
   const eligible = `Elr: ${elr ?? 'N/A'}\tLastKnownElr: ${lastKnownElr ?? 'N/A'}`
   return `\t${place}\tReplicas: ${replicas}\tIsr: ${isr}${moving}\t${eligible}\n`
-}
-
-/**
- * The topics as tables for a terminal. Partitions without a leader or with missing replicas are
- * red.
- */
-async function topicsTable(
-  topics: readonly TopicView[],
-  { report, machine, isNamed, figures }: Showing,
-): Promise<string> {
-  const output = await import('../../output/table.ts')
-  const colour = output.colours(machine)
-  const isReport = !showsHeaders(report)
-  const shown = isReport ? topics.filter(({ partitions }) => partitions.length > 0) : topics
-  if (isReport && shown.length === 0) return 'No matching partitions.\n'
-  const text = shown
-    .map((topic) => {
-      const { name, partitions, replicationFactor, topicId } = topic
-      const counts = `${partitions.length} ${partitions.length === 1 ? 'partition' : 'partitions'}, replication factor ${replicationFactor}, id ${topicId}`
-      const settings = topic.configs
-        .filter(({ isDefault }) => !isDefault)
-        .map((each) => `  ${each.name} = ${each.value}\n`)
-        .join('')
-      const isFolded =
-        !isNamed && !isReport && internalTopics.has(name) && partitions.every(isHealthy)
-      const rows = report.overrides
-        ? ''
-        : isFolded
-          ? `All are in sync; --topic ${name} lists them.\n`
-          : partitionsTable(topic, output, { machine, figures })
-      const total =
-        figures === null
-          ? ''
-          : `Records: ${figures.records(name)}  Size of all replicas: ${figures.size(name)}\n${describeRetention(topic)}\n`
-      return `${colour.bold(name)}  ${colour.dim(counts)}\n${colour.dim(settings)}${rows}${total}`
-    })
-    .join('\n')
-  return text + colour.dim(figures?.legend() ?? '')
-}
-
-/** The values in effect, whether the topic, the broker or a default sets them. */
-function describeRetention({ configs }: TopicView): string {
-  const read = (name: string) => configs.find((config) => config.name === name)?.value ?? null
-  const [policy, ms, bytes] = ['cleanup.policy', 'retention.ms', 'retention.bytes'].map(read)
-  if (policy == null || ms == null || bytes == null) return 'Retention: ?  Cleanup policy: ?'
-  const limits = [
-    ...(Number(ms) < 0 ? [] : [durationText(Number(ms))]),
-    ...(Number(bytes) < 0 ? [] : [`${bytesText(Number(bytes))} per partition`]),
-  ]
-  const unlimited = policy.includes('compact') ? 'the latest record of each key' : 'unlimited'
-  const retention = (policy.includes('delete') && limits.join(' or ')) || unlimited
-  return `Retention: ${retention}  Cleanup policy: ${policy || 'none'}`
-}
-
-const isHealthy = ({ leader, isr, replicas, reassignment }: PartitionView): boolean =>
-  leader !== null && isr.length === replicas.length && reassignment === undefined
-
-function partitionsTable(
-  { name, partitions }: TopicView,
-  { colours, sheetText }: typeof import('../../output/table.ts'),
-  { machine, figures }: Pick<Showing, 'machine' | 'figures'>,
-): string {
-  const colour = colours(machine)
-  const inSync = ({ isr, replicas, reassignment }: PartitionView) =>
-    isr.length < replicas.length - (reassignment?.adding.length ?? 0)
-      ? colour.red(isr.join(',') || 'none')
-      : isr
-  const move = ({ reassignment: move }: PartitionView) =>
-    move === undefined ? '' : colour.yellow(`+${move.adding} −${move.removing}`)
-  const sheet = sheetOf(partitions, [
-    ['PARTITION', 'right', ({ partition }) => partition],
-    ['LEADER', 'right', ({ leader }) => leader ?? colour.red('none')],
-    ['REPLICAS', 'left', ({ replicas }) => replicas],
-    ['IN SYNC', 'left', inSync],
-    figures !== null && ['RECORDS', 'right', ({ partition }) => figures.records(name, partition)],
-    figures !== null && ['SIZE', 'right', ({ partition }) => figures.size(name, partition)],
-    // The eligible leader replicas (KIP-966).
-    partitions.some(({ elr }) => elr?.length) && ['ELIGIBLE', 'left', ({ elr }) => elr ?? ''],
-    partitions.some(({ reassignment }) => reassignment) && ['MOVING', 'left', move],
-  ])
-  return sheetText(sheet, machine)
 }

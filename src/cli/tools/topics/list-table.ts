@@ -1,30 +1,85 @@
-import type { Cluster } from '../../../client/cluster.ts'
+/** `topics list` at a terminal: how much each topic holds, and whether it is healthy. */
+import { compareNames } from '../../../base/compare-names.ts'
+import { bytesText, plural } from '../../../base/format.ts'
+import { formatBound, sumFigure } from '../../../inspect/lag/figure.ts'
+import { topicStateColumn } from '../../../inspect/watch/columns.ts'
+import type { Measurement } from '../../../inspect/watch/measure-topics.ts'
 import { isInternalTopic } from '../../../inspect/watch/topic-samples.ts'
-import { sheetOf } from '../../output/declared-columns.ts'
-import { colours, sheetText } from '../../output/table.ts'
-import type { Machine } from '../../run/machine.ts'
-import { readFigures } from './figures.ts'
+import { explainMarks } from '../../output/legend.ts'
+import { shareColumn, sheetOf, toned } from '../../output/sheet.ts'
+import { formatTable } from '../../output/table.ts'
+import type { Run } from '../../run/admin-tool.ts'
+import { formatRecords, formatSize, markMeanings, readAmounts } from './figures.ts'
+import { countProblems, judgeHealth } from './health.ts'
 
-/** The topics with their figures. Internal topics come last. */
-export async function formatTopicList(
-  names: readonly string[],
-  { cluster, machine }: { cluster: Cluster; machine: Machine },
-): Promise<string> {
-  const colour = colours(machine)
+type Named = { readonly name: string; readonly isInternal: boolean }
+
+/** By name, with the internal topics last. */
+export const compareTopics = (a: Named, b: Named): number =>
+  Number(a.isInternal) - Number(b.isInternal) || compareNames(a.name, b.name)
+
+export async function formatTopicList(names: readonly string[], run: Run): Promise<string> {
+  const { cluster, machine } = run
+  // The requests for the figures may refresh the cache.
+  const known = new Map(cluster.cache.topics)
+  const amounts = await readAmounts(cluster, names)
+  const { silentBrokers } = amounts
   const topics = names
     .map((name) => {
-      const { isInternal = false, partitions } = cluster.cache.topics.get(name) ?? {}
-      return { name, partitions, isInternal: isInternalTopic({ name, isInternal }) }
+      const { isInternal = false, partitions: listed = [] } = known.get(name) ?? {}
+      const partitions = listed.map(({ leaderId, replicas, isr }) => ({
+        leader: leaderId < 0 ? null : leaderId,
+        replicas,
+        isr,
+      }))
+      return {
+        name,
+        isInternal: isInternalTopic({ name, isInternal }),
+        partitions,
+        records: formatRecords(amounts, name),
+        size: formatSize(amounts, name),
+        ...countProblems(partitions, silentBrokers),
+      }
     })
-    .sort((a, b) => Number(a.isInternal) - Number(b.isInternal))
-  const figures = await readFigures(cluster, names)
-  const sheet = sheetOf(topics, [
-    ['TOPIC', 'left', ({ name, isInternal }) => (isInternal ? colour.dim(name) : name)],
-    ['PARTITIONS', 'right', ({ partitions }) => partitions?.length ?? '?'],
-    ['REPLICAS', 'right', ({ partitions }) => partitions?.[0]?.replicas.length ?? '?'],
-    ['RECORDS', 'right', ({ name }) => figures.records(name)],
-    ['SIZE', 'right', ({ name }) => figures.size(name)],
-  ])
-  const expendable = ['REPLICAS', 'SIZE', 'PARTITIONS']
-  return sheetText(sheet, machine, { expendable }) + colour.dim(figures.legend())
+    .sort(compareTopics)
+  const own = topics.filter(({ isInternal }) => !isInternal).map(({ name }) => name)
+  const lead = own.length === 0 ? [] : [describeTotal(own, amounts)]
+  const partitions = topics.flatMap((topic) => topic.partitions)
+  const sheet = sheetOf(
+    topics,
+    [
+      ['TOPIC', 'left', ({ name, isInternal }) => toned(name, isInternal ? 'dim' : 'plain')],
+      ['PARTITIONS', 'count', (topic) => topic.partitions.length || '?'],
+      ['REPLICAS', 'count', (topic) => topic.partitions[0]?.replicas.length ?? '?'],
+      ['RECORDS', 'right', ({ records }) => records],
+      ['SIZE', 'right', ({ size }) => size],
+      topics.some((topic) => topicStateColumn.value(topic) !== 0) && shareColumn(topicStateColumn),
+    ],
+    {
+      expendable: ['REPLICAS', 'SIZE', 'PARTITIONS'],
+      notes: explainMarks(
+        topics.flatMap(({ records, size }) => [records, size]),
+        markMeanings,
+      ),
+      verdict: await judgeHealth(partitions, { lead, silentBrokers }, run),
+    },
+  )
+  return formatTable(sheet, machine)
+}
+
+/** A total is left out unless all of its parts are known. */
+function describeTotal(names: readonly string[], { topics }: Measurement): string {
+  const amounts = names.map((name) => topics.get(name))
+  const records = sumFigure(amounts.map((amount) => amount?.records ?? null))
+  const bytes = sumFigure(
+    amounts.map((amount) => (amount?.isLowerBound ? null : (amount?.bytes ?? null))),
+  )
+  const isUpperBound = amounts.some((amount) => amount?.isUpperBound && amount.records)
+  const parts = [
+    plural(names.length, 'topic'),
+    !records.isLowerBound &&
+      `${formatBound({ ...records, isUpperBound })}${plural(records.value, 'record')}`,
+    !bytes.isLowerBound && `${bytesText(bytes.value)} on disk`,
+  ]
+  return `${parts.filter(Boolean).join(', ')}.`
 }

@@ -1,16 +1,16 @@
-import { shows } from '../../output/display.ts'
-import type { Form } from '../../output/form.ts'
+import { type Form, isScreen } from '../../output/form.ts'
 import { jsonLine } from '../../output/json.ts'
 import type { Run } from '../../run/admin-tool.ts'
 import type { Machine } from '../../run/machine.ts'
 import type { TopicsOption } from './declaration.ts'
 import { findTopics } from './selection.ts'
 
-export async function list({ options, cluster, machine, form }: Run<TopicsOption>): Promise<void> {
+export async function list(run: Run<TopicsOption>): Promise<void> {
+  const { options, cluster, machine, form } = run
   const found = await findTopics(options, cluster)
-  if (form === 'table' && found.length > 0 && shows('layout', machine)) {
+  if (found.length > 0 && isScreen(form, machine)) {
     const { formatTopicList } = await import('./list-table.ts')
-    return machine.stdout.write(await formatTopicList(found, { cluster, machine }))
+    return machine.stdout.write(await formatTopicList(found, run))
   }
   const none = options.has('topic') ? 'No matching topics.' : 'There are no topics yet.'
   await showNames(found, { form, machine, none })

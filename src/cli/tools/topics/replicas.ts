@@ -1,6 +1,8 @@
 /** `jackdaw topics alter --replication-factor` */
 import { describeCluster } from '../../../client/admin/cluster.ts'
 import { setReplicationFactors, waitForTopics } from '../../../operations/apply/carry-out.ts'
+import { isScreen } from '../../output/form.ts'
+import { announce } from '../../output/messages.ts'
 import type { Run } from '../../run/admin-tool.ts'
 import { ensureCreatable, explainTooFewBrokers, offerBrokers } from './create.ts'
 import type { TopicsOption } from './declaration.ts'
@@ -12,7 +14,7 @@ export async function prepareReplicaChange(
   run: Run<TopicsOption>,
 ): Promise<() => Promise<void>> {
   const { options, cluster, machine } = run
-  const request = topicRequest(options)
+  const request = topicRequest(options, machine)
   ensureCreatable(request)
   const count = request.replicationFactor!
   const listBrokers = async () => (await describeCluster(cluster)).nodes.map(({ id }) => id)
@@ -29,7 +31,10 @@ export async function prepareReplicaChange(
       ({ partitions }) => partitions.length >= (request.partitions ?? 0),
     )
     await setReplicationFactors(cluster, new Map(names.map((name) => [name, count])), brokers)
-    for (const name of names)
-      machine.stderr.write(`Topic ${name} has a replication factor of ${count}.\n`)
+    for (const name of names) {
+      const sentence = `Set the replication factor of ${name} to ${count}.`
+      if (isScreen(run.form, machine)) announce(run, sentence)
+      else machine.stderr.write(`Topic ${name} has a replication factor of ${count}.\n`)
+    }
   }
 }

@@ -1,7 +1,7 @@
-import { nearest } from '../../../base/nearest.ts'
+import { describeMissingName } from '../../../base/missing-name.ts'
 import { listNamedOrAll } from '../../../client/admin/topics.ts'
 import type { Cluster } from '../../../client/cluster.ts'
-import { javaError } from '../../../compat/exceptions.ts'
+import { illegalArgument } from '../../../compat/exceptions.ts'
 import { ToolError } from '../../../compat/tool-error.ts'
 import { listCandidates } from '../../connect/topic-candidates.ts'
 import type { Options } from '../../options/options.ts'
@@ -32,12 +32,13 @@ export async function findTopicsOrFail(
   const found = await findTopics(options, cluster)
   const pattern = options.text('topic') ?? ''
   if (found.length > 0 || options.has('if-exists') || pattern === '') return found
-  const meant = nearest(pattern, cluster.cache.topics.keys())
-  throw javaError(
-    'java.lang.IllegalArgumentException',
-    `Topic '${pattern}' does not exist as expected`,
-    { hint: meant === null ? null : `There is a topic ${meant}.` },
+  const known = [...cluster.cache.topics.values()].flatMap(({ name, error }) =>
+    error === 'UNKNOWN_TOPIC_OR_PARTITION' ? [] : name,
   )
+  const sentence = /^[\w.-]+$/.test(pattern)
+    ? describeMissingName('topic', pattern, known)
+    : `no topic matches "${pattern}"`
+  throw illegalArgument(`Topic '${pattern}' does not exist as expected`, sentence)
 }
 
 const words = {

@@ -2,12 +2,16 @@ import { repeated } from '../../../base/repeated.ts'
 import { configError, illegalArgument, javaError, notNumber } from '../../../compat/exceptions.ts'
 import { isJavaInteger } from '../../../compat/java/numbers.ts'
 import { javaSplit } from '../../../compat/java/text.ts'
+import { refused } from '../../../compat/tool-error.ts'
 import { compactionLagFault, valuesFault } from '../../../protocol/configs/rules.ts'
 import { topicConfigs } from '../../../protocol/configs/topic.ts'
 import { configValue } from '../../../protocol/configs.ts'
 import { KafkaError } from '../../../protocol/errors.ts'
 import { javaHashMapOrder } from '../../../protocol/java-hash-map.ts'
 import type { Options } from '../../options/options.ts'
+import type { Machine } from '../../run/machine.ts'
+import { applies } from '../../run/terminal-rules.ts'
+import { bracketList, parseChanges } from '../configs/changes.ts'
 import type { TopicsOption } from './declaration.ts'
 
 /** The options of --create and --alter. */
@@ -24,10 +28,15 @@ export type TopicRequest = {
  * Parses the options in the order of Kafka's tool, so that the same error is reported if there are
  * several.
  */
-export const topicRequest = (options: Options<TopicsOption>): TopicRequest => ({
-  ...parseLayout(options),
-  configs: parseTopicConfigs(options.all('config')),
-})
+export function topicRequest(options: Options<TopicsOption>, machine: Machine): TopicRequest {
+  const layout = parseLayout(options)
+  const texts = options.all('config')
+  const takesLists = applies('alterMore', machine)
+  return {
+    ...layout,
+    configs: takesLists ? toTopicConfigs(parseConfigLists(texts)) : parseTopicConfigs(texts),
+  }
+}
 
 export function parseLayout(options: Options<TopicsOption>): Omit<TopicRequest, 'configs'> {
   const name = options.text('topic') ?? ''
@@ -72,21 +81,35 @@ function brokerId(text: string): number {
   throw notNumber(text)
 }
 
-/**
- * Parses `--config name=value`. Names and values are validated here, before any request is sent.
- */
-export function parseTopicConfigs(texts: readonly string[]): Map<string, string> {
-  const configs = new Map<string, string>()
-  for (const text of texts) {
-    const pair = javaSplit(text, /[ \t\n\v\f\r]*=[ \t\n\v\f\r]*/)
-    if (pair.length !== 2) {
-      throw illegalArgument(
-        'requirement failed: Invalid topic config: all configs to be added must be in the format "key=val".',
-        `"${text}" is not name=value`,
-      )
-    }
-    configs.set(pair[0]!.trim(), pair[1]!.trim())
+type ConfigPair = readonly [name: string, value: string]
+
+/** Parses `name=value` as Kafka's tool does. */
+function parseConfigPair(text: string): ConfigPair {
+  const pair = javaSplit(text, /[ \t\n\v\f\r]*=[ \t\n\v\f\r]*/)
+  if (pair.length !== 2) {
+    throw illegalArgument(
+      'requirement failed: Invalid topic config: all configs to be added must be in the format "key=val".',
+      `"${text}" is not name=value`,
+    )
   }
+  return [pair[0]!.trim(), pair[1]!.trim()]
+}
+
+/** Parses `a=1,b=[2,3]`. A single value may have commas without the brackets. */
+export function parseConfigLists(texts: readonly string[]): ConfigPair[] {
+  return texts.flatMap((text) => {
+    const pairs = parseChanges(bracketList(text))
+    if (pairs.length === 0) throw refused(`--config must be name=value, not "${text}"`)
+    return pairs
+  })
+}
+
+export const parseTopicConfigs = (texts: readonly string[]): Map<string, string> =>
+  toTopicConfigs(texts.map(parseConfigPair))
+
+/** Validates the names and values, before any request is sent. */
+function toTopicConfigs(pairs: readonly ConfigPair[]): Map<string, string> {
+  const configs = new Map(pairs)
   const unknown = javaHashMapOrder([...configs.keys()]).find(
     (name) => !Object.hasOwn(topicConfigs, name),
   )

@@ -93,7 +93,7 @@ function isReported(
   )
 }
 
-function minIsrOf({ configs }: TopicView): number {
+export function minIsrOf({ configs }: TopicView): number {
   return Number(configs.find(({ name }) => name === 'min.insync.replicas')?.value ?? 1)
 }
 

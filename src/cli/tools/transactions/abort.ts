@@ -6,13 +6,14 @@ import {
 import type { Cluster } from '../../../client/cluster.ts'
 import { ToolError } from '../../../compat/tool-error.ts'
 import type { Options } from '../../options/options.ts'
+import { announce } from '../../output/messages.ts'
 import type { Command } from '../../run/command-tool.ts'
 import type { Machine } from '../../run/machine.ts'
 import type { TransactionsOption } from './declaration.ts'
 import { logRefusedTopic, orFail, placeOf } from './shared.ts'
 
 /** `transactions abort`. */
-export const abort: Command<TransactionsOption> = async ({ options, withCluster }) => {
+export const abort: Command<TransactionsOption> = async ({ options, form, withCluster }) => {
   ensureIdentified(options)
   await withCluster(async (cluster, machine) => {
     const found = await findTransaction(cluster, { options, machine })
@@ -20,6 +21,10 @@ export const abort: Command<TransactionsOption> = async ({ options, withCluster 
     const what = `AbortTransactionSpec(topicPartition=${topic}-${partition}, producerId=${producerId}, producerEpoch=${producerEpoch}, coordinatorEpoch=${coordinatorEpoch})`
     await orFail(`Failed to abort transaction ${what}`, () =>
       logRefusedTopic(topic, machine, abortTransaction(cluster, found)),
+    )
+    announce(
+      { machine, form },
+      `Aborted the transaction of producer ${producerId} in ${topic}-${partition}.`,
     )
   })
 }

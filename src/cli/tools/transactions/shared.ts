@@ -2,7 +2,7 @@ import { illegalArgument, textOf } from '../../../compat/exceptions.ts'
 import { ToolError } from '../../../compat/tool-error.ts'
 import { KafkaError } from '../../../protocol/errors.ts'
 import type { Options } from '../../options/options.ts'
-import { prettyTable } from '../../output/columns.ts'
+import { prettyTable } from '../../output/kafka-tables.ts'
 import { adminTopicRefusedEvent } from '../../output/log.ts'
 import type { Shown } from '../../output/show.ts'
 import { isKafkaScript } from '../../run/audience.ts'
@@ -19,7 +19,7 @@ export const shownTable = (
   json,
   ...(none === undefined ? {} : { none }),
   plain: () => prettyTable([head, ...rows]),
-  table: () => ({ head, rows, aligns: head.map(() => 'left') }),
+  table: () => ({ head, rows, shapes: head.map(() => 'left') }),
 })
 
 export const placeOf = (options: Options<TransactionsOption>) => ({

@@ -124,7 +124,7 @@ test('limits report each group that exceeds them, and unknown values exceed them
     'group b: 1 partitions have no leader',
     'group c: the age of its oldest unconsumed record is unknown',
   ])
-  expect(listExcesses({ ...groups[0]!, state: 'Dead' }, {})).toEqual(['group a does not exist'])
+  expect(listExcesses({ ...groups[0]!, state: 'Dead' }, {})).toEqual(['there is no group a'])
 })
 
 test.each([
@@ -229,14 +229,14 @@ test('of 10,000 partitions, those with the most lag are shown and the others are
 test.each([
   {
     columns: 80,
-    summary: 'billing  lag 1000, 5ms behind, written 0/s, read 0/s, 1 partition, Stable',
-    head: 'TOPIC        PARTITION   LAG  BEHIND  WRITTEN  READ  TREND  DRAINED IN',
+    summary: 'billing  lag 1,000, 5ms behind, written 0/s, read 0/s, 1 partition, Stable',
+    head: 'PARTITION    LAG  BEHIND  WRITTEN  READ  TREND  DRAINED IN',
     why: 'no column repeats the group',
   },
   {
     columns: 50,
-    summary: 'billing  lag 1000, 5ms behind, read 0/s, Stable',
-    head: 'TOPIC        PARTITION   LAG  BEHIND  DRAINED IN',
+    summary: 'billing  lag 1,000, 5ms behind, read 0/s, Stable',
+    head: 'PARTITION    LAG  BEHIND  READ  TREND  DRAINED IN',
     why: 'columns that the first line sums up are left out',
   },
 ])('lag at a terminal of $columns columns: $why', ({ columns, summary, head }) => {
@@ -245,8 +245,7 @@ test.each([
   const machine = scriptedMachine({ terminal: true, columns, env: { NO_COLOR: '1' } })
   const text = lagText(groups, { top: 3, machine })
   const lines = text.split('\n').map((line) => line.trimEnd())
-  expect(lines.slice(0, 2)).toEqual([summary, head])
-  expect(lines[2]).toMatch(/^shop\.orders /)
+  expect(lines.slice(0, 3)).toEqual([summary, 'shop.orders', head])
 })
 
 test.each([
@@ -262,8 +261,8 @@ test.each([
   const lines = stripVTControlCharacters(text).split('\n')
   expect(lines.pop()).toBe('')
   expect(lines.length).toBeLessThanOrEqual(linesMax)
-  expect(lines[0]).toContain('g  lag 49995000')
-  const shown = lines.filter((line) => /\b99\d\d +99\d\d\b/.test(line.replaceAll('│', ' ')))
+  expect(lines[0]).toContain('g  lag 49,995,000')
+  const shown = lines.filter((line) => /\b99\d\d +9,9\d\d\b/.test(line.replaceAll('│', ' ')))
   expect(shown).toHaveLength(tableLines)
   if (tableLines > 1)
     expect(lines.at(-1)).toBe(`and ${10_000 - tableLines} more partitions with equal or lower lag`)

@@ -34,74 +34,31 @@ const group: GroupView = {
 const orders = { group: 'billing', topic: 'orders', timeLagMs: 130_000 }
 const at = (columns: number) => scriptedMachine({ terminal: true, env: { NO_COLOR: '1' }, columns })
 
-test('on 80 columns, long member ids continue on the next line', async () => {
+test('on 80 columns, a member ID stays whole, and its host has no slash', async () => {
   const text = await membersTable(group, { verbose: false, machine: at(80) })
   expect(text.split('\n')).toEqual([
     'billing  1 member',
-    'CONSUMER                                HOST        CLIENT            PARTITIONS',
-    'console-consumer-5a1c7d36-6f4e-4f0e-8b  /127.0.0.1  console-consumer           2',
-    '0a-1f2e3d4c5b6a',
+    'CONSUMER                                               HOST       PARTITIONS',
+    'console-consumer-5a1c7d36-6f4e-4f0e-8b0a-1f2e3d4c5b6a  127.0.0.1           2',
     '',
   ])
 })
 
-test('the lag of a group counts the partitions without a committed offset', async () => {
-  const machine = at(120)
+test('a table in a pipe keeps its columns, plain numbers and words', () => {
+  const machine = scriptedMachine()
   const rows = [
-    buildRow({ ...orders, currentOffset: 7n, logEndOffset: 9n }),
+    buildRow({ ...orders, currentOffset: 7n, logEndOffset: 9n, ...member }),
     buildRow({ ...orders, partition: 1, currentOffset: null, logEndOffset: 1000n }),
   ]
   printLag([buildGroup(rows)], { verbose: false, form: 'table', machine })
-  const lines = machine.out().trimEnd().split('\n')
-  expect([lines[0], lines.at(-1)]).toEqual([
-    'billing  lag up to 1002, 2m 10s behind',
+  expect(machine.out().split('\n')).toEqual([
+    'billing  lag up to 1002',
+    `TOPIC   PARTITION  OFFSET   END   LAG  ${'CONSUMER'.padEnd(53)}  HOST`,
+    `orders          0       7     9     2  ${member.consumerId}  /127.0.0.1`,
+    `orders          1       -  1000  1000  ${'-'.padEnd(53)}  -`,
     'orders 1: no committed offset, so the lag counts from the start of the log',
+    '',
   ])
-  expect(lines.slice(2, 4).map((line) => line.match(/≤\S+/g))).toEqual([null, ['≤1000', '≤2m']])
-})
-
-test.each([
-  {
-    columns: 120,
-    lines: [
-      'TOPIC   PARTITION  OFFSET   END   LAG  BEHIND  CONSUMER                                               HOST',
-      'orders          0       7     9     2  2m 10s  console-consumer-5a1c7d36-6f4e-4f0e-8b0a-1f2e3d4c5b6a  /127.0.0.1',
-    ],
-    why: 'whole ids fit',
-  },
-  {
-    columns: 90,
-    lines: [
-      'TOPIC   PARTITION  OFFSET   END   LAG  BEHIND  CONSUMER                   HOST',
-      'orders          0       7     9     2  2m 10s  console-consumer-5a1c7d36  /127.0.0.1',
-    ],
-    why: 'two members with the same client id stay distinct',
-  },
-  {
-    columns: 80,
-    lines: [
-      'TOPIC   PARTITION  OFFSET   END   LAG  BEHIND  CONSUMER',
-      'orders          0       7     9     2  2m 10s  console-consumer-5a1c7d36',
-    ],
-    why: 'the host is left out',
-  },
-  {
-    columns: 50,
-    lines: [
-      'TOPIC   PARTITION  OFFSET   END   LAG  BEHIND',
-      'orders          0       7     9     2  2m 10s',
-    ],
-    why: 'the members are left out',
-  },
-])('the lag of a group on $columns columns: $why', async ({ columns, lines }) => {
-  const other = { ...member, consumerId: 'console-consumer-77777777-6f4e-4f0e-8b0a-1f2e3d4c5b6a' }
-  const rows = [
-    { currentOffset: 7n, logEndOffset: 9n, ...member },
-    { partition: 1, logEndOffset: 1000n, ...other },
-  ].map((row) => buildRow({ ...orders, ...row }))
-  const machine = at(columns)
-  printLag([buildGroup(rows)], { verbose: false, form: 'table', machine })
-  expect(machine.out().split('\n').slice(1, 3)).toEqual(lines)
 })
 
 test.each([1, 40, 80, 200])(

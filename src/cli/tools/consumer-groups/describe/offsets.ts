@@ -1,7 +1,7 @@
 import type { OffsetRow } from '../../../../inspect/lag/rows.ts'
 import { remark, type Show } from '../../../groups/describe/shared.ts'
 import type { GroupView } from '../../../groups/describe/view.ts'
-import { plainLines } from '../../../output/declared-columns.ts'
+import { plainLines } from '../../../output/kafka-tables.ts'
 
 /** `--describe --offsets` in a script: Kafka's report, with Kafka's definition of lag. */
 export function showOffsets(

@@ -1,11 +1,16 @@
 /** `--history`: the rebalances that a group's coordinators recorded. See docs/concepts/lag.md. */
 import { groupEvents, type HistoryEvent } from '../../../../client/admin/history.ts'
 import { movedLines } from '../../../../inspect/groups/moved-lines.ts'
+import type { Tone } from '../../../../inspect/watch/columns.ts'
+import { formatHost } from '../../../groups/describe/cells.ts'
 import type { Run } from '../../../groups/requests.ts'
 import { chosenForm } from '../../../output/form.ts'
 import { jsonLine } from '../../../output/json.ts'
-import { colours, sheetText } from '../../../output/table.ts'
-import { type HistoryRequest, historyRequest, nothingText, timeText } from './request.ts'
+import { toned } from '../../../output/sheet.ts'
+import { formatTable } from '../../../output/table.ts'
+import { formatTime } from '../../../output/times.ts'
+import type { Machine } from '../../../run/machine.ts'
+import { type HistoryRequest, historyRequest, nothingText } from './request.ts'
 
 export async function history(run: Run): Promise<number> {
   const request = await historyRequest(run)
@@ -40,7 +45,7 @@ const assignments = new Set(['assigned', 'taken-over'])
 function jsonEvent(event: HistoryEvent) {
   const { timestamp, kind, generation, assigned, moved, movedCount, ...rest } = event
   return {
-    at: timeText(Number(timestamp)),
+    at: new Date(Number(timestamp)).toISOString(),
     event: kind,
     ...rest,
     generation: generation < 0 ? null : generation,
@@ -52,36 +57,36 @@ function jsonEvent(event: HistoryEvent) {
 
 type Section = { readonly group: string; readonly events: readonly HistoryEvent[] }
 
+const eventTones: { readonly [kind: string]: Tone } = {
+  joined: 'good',
+  assigned: 'good',
+  left: 'warning',
+  'timed-out': 'bad',
+  fenced: 'bad',
+}
+
 function sectionOf({ group, events }: Section, { sinceMs, machine }: HistoryRequest): string {
   if (events.length === 0) {
     return `${group}  ${nothingText(sinceMs)}\n`
   }
-  const colour = colours(machine)
-  const shade: { [kind: string]: (text: string) => string } = {
-    joined: colour.green,
-    assigned: colour.green,
-    left: colour.yellow,
-    'timed-out': colour.red,
-    fenced: colour.red,
-  }
   const rows = events.flatMap((event) => [
     [
-      timeText(Number(event.timestamp)),
-      (shade[event.kind] ?? ((text) => text))(event.kind.replaceAll('-', ' ')),
-      whoOf(event),
+      formatTime(Number(event.timestamp), machine, { hasMs: true }),
+      toned(event.kind.replaceAll('-', ' '), eventTones[event.kind] ?? 'plain'),
+      whoOf(event, machine),
       whatOf(event),
     ],
     ...movedLines(event).map((line) => ['', 'moved', '-', line]),
   ])
   const head = ['TIME', 'EVENT', 'MEMBER', 'WHAT']
-  const table = sheetText({ head, rows, aligns: head.map(() => 'left') }, machine)
-  return `${colour.bold(group)}\n${table}`
+  const shapes = ['left', 'left', 'left', 'prose'] as const
+  return formatTable({ title: { name: group }, head, rows, shapes }, machine)
 }
 
-function whoOf({ memberId, groupInstanceId, clientHost }: HistoryEvent): string {
+function whoOf({ memberId, groupInstanceId, clientHost }: HistoryEvent, machine: Machine): string {
   if (memberId === null) return '-'
   const instance = groupInstanceId === null ? '' : ` (${groupInstanceId})`
-  return `${memberId}${instance} ${clientHost}`
+  return `${memberId}${instance} ${formatHost(`${clientHost}`, machine)}`
 }
 
 function whatOf(event: HistoryEvent): string {

@@ -25,6 +25,3 @@ export function nothingText(sinceMs: number): string {
   const span = Number.isFinite(sinceMs) ? ` of the last ${durationText(sinceMs)}` : ''
   return `no events are recorded${span}`
 }
-
-/** In UTC, like the brokers' logs. */
-export const timeText = (at: number) => new Date(at).toISOString()

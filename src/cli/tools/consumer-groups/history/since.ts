@@ -11,16 +11,17 @@ import { barsOf, discountResets, markUncommitted } from '../../../../inspect/lag
 import { type LagRow, LagSampler } from '../../../../inspect/lag/sampler.ts'
 import { namesOf } from '../../../../inspect/why/why-lag.ts'
 import type { Run } from '../../../groups/requests.ts'
-import { sheetOf } from '../../../output/declared-columns.ts'
 import { chosenForm } from '../../../output/form.ts'
 import { type Missing, reportMissing, toMissing } from '../../../output/gaps.ts'
 import { jsonLine } from '../../../output/json.ts'
-import { colours, sheetText } from '../../../output/table.ts'
+import { sheetOf } from '../../../output/sheet.ts'
+import { formatTable } from '../../../output/table.ts'
+import { formatTime } from '../../../output/times.ts'
 import { commandName } from '../../../run/machine.ts'
 import { buildMissingField } from '../lag/missing.ts'
 import { formatNoGroups, selectScope } from '../lag/scope.ts'
 import { rateText } from '../lag/text.ts'
-import { type HistoryRequest, historyRequest, timeText } from './request.ts'
+import { type HistoryRequest, historyRequest } from './request.ts'
 
 const rowsMax = 20
 const jsonPointsMax = 240
@@ -102,18 +103,17 @@ function sectionOf(
   if (points.length === 0) {
     return `${group}  no lag samples in the last ${durationText(sinceMs)}; brokers sample committed offsets every 5 seconds\n`
   }
-  const colour = colours(machine)
   const rate = (perSecond: number | null) => (perSecond === null ? '-' : rateText(perSecond))
   const sheet = sheetOf(points, [
-    ['TIME', 'left', ({ at }) => timeText(at)],
+    ['TIME', 'left', ({ at }) => formatTime(at, machine)],
     [
       'LAG',
-      'right',
+      'count',
       ({ lag, isLagLowerBound }) =>
         lag === null && !isLagLowerBound ? '-' : formatCell(lag, isLagLowerBound, String),
     ],
     ['WRITTEN', 'right', ({ producedPerSecond }) => rate(producedPerSecond)],
     ['READ', 'right', ({ consumedPerSecond }) => rate(consumedPerSecond)],
   ])
-  return `${colour.bold(group)}  ${barsOf(points)}\n${sheetText(sheet, machine)}`
+  return formatTable({ ...sheet, title: { name: group, details: barsOf(points) } }, machine)
 }

@@ -3,6 +3,7 @@
  * `--output prometheus`. See docs/concepts/lag.md.
  */
 
+import { groupDigits } from '../../../../base/format.ts'
 import { terminalText } from '../../../../base/terminal-text.ts'
 import { textOf } from '../../../../compat/exceptions.ts'
 import { refused } from '../../../../compat/tool-error.ts'
@@ -14,12 +15,13 @@ import { type GroupLag, type LagReport, LagTracker } from '../../../../inspect/l
 import { isErrorIn, KafkaError } from '../../../../protocol/errors.ts'
 import type { Run } from '../../../groups/requests.ts'
 import type { Options } from '../../../options/options.ts'
+import { warnAboutData } from '../../../output/data-warning.ts'
 import { shows } from '../../../output/display.ts'
 import { chosenForm } from '../../../output/form.ts'
 import { describeMissing } from '../../../output/gaps.ts'
 import { jsonLine } from '../../../output/json.ts'
 import { inTurn, redrawn } from '../../../output/screen.ts'
-import { exitCodeOf, type Machine, type Signal } from '../../../run/machine.ts'
+import { commandName, exitCodeOf, type Machine, type Signal } from '../../../run/machine.ts'
 import { durationMs } from '../../../time/duration.ts'
 import type { ConsumerGroupsOption } from '../declaration.ts'
 import { lagJson } from './json.ts'
@@ -60,8 +62,13 @@ export async function lag(request: Run): Promise<number> {
   return 0
 }
 
-function warn(lines: readonly string[], { stderr }: Machine): void {
-  for (const line of lines) stderr.write(`${terminalText(line)}\n`)
+/** Only a terminal gets the command's name before each line. */
+function warn(lines: readonly string[], machine: Machine): void {
+  for (const line of lines) {
+    if (shows('remarks', machine))
+      warnAboutData(machine, commandName('consumer-groups', machine), line)
+    else machine.stderr.write(`${terminalText(line)}\n`)
+  }
 }
 
 /** Selects the groups each time, because they can appear while the command waits. */
@@ -98,7 +105,9 @@ function listViolations({ report, scope }: Measurement, limits: Limits, request:
   const { groups } = report
   const violations = groups
     .filter(({ state }) => isGate(request) || state === 'Dead')
-    .flatMap((group) => listExcesses(group, limits))
+    .flatMap((group) =>
+      listExcesses(group, limits, shows('remarks', request.machine) ? groupDigits : undefined),
+    )
   if (scope.isTopicName && scope.topics.length === 0) {
     return [
       ...violations,

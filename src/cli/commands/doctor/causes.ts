@@ -1,0 +1,61 @@
+/** What else can keep records from arriving. Clients can use the cluster, so it is no failure. */
+
+import { compareNames } from '../../../base/compare-names.ts'
+import { exactText } from '../../../base/format.ts'
+import { groupBy } from '../../../base/group-by.ts'
+import type { Cluster } from '../../../client/cluster.ts'
+import { type ConnectOptions, formatCommand } from '../../../inspect/connect-options.ts'
+import type { ShownFinding } from '../../../inspect/why/cause.ts'
+import { KafkaError } from '../../../protocol/errors.ts'
+import { causeLines } from '../../output/cause-lines.ts'
+import { shows } from '../../output/display.ts'
+import { formatFinding } from '../../output/findings.ts'
+import { formatNotes } from '../../output/table.ts'
+import type { Machine } from '../../run/machine.ts'
+
+/** A diagnosis reads every partition and group, which takes too long beyond this. */
+const diagnosedPartitionsMax = 2000
+const shownCausesMax = 3
+
+export async function describeCauses(
+  machine: Machine,
+  cluster: Cluster,
+  options: ConnectOptions,
+): Promise<string> {
+  const why = formatCommand(['why'], options)
+  const warn = (text: string) => formatFinding({ verdict: 'good', isWarning: true, text }, machine)
+  try {
+    const count = [...cluster.cache.topics.values()].reduce(
+      (sum, { partitions }) => sum + partitions.length,
+      0,
+    )
+    if (count > diagnosedPartitionsMax)
+      return formatNotes([`To check the topics and groups too, run "${why}".`], machine)
+    const { explain } = await import('../../../inspect/why/explain.ts')
+    const { causes } = await explain(cluster, null, { ...options, watchMs: 0 })
+    if (shows('layout', machine)) return summarize(causes, why).map(warn).join('')
+    const lines = causes
+      .slice(0, shownCausesMax)
+      .flatMap((cause) => causeLines(cause, { mark: '!! ', machine }))
+    const more = causes.length - shownCausesMax
+    return (
+      lines.map((line) => `${line}\n`).join('') +
+      (more > 0 ? warn(`and ${more} more; to see all, run "${why}"`) : '')
+    )
+  } catch (error) {
+    if (error instanceof KafkaError)
+      return warn(`topics and groups weren't checked: ${error.message}`)
+    throw error
+  } finally {
+    cluster.close()
+  }
+}
+
+/** A line for each kind of cause. */
+function summarize(causes: readonly ShownFinding[], why: string): string[] {
+  return [...groupBy(causes, ({ kind }) => kind).values()].map((alike) => {
+    const [first, ...others] = alike.sort((a, b) => compareNames(a.text, b.text))
+    if (others.length === 0) return `${first!.text} Run "${first!.command}".`
+    return `${first!.text} There ${others.length === 1 ? 'is' : 'are'} ${exactText(others.length)} more like it. Run "${why}".`
+  })
+}

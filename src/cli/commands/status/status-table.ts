@@ -1,0 +1,102 @@
+/** The text of `jackdaw status`. */
+import { sep } from 'node:path'
+import { bytesText, exactText, plural } from '../../../base/format.ts'
+import { terminalText } from '../../../base/terminal-text.ts'
+import { findHome } from '../../../cluster/home.ts'
+import type { BrokerHealth, Health } from '../../../inspect/health.ts'
+import { describeRemedies } from '../../local/absent-brokers.ts'
+import { shows } from '../../output/display.ts'
+import { type SheetColumn, sheetOf, toned } from '../../output/sheet.ts'
+import { formatTable } from '../../output/table.ts'
+import type { Context } from '../../run/context.ts'
+
+export interface BrokerRow {
+  readonly id: number
+  readonly pid: number | null
+  readonly state: string
+  readonly roles: readonly string[]
+  readonly socket: string | null
+  readonly address: string | null
+  readonly dataDirectory: string
+  /** Null if the directory has too many files to count. */
+  readonly sizeBytes: number | null
+  readonly properties: string
+}
+
+interface Facts {
+  readonly brokers: readonly BrokerRow[]
+  readonly health: Health
+  /** How many of the partitions belong to internal topics. */
+  readonly internal: number
+  readonly registryUrl: string | null
+  /** The state of a migration to Apache Kafka. */
+  readonly moving: string | null
+  readonly notes: readonly string[]
+}
+
+export function formatStatus(facts: Facts, context: Context): string {
+  const { brokers, health, registryUrl, moving, notes } = facts
+  const { machine, home } = context
+  const shorten = (path: string) =>
+    path.startsWith(home.root + sep) ? path.slice(home.root.length + 1) : path
+  const count = (title: string, field: keyof BrokerHealth): SheetColumn<BrokerRow> => [
+    title,
+    'count',
+    (row) => health.brokers.find(({ id }) => id === row.id)?.[field]?.toString() ?? null,
+  ]
+  const isLaidOut = shows('layout', machine)
+  const verdict = isLaidOut ? describeHealth(facts, context) : formatPipedVerdict(health)
+  const sheet = sheetOf(
+    brokers,
+    [
+      ['BROKER', 'right', ({ id }) => id],
+      ['STATE', 'left', ({ state }) => toned(state, state === 'running' ? 'good' : 'bad')],
+      count('LEADS', 'leads'),
+      count('REPLICAS', 'replicas'),
+      count('BEHIND', 'behind'),
+      count('LAG', 'lag'),
+      ['PID', 'right', ({ pid }) => pid],
+      ['ADDRESS', 'left', ({ address }) => address],
+      ['SOCKET', 'left', ({ socket }) => socket && shorten(socket)],
+      ['DATA', 'left', ({ dataDirectory }) => shorten(dataDirectory)],
+      ['SIZE', isLaidOut ? 'right' : 'left', ({ sizeBytes }) => bytesText(sizeBytes)],
+    ],
+    {
+      preface: [`home ${home.root}`],
+      // `--json` has all of them.
+      expendable: ['SOCKET', 'DATA', 'PID', 'SIZE', 'REPLICAS', 'ADDRESS'],
+      notes: [
+        ...(registryUrl === null ? [] : [`schemas on ${registryUrl}`]),
+        ...(moving?.split('\n') ?? []),
+        ...notes.map((note) => toned(`note: ${terminalText(note)}`, 'warning')),
+        toned(verdict, health.verdict === 'healthy' ? 'good' : 'bad'),
+      ],
+    },
+  )
+  return formatTable(sheet, machine)
+}
+
+function formatPipedVerdict({ verdict, problems, controllerId, partitions }: Health): string {
+  const facts = [
+    ...(controllerId === null ? [] : [`controller ${controllerId}`]),
+    ...(partitions === null ? [] : [`${partitions.total} partitions`]),
+  ]
+  return `${verdict}: ${[...problems, ...facts].join(', ')}`
+}
+
+function describeHealth({ brokers, health, internal }: Facts, { machine, home }: Context): string {
+  const { verdict, problems, controllerId, partitions } = health
+  if (problems.length > 0 || partitions === null) {
+    const isDefault = findHome(undefined, machine.env).root === home.root
+    const remedies = describeRemedies(
+      new Set(brokers.map(({ id }) => id)),
+      machine,
+      isDefault ? undefined : home.root,
+    )
+    const state = verdict === 'down' && controllerId !== null ? 'partly down' : verdict
+    return [`The cluster is ${state}: ${problems.join(', ')}.`, ...remedies].join(' ')
+  }
+  const total = plural(partitions.total, 'partition')
+  const own = internal > 0 ? ` (${exactText(internal)} internal)` : ''
+  return `The cluster is ${verdict}: ${total}${own}, controller ${controllerId}.`
+}

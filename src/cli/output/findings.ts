@@ -1,0 +1,30 @@
+/** The results of checks, as `doctor` and `clusters add` print them. */
+import { terminalText } from '../../base/terminal-text.ts'
+import type { Finding } from '../connect/reachability.ts'
+import type { Machine } from '../run/machine.ts'
+import { colours, paint } from './colours.ts'
+import { shows } from './display.ts'
+import { getWidth, wrapProse } from './prose.ts'
+
+const marks = {
+  good: { word: 'ok', piped: 'ok' },
+  warning: { word: 'warning', piped: '!!' },
+  bad: { word: 'failed', piped: 'NO' },
+} as const
+
+const margin = ' '.repeat('warning  '.length)
+
+/** `more` has further lines of advice. */
+export function formatFinding(finding: Finding, machine: Machine, ...more: string[]): string {
+  const { text, advice } = finding
+  const tone = finding.isWarning ? 'warning' : finding.verdict
+  const { word, piped } = marks[tone]
+  const colour = colours(machine)
+  const details = [...(advice === undefined ? [] : [advice]), ...more]
+  if (!shows('layout', machine))
+    return `${[`${paint(piped, tone, colour)} ${text}`, ...details].join('\n    ')}\n`
+  const lines = [text.replace(/^warning: /, ''), ...details].flatMap((line) =>
+    wrapProse(margin + terminalText(line), getWidth(machine.stdout)),
+  )
+  return `${paint(word, tone, colour)}${lines.join('\n').slice(word.length)}\n`
+}

@@ -1,0 +1,152 @@
+/** `jackdaw lag GROUP` at a terminal: the partitions, the members, and a verdict. */
+import { durationText } from '../../../../base/duration.ts'
+import { exactText, plural } from '../../../../base/format.ts'
+import { comparePartitions } from '../../../../client/topic-partition.ts'
+import { countsText } from '../../../../inspect/groups/deliveries.ts'
+import { isUpperBound } from '../../../../inspect/lag/compute.ts'
+import {
+  type Figure,
+  formatBehind,
+  formatBound,
+  formatCell,
+  getKnown,
+  markUpperBound,
+} from '../../../../inspect/lag/figure.ts'
+import {
+  formatRowNote,
+  listHeld,
+  listNotes,
+  listUnknownAges,
+} from '../../../../inspect/lag/notes.ts'
+import type { LagRow } from '../../../../inspect/lag/sampler.ts'
+import type { GroupLag } from '../../../../inspect/lag/tracker.ts'
+import {
+  listMemberLags,
+  type MemberLag,
+  toFigureCell,
+} from '../../../groups/describe/member-lags.ts'
+import { describeState } from '../../../groups/describe/shared.ts'
+import { type Cell, type Sheet, sheetOf, toned } from '../../../output/sheet.ts'
+import { formatNotes, formatTable } from '../../../output/table.ts'
+import type { Machine } from '../../../run/machine.ts'
+
+/** With more partitions, a brief report only counts those that are caught up. */
+const listedPartitionsMax = 20
+
+export function formatGroupLag(
+  group: GroupLag,
+  { isBrief, machine }: { isBrief: boolean; machine: Machine },
+): string {
+  const members = listMemberLags(group)
+  const hasMemberTable = isBrief && group.type !== 'share' && members.length > 1
+  const blocks = [
+    formatTable(toPartitionSheet(group, members, isBrief), machine),
+    hasMemberTable ? formatTable(toMemberSheet(members), machine) : '',
+  ]
+  const tables = blocks.filter((block) => block !== '').join('\n')
+  return tables + formatNotes([judgeGroup(group)], machine)
+}
+
+/** Every sentence that qualifies a group's figures. */
+export const listGroupNotes = ({ rows, deliveries }: GroupLag): string[] => {
+  const sorted = rows.toSorted(comparePartitions)
+  return [
+    ...(deliveries?.missing ?? []),
+    ...listUnknownAges(sorted),
+    ...listNotes(sorted, '-'),
+    ...listHeld(sorted),
+  ]
+}
+
+function toPartitionSheet(group: GroupLag, members: readonly MemberLag[], isBrief: boolean): Sheet {
+  const all = group.rows.toSorted(comparePartitions)
+  const isFolded = isBrief && all.length > listedPartitionsMax
+  const rows = all.filter((row) => !isFolded || row.unread !== 0n || formatRowNote(row) !== null)
+  const folded = all.length - rows.length
+  const names = new Map(members.map(({ memberId, name }) => [memberId, name]))
+  const hosts = new Map(members.map(({ memberId, host }) => [memberId, host]))
+  const hasOwners = all.some(({ consumerId }) => consumerId !== null)
+  const formatLag = (row: LagRow) =>
+    toned(
+      markUpperBound(formatCell(row.unread, false, exactText), isUpperBound(row)),
+      row.unread === 0n ? 'good' : 'warning',
+    )
+  const formatAge = (row: LagRow) => {
+    if (row.unread === 0n) return null
+    return row.timeLagMs === null
+      ? '?'
+      : markUpperBound(durationText(row.timeLagMs), isUpperBound(row))
+  }
+  const caughtUp =
+    rows.length === 0
+      ? `All ${plural(folded, 'partition')} are caught up.`
+      : `${plural(folded, 'more partition')} ${folded === 1 ? 'is' : 'are'} caught up.`
+  return sheetOf(
+    rows,
+    [
+      ['TOPIC', 'heading', ({ topic }) => topic],
+      ['PARTITION', 'right', ({ partition }) => partition],
+      ['OFFSET', 'right', ({ currentOffset }) => currentOffset],
+      ['END', 'right', ({ logEndOffset }) => logEndOffset ?? '?'],
+      ['LAG', 'right', formatLag],
+      ['BEHIND', 'right', formatAge],
+      hasOwners && ['CONSUMER', 'left', ({ consumerId }) => names.get(consumerId) ?? null],
+      hasOwners &&
+        (!isBrief || members.length === 1) && [
+          'HOST',
+          'left',
+          ({ consumerId }) => hosts.get(consumerId) ?? null,
+        ],
+    ],
+    {
+      expendable: ['HOST'],
+      notes: [...(folded > 0 ? [toned(caughtUp, 'dim')] : []), ...listGroupNotes(group)],
+    },
+  )
+}
+
+const toMemberSheet = (members: readonly MemberLag[]): Sheet =>
+  sheetOf(members, [
+    ['CONSUMER', 'left', ({ name }) => name ?? toned('(unassigned)', 'warning')],
+    ['HOST', 'left', ({ host }) => host],
+    ['PARTITIONS', 'count', ({ partitionCount }) => partitionCount],
+    ['LAG', 'right', ({ lag }) => toFigureCell(lag)],
+  ])
+
+const formatRecords = (lag: Figure<bigint>): string =>
+  `${formatBound(lag)}${plural(lag.value, 'record')}`
+
+export function judgeGroup(measured: GroupLag): Cell {
+  const { group, state, rows, error, lag, timeLagMs, deliveries } = measured
+  if (state === 'Dead') return toned(`There is no group ${group}.`, 'bad')
+  const isKnown = getKnown(lag) !== null
+  const behind = formatBehind(timeLagMs)
+  const describeLag = () => {
+    if (!isKnown) return `The lag of ${group} is unknown.`
+    if (rows.length === 0 && error === null)
+      return `${group} has no committed offsets or assigned partitions.`
+    if (lag.value === 0n) return `${group} is caught up.`
+    return `${group} has a lag of ${formatRecords(lag)}${behind === null ? '' : `, and is ${behind}`}.`
+  }
+  const sentences = [
+    describeLag(),
+    deliveries?.isKnown && `It has ${countsText(deliveries)}.`,
+    describeState(state) && `It ${describeState(state)}.`,
+    lag.value > 0n && describeSlowest(measured),
+  ]
+  const tone =
+    rows.length === 0 && isKnown ? 'plain' : isKnown && lag.value === 0n ? 'good' : 'warning'
+  return toned(sentences.filter(Boolean).join(' '), tone)
+}
+
+/** Names a member only if its lag is sure to be the largest. */
+function describeSlowest(group: GroupLag): string | null {
+  if (group.type === 'share') return null
+  const [first, ...others] = listMemberLags(group)
+  if (first?.name == null || others.length === 0 || first.lag.isUpperBound) return null
+  if (others.some(({ lag }) => lag.isLowerBound || lag.value >= first.lag.value)) return null
+  const isAll = others.every(({ lag }) => lag.value === 0n)
+  return isAll
+    ? `All of it is on ${first.name}.`
+    : `${first.name} has the most, ${formatRecords(first.lag)}.`
+}

@@ -1,0 +1,76 @@
+/** `jackdaw lag` and `jackdaw lag TOPIC` at a terminal: one row for each group, the worst first. */
+import { compareNames } from '../../../../base/compare-names.ts'
+import { formatCommand } from '../../../../inspect/connect-options.ts'
+import { formatGroupNotes } from '../../../../inspect/lag/notes.ts'
+import { summarizeLag } from '../../../../inspect/lag/summary.ts'
+import type { GroupLag } from '../../../../inspect/lag/tracker.ts'
+import type { GroupSummary } from '../../../../inspect/types.ts'
+import { groupSummaryColumns as columns } from '../../../../inspect/watch/columns.ts'
+import { readTargetOptions } from '../../../connect/target.ts'
+import { describeBacklog } from '../../../groups/backlog.ts'
+import { describeState } from '../../../groups/describe/shared.ts'
+import { shareColumn, sheetOf } from '../../../output/sheet.ts'
+import { formatTable } from '../../../output/table.ts'
+import type { Call } from '../../../run/invocation.ts'
+import type { LagScope } from '../lag/scope.ts'
+import { listGroupNotes } from './group-screen.ts'
+
+export function formatLagOverview(
+  measured: readonly GroupLag[],
+  scope: LagScope,
+  call: Call,
+): string {
+  const isComplete = scope.unlisted.length === 0
+  // Standard error says that a topic has no groups, or why none could be listed.
+  if (measured.length === 0)
+    return isComplete && scope.topics.length === 0 ? 'There are no groups yet.\n' : ''
+  const groups = measured.map(summarize).sort(compareWorst)
+  const notes = measured.flatMap((group) => {
+    const state = group.state === 'Empty' ? null : describeState(group.state)
+    const texts = [...(state === null ? [] : [`it ${state}`]), ...listGroupNotes(group)]
+    return texts.map((text) => ({ id: group.group, text }))
+  })
+  const verdict = [
+    describeBacklog(groups, { namesTotal: true }) ??
+      'No group has committed offsets or assigned partitions.',
+    !isComplete && "Some groups couldn't be listed.",
+    groups.some(({ lag }) => lag !== 0n) &&
+      `For partitions, run "${formatCommand(['lag', 'GROUP'], readTargetOptions(call.options))}".`,
+  ]
+  const sheet = sheetOf(
+    groups,
+    [
+      shareColumn(columns.name),
+      shareColumn(columns.lag),
+      shareColumn(columns.behind),
+      shareColumn(columns.members),
+      scope.topics.length !== 1 && shareColumn(columns.topics, 'aside'),
+    ],
+    {
+      ...(scope.topics.length === 1 && { title: { name: scope.topics[0]! } }),
+      expendable: ['TOPICS'],
+      notes: formatGroupNotes(notes, Number.POSITIVE_INFINITY),
+      verdict: verdict.filter(Boolean).join(' '),
+    },
+  )
+  return formatTable(sheet, call.machine)
+}
+
+function summarize(measured: GroupLag): GroupSummary {
+  const { group, type, state, description, rows } = measured
+  return {
+    id: group,
+    type: type ?? '',
+    state,
+    members: description?.members.length ?? null,
+    topics: [...new Set(rows.map(({ topic }) => topic))].sort(compareNames),
+    ...summarizeLag(measured),
+  }
+}
+
+/** A lag that is unknown, even in part, may be the largest. Groups without partitions come last. */
+function compareWorst(a: GroupSummary, b: GroupSummary): number {
+  const rank = ({ lag, isLagLowerBound }: GroupSummary) =>
+    isLagLowerBound ? Number(lag !== null) : 2
+  return rank(a) - rank(b) || Number((b.lag ?? -1n) - (a.lag ?? -1n)) || compareNames(a.id, b.id)
+}

@@ -1,0 +1,205 @@
+/** `topics describe` as tables. */
+import { durationText } from '../../../base/duration.ts'
+import { bytesText, exactText, plural } from '../../../base/format.ts'
+import { topicStateColumn } from '../../../inspect/watch/columns.ts'
+import type { Measurement } from '../../../inspect/watch/measure-topics.ts'
+import { isInternalTopic } from '../../../inspect/watch/topic-samples.ts'
+import { formatConfigValue } from '../../output/config-value.ts'
+import { explainMarks } from '../../output/legend.ts'
+import { type Cell, type Sheet, type SheetColumn, sheetOf, toned } from '../../output/sheet.ts'
+import { formatNotes, formatTable } from '../../output/table.ts'
+import type { Run } from '../../run/admin-tool.ts'
+import type { TopicsOption } from './declaration.ts'
+import { formatRecords, formatSize, markMeanings, readAmounts } from './figures.ts'
+import { countProblems, judgeHealth, listOutOfSync } from './health.ts'
+import { compareTopics } from './list-table.ts'
+import { internalTopics } from './selection.ts'
+import {
+  minIsrOf,
+  type PartitionView,
+  type Report,
+  showsHeaders,
+  type TopicView,
+} from './topic-view.ts'
+
+type Topic = TopicView & {
+  readonly isInternal: boolean
+  /** How many partitions the topic has, including those that a filter leaves out. */
+  readonly total: number
+}
+
+/** `shown` is what the report's filters have left of `all`. */
+export async function formatDescriptions(
+  shown: readonly TopicView[],
+  { all, report }: { all: readonly TopicView[]; report: Report },
+  run: Run<TopicsOption>,
+): Promise<string> {
+  const { options, cluster, machine } = run
+  const isFiltered = !showsHeaders(report)
+  const totals = new Map(all.map(({ name, partitions }) => [name, partitions.length]))
+  const topics = shown
+    .filter(({ partitions }) => !isFiltered || partitions.length > 0)
+    .map((topic): Topic => {
+      const { name } = topic
+      const isInternal = isInternalTopic({ name, isInternal: internalTopics.has(name) })
+      return { ...topic, isInternal, total: totals.get(name)! }
+    })
+    .sort(compareTopics)
+  if (topics.length === 0) return isFiltered ? 'No matching partitions.\n' : 'No matching topics.\n'
+  const names = topics.map(({ name }) => name)
+  const amounts = isFiltered || report.overrides ? null : await readAmounts(cluster, names)
+  const silentBrokers = amounts?.silentBrokers ?? null
+  const named = options.has('topic-id') ? names : (options.text('topic')?.split(',') ?? [])
+  const folded = new Set(
+    topics.filter(({ name, isInternal }) => isInternal && !named.includes(name)),
+  )
+  const listed = topics.filter((topic) => !folded.has(topic))
+  const blocks = [
+    ...listed.map((topic) => formatTable(toSheet(topic, report, amounts), machine)),
+    [...folded].map((topic) => formatTable(foldTopic(topic, silentBrokers), machine)).join(''),
+  ]
+  const figures = listed.flatMap(({ name }) =>
+    amounts === null ? [] : [formatRecords(amounts, name), formatSize(amounts, name)],
+  )
+  const partitions = all.flatMap((topic) => topic.partitions)
+  const notes = [
+    ...explainMarks(figures, markMeanings),
+    ...describeRefusedWrites(all),
+    await judgeHealth(partitions, { silentBrokers }, run),
+  ]
+  return blocks.filter((block) => block !== '').join('\n') + formatNotes(notes, machine)
+}
+
+const formatPartitionCount = ({ partitions, total }: Topic): string =>
+  `${partitions.length < total ? `${exactText(partitions.length)} of ` : ''}${plural(total, 'partition')}`
+
+function foldTopic(topic: Topic, silentBrokers: readonly number[] | null): Sheet {
+  const problems = countProblems(topic.partitions, silentBrokers ?? [])
+  const details = `${formatPartitionCount(topic)}, ${topicStateColumn.text(problems)}`
+  return { title: { name: topic.name, details }, head: [], rows: [], shapes: [] }
+}
+
+function toSheet(topic: Topic, report: Report, amounts: Measurement | null): Sheet {
+  const { name, topicId, partitions, replicationFactor } = topic
+  const records = amounts === null ? '?' : formatRecords(amounts, name)
+  const details = [
+    formatPartitionCount(topic),
+    plural(replicationFactor, 'replica'),
+    records !== '?' && `${records} ${/^≤?1$/.test(records) ? 'record' : 'records'}`,
+    amounts !== null && describeRetention(topic),
+  ]
+  const size = amounts === null ? '' : `size of all replicas ${formatSize(amounts, name)}, `
+  const settings = listSettings(topic).map(
+    (config) => `  ${config.name} = ${formatConfigValue(config.name, String(config.value))}`,
+  )
+  const formatOutOfSync = (partition: PartitionView) => {
+    const ids = listOutOfSync(partition)
+    return ids.length === 0 ? null : toned(ids.join(','), 'warning')
+  }
+  return sheetOf(
+    report.overrides ? [] : partitions,
+    [
+      ...placeColumns,
+      partitions.some(formatOutOfSync) && ['OUT OF SYNC', 'left', formatOutOfSync],
+      amounts !== null && ['RECORDS', 'right', (at) => formatRecords(amounts, name, at.partition)],
+      amounts !== null && ['SIZE', 'right', (at) => formatSize(amounts, name, at.partition)],
+      ...listRareColumns(partitions),
+    ],
+    {
+      title: { name, details: details.filter(Boolean).join(', ') },
+      preface: showsHeaders(report)
+        ? [`  ${size}ID ${topicId}`, ...settings].map((line) => toned(line, 'dim'))
+        : [],
+    },
+  )
+}
+
+const listSettings = ({ configs }: TopicView): TopicView['configs'] =>
+  configs.filter(({ isDefault }) => !isDefault)
+
+const placeColumns: readonly SheetColumn<PartitionView>[] = [
+  ['PARTITION', 'right', ({ partition }) => partition],
+  ['LEADER', 'right', ({ leader }) => leader ?? toned('none', 'bad')],
+  ['REPLICAS', 'left', ({ replicas }) => replicas.join(',')],
+]
+
+function listRareColumns(
+  partitions: readonly PartitionView[],
+): (SheetColumn<PartitionView> | false)[] {
+  const formatMove = ({ reassignment: move }: PartitionView) =>
+    move === undefined ? '' : toned(`+${move.adding} −${move.removing}`, 'warning')
+  return [
+    // The eligible leader replicas (KIP-966).
+    partitions.some(({ elr }) => elr?.length) && [
+      'ELIGIBLE',
+      'left',
+      ({ elr }) => elr?.join(',') ?? '',
+    ],
+    partitions.some(({ reassignment }) => reassignment) && ['MOVING', 'left', formatMove],
+  ]
+}
+
+/** The values in effect, whether the topic, the broker or a default sets them. */
+function describeRetention({ configs }: TopicView): string {
+  const read = (name: string) => configs.find((config) => config.name === name)?.value ?? null
+  const [policy, ms, bytes] = ['cleanup.policy', 'retention.ms', 'retention.bytes'].map(read)
+  if (policy == null || ms == null || bytes == null) return 'retention unknown'
+  const limits = [
+    ...(Number(ms) < 0 ? [] : [`for ${durationText(Number(ms))}`]),
+    ...(Number(bytes) < 0 ? [] : [`up to ${bytesText(Number(bytes))} per partition`]),
+  ]
+  const parts = [
+    policy.includes('compact') && 'compacted',
+    policy.includes('delete') && limits.length > 0 && `kept ${limits.join(' or ')}`,
+  ]
+  return parts.filter(Boolean).join(', ') || 'kept forever'
+}
+
+/** A broker never requires more in-sync replicas than a partition has replicas. */
+function describeRefusedWrites(topics: readonly TopicView[]): Cell[] {
+  const count = topics.flatMap((topic) =>
+    topic.partitions.filter(
+      ({ leader, isr, replicas }) =>
+        leader !== null && isr.length < Math.min(minIsrOf(topic), replicas.length),
+    ),
+  ).length
+  if (count === 0) return []
+  const subject = `${plural(count, 'partition')} ${count === 1 ? 'is' : 'are'}`
+  return [toned(`${subject} below min.insync.replicas, so writes with acks=all fail there.`, 'bad')]
+}
+
+/** `--output table` in a pipe, where scripts rely on these rows, columns and words. */
+export function formatPipedDescriptions(
+  topics: readonly TopicView[],
+  report: Report,
+  { options, machine }: Run<TopicsOption>,
+): string {
+  const isFiltered = !showsHeaders(report)
+  const shown = isFiltered ? topics.filter(({ partitions }) => partitions.length > 0) : topics
+  if (isFiltered && shown.length === 0) return 'No matching partitions.\n'
+  const mayFold = !options.has('topic') && !options.has('topic-id') && !isFiltered
+  const isHealthy = ({ leader, isr, replicas, reassignment }: PartitionView) =>
+    leader !== null && isr.length === replicas.length && reassignment === undefined
+  const formatInSync = (partition: PartitionView) =>
+    partition.isr.join(',') || (listOutOfSync(partition).length > 0 ? 'none' : '')
+  const blocks = shown.map((topic) => {
+    const { name, partitions, replicationFactor, topicId } = topic
+    const count = `${partitions.length} ${partitions.length === 1 ? 'partition' : 'partitions'}`
+    const isFolded = mayFold && internalTopics.has(name) && partitions.every(isHealthy)
+    const sheet = sheetOf(
+      report.overrides || isFolded ? [] : partitions,
+      [...placeColumns, ['IN SYNC', 'left', formatInSync], ...listRareColumns(partitions)],
+      {
+        title: {
+          name,
+          details: `${count}, replication factor ${replicationFactor}, id ${topicId}`,
+        },
+        preface: listSettings(topic).map((config) => `  ${config.name} = ${config.value}`),
+        notes:
+          isFolded && !report.overrides ? [`All are in sync; --topic ${name} lists them.`] : [],
+      },
+    )
+    return formatTable(sheet, machine)
+  })
+  return blocks.join('\n')
+}
