@@ -7,6 +7,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { plainWord } from '../src/base/shell-word.ts'
 import { alterGroupOffsets } from '../src/client/admin/group-offsets.ts'
 import { createTopics } from '../src/client/admin/topics.ts'
 import { parseBootstrap } from '../src/client/bootstrap.ts'
@@ -28,11 +29,21 @@ const line = `${'x'.repeat(199)}\n`
 const twentyMb = line.repeat(100_000)
 
 /** A command line for each rival. `@` is the address, which is otherwise added as an option. */
-type Job = Partial<Record<Rival, string>> & { readonly stdin?: string; readonly name?: string }
+type Job = Partial<Record<Rival, string>> & {
+  readonly stdin?: string
+  readonly name?: string
+  readonly isAtTerminal?: boolean
+}
 
 const both = (words: string) => ({ jackdaw: words, apache: words })
 const ourReads = (topic: string) => `consume ${topic} --from-beginning --to end`
 const kcatReads = (topic: string) => `-C -t ${topic} -o beginning -e -q`
+
+/** A terminal also gets each group's members and lag. */
+const groupLists: readonly Job[] = [
+  { jackdaw: 'groups --list', name: 'groups' },
+  { jackdaw: 'groups --list', name: 'groups, at a terminal', isAtTerminal: true },
+]
 
 // biome-ignore format: one job per line
 const distantJobs: readonly Job[] = [
@@ -46,6 +57,9 @@ const distantJobs: readonly Job[] = [
   both('consumer-groups --describe --group billing'),
   { jackdaw: 'lag billing', apache: 'consumer-groups --describe --group billing' },
   { jackdaw: 'lag', apache: 'consumer-groups --describe --all-groups' },
+  ...groupLists,
+  { jackdaw: 'groups reset billing --to-earliest', name: 'groups reset' },
+  { jackdaw: 'groups reset billing --to-earliest', name: 'groups reset, at a terminal', isAtTerminal: true },
   { jackdaw: 'find small 17' },
   { jackdaw: 'why idle0' },
   { jackdaw: 'top' },
@@ -75,6 +89,7 @@ try {
   if (topicCount > 0) {
     await withCluster(1, fillLarge, async (addresses) => {
       for (const job of largeJobs) await compare(job, addresses, 0)
+      for (const job of groupLists) await compare(job, addresses, 100)
     })
     print([`${topicCount} topics of 5 partitions, and ${topicCount / 2} groups`])
   }
@@ -159,6 +174,12 @@ function toCommand(rival: Rival, text: string, address: string): Command {
   return jackdawCommand('jackdaw', [first!, ...rest, ...option], target.env)!
 }
 
+/** Requires `script` of util-linux. */
+function withTerminal({ command, args = [], ...rest }: Command): Command {
+  const line = [command, ...args].map(plainWord).join(' ')
+  return { ...rest, command: 'script', args: ['-qec', line, '/dev/null'] }
+}
+
 async function compare(job: Job, addresses: readonly string[], roundTripMs: number): Promise<void> {
   const name = job.name ?? job.jackdaw!.replace(' @', '')
   if (!only.test(name)) return
@@ -166,7 +187,8 @@ async function compare(job: Job, addresses: readonly string[], roundTripMs: numb
   for (const rival of contestants.filter((rival) => job[rival] !== undefined)) {
     const proxy = await startBrokerProxy(addresses, { roundTripMs })
     const began = performance.now()
-    const command = toCommand(rival, job[rival]!, proxy.addresses[0]!)
+    const piped = toCommand(rival, job[rival]!, proxy.addresses[0]!)
+    const command = job.isAtTerminal ? withTerminal(piped) : piped
     const { code, stderr } = await run(command, { stdin: job.stdin ?? '', timeoutMs: 180_000 })
     proxy.close()
     // `why` exits with 1 if it has found a cause.
