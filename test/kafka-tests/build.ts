@@ -25,6 +25,8 @@ export async function buildHarness(): Promise<Available<string>> {
     const sources = files.filter((file) => file.endsWith('.java'))
     const flags = ['-J-XX:TieredStopAtLevel=1', '-nowarn', '-proc:none', '-cp', jars.value]
     await runChecked({ command: 'javac', args: [...flags, '-d', partial, ...sources] })
+    const classpath = `${partial}${delimiter}${jars.value}`
+    await runChecked({ command: 'java', args: ['-cp', classpath, 'jackdaw.Relink', partial] })
     cpSync(harness, partial, { recursive: true, filter: (path) => !path.endsWith('.java') })
     renameSync(partial, classes)
   }

@@ -4,7 +4,9 @@
   <artifactId>kafka-tests</artifactId>
   <version>1</version>
   <properties>
-    <kafka>4.3.1</kafka>
+    <kafka>4.4.0</kafka>
+    <!-- For the three modules of which Maven has no 4.4.0. They run with the libraries of 4.4.0. -->
+    <kafka.previous>4.3.1</kafka.previous>
   </properties>
   <dependencies>
     <dependency>
@@ -40,7 +42,7 @@
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-test-common-util</artifactId>
-      <version>${kafka}</version>
+      <version>${kafka.previous}</version>
     </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>
@@ -105,19 +107,67 @@
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-clients-integration-tests</artifactId>
-      <version>${kafka}</version>
+      <version>${kafka.previous}</version>
       <classifier>test</classifier>
     </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-streams-integration-tests</artifactId>
-      <version>${kafka}</version>
+      <version>${kafka.previous}</version>
       <classifier>test</classifier>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka-group-coordinator</artifactId>
+      <version>${kafka}</version>
+      <classifier>test-fixtures</classifier>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka-clients</artifactId>
+      <version>${kafka}</version>
+      <classifier>test-fixtures</classifier>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka-server</artifactId>
+      <version>${kafka}</version>
+      <classifier>test-fixtures</classifier>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka-server-common</artifactId>
+      <version>${kafka}</version>
+      <classifier>test-fixtures</classifier>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka-metadata</artifactId>
+      <version>${kafka}</version>
+      <classifier>test-fixtures</classifier>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka-raft</artifactId>
+      <version>${kafka}</version>
+      <classifier>test-fixtures</classifier>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka-storage</artifactId>
+      <version>${kafka}</version>
+      <classifier>test-fixtures</classifier>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka-streams</artifactId>
+      <version>${kafka}</version>
+      <classifier>test-fixtures</classifier>
     </dependency>
     <dependency>
       <groupId>org.junit.platform</groupId>
       <artifactId>junit-platform-launcher</artifactId>
-      <version>1.13.1</version>
+      <version>1.14.4</version>
     </dependency>
     <dependency>
       <groupId>org.mockito</groupId>

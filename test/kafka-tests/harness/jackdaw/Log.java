@@ -103,10 +103,10 @@ record Log(Node node, TopicPartition partition, File dir) {
                 new DescribeProducersRequestData.TopicRequest()
                         .setName(partition.topic())
                         .setPartitionIndexes(List.of(partition.partition()));
+        var request = new DescribeProducersRequestData();
+        request.topics().add(topic);
         DescribeProducersResponseData response =
-                node.send(
-                        new DescribeProducersRequest.Builder(
-                                new DescribeProducersRequestData().setTopics(List.of(topic))));
+                node.send(new DescribeProducersRequest.Builder(request));
         return response.topics().get(0).partitions().get(0).activeProducers().stream()
                 .map(
                         producer ->

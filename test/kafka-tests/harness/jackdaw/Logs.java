@@ -1,6 +1,7 @@
 package jackdaw;
 
 import java.io.File;
+import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.coordinator.transaction.TransactionLogConfig;
 import org.apache.kafka.storage.internals.checkpoint.OffsetCheckpointFile;
@@ -8,13 +9,11 @@ import org.apache.kafka.storage.internals.log.LogCleaner;
 import org.apache.kafka.storage.internals.log.LogConfig;
 import org.apache.kafka.storage.internals.log.ProducerStateManagerConfig;
 import org.apache.kafka.storage.internals.log.UnifiedLog;
-import scala.Option;
-import scala.jdk.javaapi.CollectionConverters;
 
 /** Stands in for LogManager and its cleaner. */
 record Logs(Node node) {
     Object liveLogDirs() {
-        return CollectionConverters.asScala(node.config.logDirs().stream().map(File::new).toList());
+        return node.config.logDirs().stream().map(File::new).toList();
     }
 
     Object producerStateManagerConfig() {
@@ -27,19 +26,18 @@ record Logs(Node node) {
         return new LogConfig(node.settings.refresh(node.config).extractLogConfigMap());
     }
 
-    Option<UnifiedLog> getLog(TopicPartition partition, boolean isFuture) {
+    Optional<UnifiedLog> getLog(TopicPartition partition) {
+        return getLog(partition, false);
+    }
+
+    Optional<UnifiedLog> getLog(TopicPartition partition, boolean isFuture) {
         File directory = isFuture ? null : findDirectory(partition);
-        return Option.apply(directory)
+        return Optional.ofNullable(directory)
                 .map(found -> StandIns.create(UnifiedLog.class, new Log(node, partition, found)));
     }
 
-    Object getOrCreateLog(
-            TopicPartition partition,
-            boolean isNew,
-            boolean isFuture,
-            Object topicId,
-            Object directoryId) {
-        return getLog(partition, isFuture).get();
+    Object getOrCreateLog(TopicPartition partition, Object topicId) {
+        return getLog(partition).get();
     }
 
     Object cleaner() {

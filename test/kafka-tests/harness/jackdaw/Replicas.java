@@ -2,13 +2,14 @@ package jackdaw;
 
 import java.util.Optional;
 import kafka.cluster.Partition;
-import kafka.log.LogManager;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.metadata.LeaderAndIsr;
 import org.apache.kafka.server.HostedPartition;
+import org.apache.kafka.storage.internals.log.LogManager;
 import org.apache.kafka.storage.internals.log.UnifiedLog;
 import scala.Option;
 import scala.jdk.javaapi.CollectionConverters;
+import scala.jdk.javaapi.OptionConverters;
 
 /** Stands in for ReplicaManager. */
 record Replicas(Node node) {
@@ -23,7 +24,7 @@ record Replicas(Node node) {
     }
 
     Option<UnifiedLog> getLog(TopicPartition partition) {
-        return new Logs(node).getLog(partition, false);
+        return OptionConverters.toScala(new Logs(node).getLog(partition));
     }
 
     Object localLog(TopicPartition partition) {

@@ -15,9 +15,10 @@ import java.util.stream.Stream;
 import kafka.api.QuotaTestClients;
 import org.apache.kafka.common.Metric;
 import org.apache.kafka.common.test.KafkaClusterTestKit;
+import org.apache.kafka.server.common.MetadataVersion;
 import scala.Tuple2;
 
-/** Everything that the harness changes in Kafka's classes. No test method is among it. */
+/** The behaviour that the harness changes in Kafka's classes. No test method is among it. */
 final class Rewrites {
     private static final Swap.Replacement SKIP = call -> null;
 
@@ -95,6 +96,18 @@ final class Rewrites {
                 "SocketServer",
                 named("reconfigureServers"),
                 Rewrites::choosePorts);
+        // The tests ask for a metadata.version that their own release doesn't support in
+        // production.
+        Swap.replace(
+                "org.apache.kafka.metadata.storage.Formatter",
+                "FormatterException",
+                named("setReleaseVersion"),
+                call -> {
+                    if (call.args()[0] instanceof MetadataVersion version
+                            && !version.isProduction())
+                        call.args()[0] = MetadataVersion.LATEST_PRODUCTION;
+                    return call.proceed();
+                });
         // Jackdaw serves no unreleased version of an API.
         Swap.replace(
                 "kafka.server.GroupCoordinatorBaseRequestTest",

@@ -9,7 +9,6 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.Locale;
 import java.util.Map;
-import kafka.log.LogManager;
 import kafka.network.ConnectionQuotas;
 import kafka.network.SocketServer;
 import kafka.raft.KafkaRaftManager;
@@ -24,7 +23,6 @@ import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 import org.apache.kafka.common.security.token.delegation.DelegationToken;
 import org.apache.kafka.common.security.token.delegation.internals.DelegationTokenCache;
-import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.controller.Controller;
 import org.apache.kafka.coordinator.group.GroupCoordinator;
 import org.apache.kafka.image.loader.MetadataLoader;
@@ -32,6 +30,7 @@ import org.apache.kafka.metadata.BrokerState;
 import org.apache.kafka.security.CredentialProvider;
 import org.apache.kafka.server.BrokerLifecycleManager;
 import org.apache.kafka.server.authorizer.Authorizer;
+import org.apache.kafka.storage.internals.log.LogManager;
 import scala.Option;
 
 /**
@@ -69,17 +68,11 @@ record Server(Swap.Call call, Node node, String role) {
                             }
                         }));
         node.shared.raftManager_$eq(raftManager());
+        node.start(role);
         if (call.self() instanceof ControllerServer controller) {
-            node.bootstrap = controller.bootstrapMetadata();
-            node.start(role);
             controller
                     .socketServerFirstBoundPortFuture()
                     .complete(node.settings.getControllerPort());
-        } else {
-            // The controller of a combined node brings the first records, so it has to come first.
-            while (node.config.getList("process.roles").size() > 1 && node.bootstrap == null)
-                Thread.sleep(Node.POLL_MS);
-            node.start(role);
         }
     }
 
@@ -238,16 +231,13 @@ record Server(Swap.Call call, Node node, String role) {
                 GroupCoordinator.class,
                 new Object() {
                     Object groupMetadataTopicConfigs() {
-                        return Utils.mkProperties(
-                                Map.of(
-                                        "cleanup.policy",
-                                        "compact",
-                                        "compression.type",
-                                        "producer",
-                                        "segment.bytes",
-                                        node.config
-                                                .getInt("offsets.topic.segment.bytes")
-                                                .toString()));
+                        return Map.of(
+                                "cleanup.policy",
+                                "compact",
+                                "compression.type",
+                                "producer",
+                                "segment.bytes",
+                                node.config.getInt("offsets.topic.segment.bytes").toString());
                     }
                 });
     }
