@@ -26,9 +26,9 @@ export function abortedTransactions(
   const limit = smaller(end, upTo)
   const found: AbortedRange[] = []
   for (const segment of segments.from(offset)) {
-    for (const each of segment.transactionIndex.all()) {
-      const { producerId, firstOffset, lastOffset, lastStableOffset } = each
-      if (lastOffset >= offset && firstOffset < limit) found.push({ producerId, firstOffset })
+    for (const aborted of segment.transactionIndex.all(offset)) {
+      const { producerId, firstOffset, lastStableOffset } = aborted
+      if (firstOffset < limit) found.push({ producerId, firstOffset })
       // Transactions that ended later started after the limit.
       if (lastStableOffset >= limit) return found
     }

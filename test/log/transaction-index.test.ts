@@ -1,6 +1,9 @@
-/** A damaged `.txnindex` of a segment that recovery does not read is rebuilt. */
-import { expect, test } from 'vitest'
+/** The `.txnindex` of a segment: how it grows, and how a damaged one is rebuilt. */
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { crc32c } from '../../src/base/checksum.ts'
+import { CleanedTransactions } from '../../src/log/cleaner/transactions.ts'
 import type { LogConfig } from '../../src/log/log-config.ts'
+import { transactionEntrySize } from '../../src/log/segments/transaction-index.ts'
 import { SimDisk } from '../sim/disk.ts'
 import {
   append,
@@ -71,4 +74,43 @@ test.each<{ what: string; change: Change; says: RegExp }>([
     expect(Buffer.from(disk.readFile(txnIndex)).toString('hex')).toBe(before)
     expect(logger.lines.join('\n')).toMatch(says)
   }
+})
+
+async function createIndex() {
+  const { logs } = await world()
+  return logs.create('t', 0, topicId, defaults).store.segments.active.transactionIndex
+}
+
+const abortAt = (offset: bigint) => ({
+  producerId: offset,
+  firstOffset: offset,
+  lastOffset: offset,
+  lastStableOffset: offset + 1n,
+})
+
+test('an index allocates memory in proportion to its entries', async () => {
+  const index = await createIndex()
+  vi.spyOn(index.file, 'write').mockImplementation(() => {})
+  const alloc = vi.spyOn(Buffer, 'alloc')
+  onTestFinished(() => alloc.mockRestore())
+  for (let offset = 0n; offset < 2000n; offset++) index.append(abortAt(offset))
+  const allocated = alloc.mock.calls.reduce((sum, [size]) => sum + size, 0)
+  expect(allocated).toBeLessThanOrEqual(4 * 2000 * transactionEntrySize)
+})
+
+test('an index that is cut and extended equals its file, and can be read from any offset', async () => {
+  const index = await createIndex()
+  for (const offset of [1n, 3n, 5n, 7n]) index.append(abortAt(offset))
+  index.truncateTo(4n)
+  for (const offset of [4n, 6n]) index.append(abortAt(offset))
+  const listFrom = (offset: bigint) => [...index.all(offset)].map(({ lastOffset }) => lastOffset)
+  expect([0n, 3n, 5n, 7n].map(listFrom)).toEqual([[1n, 3n, 4n, 6n], [3n, 4n, 6n], [6n], []])
+  const stored = Buffer.alloc(index.file.size())
+  index.file.read(stored, 0)
+  expect(index.checksum).toBe(crc32c(stored))
+})
+
+test('the cleaner takes more aborted transactions than a call has room for arguments', () => {
+  const aborted = Array.from({ length: 300_000 }, () => abortAt(0n))
+  expect(() => new CleanedTransactions().add(aborted)).not.toThrow()
 })

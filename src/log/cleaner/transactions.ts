@@ -16,16 +16,15 @@ interface OpenAbort {
  */
 export class CleanedTransactions {
   /** Ordered by first offset. */
-  readonly #aborted: AbortedTransaction[] = []
+  #aborted: AbortedTransaction[] = []
   readonly #openAborts = new Map<bigint, OpenAbort>()
   readonly #openCommits = new Set<bigint>()
   #next = 0
 
   /** Adds the aborted transactions of the segment that is read next. */
   add(transactions: Iterable<AbortedTransaction>): void {
-    const rest = this.#aborted.splice(0).slice(this.#next)
+    this.#aborted = [...this.#aborted.slice(this.#next), ...transactions]
     this.#next = 0
-    this.#aborted.push(...rest, ...transactions)
     this.#aborted.sort((a, b) => ascending(a.firstOffset, b.firstOffset))
   }
 

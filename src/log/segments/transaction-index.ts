@@ -1,6 +1,7 @@
 import { int16At, int64At, setInt16, setInt64 } from '../../base/bytes.ts'
 import { crc32c } from '../../base/checksum.ts'
 import { KafkaError } from '../../protocol/errors.ts'
+import { lastWhere } from './entry-file.ts'
 import type { OpenFiles, PooledFile } from './open-files.ts'
 
 //  0           2            10            18           26                 34
@@ -23,6 +24,8 @@ export interface AbortedTransaction {
 export class TransactionIndex {
   readonly file: PooledFile
   #bytes: Uint8Array | null
+  /** Starts with `#bytes`, and has room for more entries. Null until the first append. */
+  #room: Uint8Array | null = null
   #wasCut = false
 
   constructor(files: OpenFiles, path: string, { fresh }: { fresh: boolean }) {
@@ -48,9 +51,15 @@ export class TransactionIndex {
     return crc32c(this.#load())
   }
 
-  *all(): Generator<AbortedTransaction> {
+  /** The transactions that ended at or after the offset, in the order of their markers. */
+  *all(fromOffset = 0n): Generator<AbortedTransaction> {
     const bytes = this.#load()
-    for (let at = 0; at + transactionEntrySize <= bytes.length; at += transactionEntrySize) {
+    const isEarlier = (index: number) => {
+      const at = index * transactionEntrySize
+      return int16At(bytes, at) === 0 && int64At(bytes, at + 18) < fromOffset
+    }
+    const start = (lastWhere(this.count, isEarlier) + 1) * transactionEntrySize
+    for (let at = start; at + transactionEntrySize <= bytes.length; at += transactionEntrySize) {
       if (int16At(bytes, at) !== 0) {
         throw new KafkaError(
           'KAFKA_STORAGE_ERROR',
@@ -82,9 +91,13 @@ export class TransactionIndex {
 
   append(transaction: AbortedTransaction): void {
     const known = this.#load()
-    const bytes = Buffer.alloc(known.length + transactionEntrySize)
-    bytes.set(known)
     const at = known.length
+    const end = at + transactionEntrySize
+    if (this.#room === null || end > this.#room.length) {
+      this.#room = Buffer.alloc(2 * end)
+      this.#room.set(known)
+    }
+    const bytes = this.#room.subarray(0, end)
     setInt16(bytes, at, 0)
     setInt64(bytes, at + 2, transaction.producerId)
     setInt64(bytes, at + 10, transaction.firstOffset)
@@ -112,6 +125,7 @@ export class TransactionIndex {
   reset(): void {
     this.file.close()
     this.#bytes = nothing
+    this.#room = null
     if (this.file.size() > 0) this.#cut(0)
   }
 
@@ -134,6 +148,8 @@ export class TransactionIndex {
   #cut(size: number): void {
     this.file.truncate(size)
     this.#wasCut = true
+    // A reader of `all` may still have the entries that were cut.
+    this.#room = null
   }
 
   #load(): Uint8Array {
