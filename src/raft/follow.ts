@@ -217,8 +217,11 @@ export function handleFetchResponse(
   const { node } = step
   if (response.error !== 'NONE') return arm(step, 'retry', node.timing.retryBackoffMs)
   confirmLeader(step)
-  if (response.diverging !== null) truncateLog(step, response.diverging)
-  else if (response.snapshotId !== null) {
+  if (response.diverging !== null) {
+    const offset = findCommonEnd(node, response.diverging)
+    if (offset < node.highWatermark) return void step.effects.push({ kind: 'lost-commits', offset })
+    truncateLog(step, offset)
+  } else if (response.snapshotId !== null) {
     node.following!.snapshot = { ...response.snapshotId, position: 0 }
   } else {
     const { records } = response
@@ -238,11 +241,11 @@ function confirmLeader(step: Step): void {
   arm(step, 'fetch', step.node.timing.fetchTimeoutMs)
 }
 
-function truncateLog(step: Step, diverging: OffsetAndEpoch): void {
+const findCommonEnd = ({ log }: RaftNode, diverging: OffsetAndEpoch): bigint =>
+  lower(endOffsetOfEpoch(log, diverging.epoch).endOffset, diverging.endOffset)
+
+function truncateLog(step: Step, offset: bigint): void {
   const { node } = step
-  const own = endOffsetOfEpoch(node.log, diverging.epoch)
-  const offset = lower(own.endOffset, diverging.endOffset)
-  assert(offset >= node.highWatermark, 'what a majority holds is never cut')
   if (offset >= node.log.endOffset) return
   step.effects.push({ kind: 'truncate', offset })
   truncateView(node.log, offset)

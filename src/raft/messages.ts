@@ -183,3 +183,8 @@ export type RaftEffect =
   /** −1: there is no leader, or this node does not know it. */
   | { kind: 'leader'; leaderId: number; epoch: number }
   | { kind: 'high-watermark'; offset: bigint }
+  /**
+   * The leader lacks committed records from this offset on, so its voters have lost files. This
+   * node has applied those records, and must stop.
+   */
+  | { kind: 'lost-commits'; offset: bigint }

@@ -50,6 +50,13 @@ test.each([
   expect(requests.at(-1)).toMatchObject({ id: 2, fetchOffset })
 })
 
+test('a follower whose leader lacks committed records keeps them, and stops fetching', () => {
+  const { core, requests, respond } = follow(node(2, { highWatermark: 9n }))
+  const effects = respond({ ...emptyFetchResponse, diverging: { epoch, endOffset: 8n } })
+  expect(effects).toContainEqual({ kind: 'lost-commits', offset: 8n })
+  expect([listWrites(effects), core.log.endOffset, requests.length]).toEqual([[], 10n, 1])
+})
+
 const snapshotId = { endOffset: 20n, epoch }
 const olderLog = { epochs: [{ epoch: 4, startOffset: 0n }] }
 const newLeaderLog = { epochs: [...olderLog.epochs, { epoch, startOffset: 9n }] }

@@ -374,6 +374,8 @@ export class World {
         return this.#trouble.changeAnswered(effect)
       case 'high-watermark':
         return this.invariants.advanced(machine, Number(effect.offset))
+      case 'lost-commits':
+        throw new Error(`the leader lacks committed records from offset ${effect.offset} on`)
     }
   }
 

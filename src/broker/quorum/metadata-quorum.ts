@@ -132,6 +132,11 @@ export class MetadataQuorum {
       onLeader: (leaderId, epoch) => this.#leaderChanged(leaderId, epoch),
       onHighWatermark: (offset) => this.#commit(offset),
       onSnapshot: (id) => votersOf(this.#metadata.replace(id), id, configured),
+      onLostCommits: (offset) => {
+        const cause = `the controller lacks the committed metadata from offset ${offset} on, because other voters have lost files`
+        const advice = options.recovery?.noteLostCommits(cause)
+        return new KafkaError('KAFKA_STORAGE_ERROR', advice ? `${cause}. ${advice}` : cause)
+      },
       onFailure: (cause) => {
         this.#hasFailed = true
         // Its requests would wait for ever, and so would a stop of this node.

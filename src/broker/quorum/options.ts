@@ -58,7 +58,7 @@ export interface QuorumOptions {
   readonly registration: Registration
   readonly recovery?: Pick<
     MetadataRecovery,
-    'check' | 'complete' | 'mayHaveLost' | 'isFormerVoter' | 'noteVoter'
+    'check' | 'complete' | 'noteLostCommits' | 'mayHaveLost' | 'isFormerVoter' | 'noteVoter'
   >
   /** Called when this node learns of a new leader, or loses one. */
   readonly onLeaderChange?: () => void

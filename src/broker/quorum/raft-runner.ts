@@ -37,6 +37,8 @@ export interface RaftRunnerOptions {
   readonly onHighWatermark: (offset: bigint) => void
   /** Called when a snapshot from the leader has replaced the log. Returns the snapshot's voters. */
   readonly onSnapshot: (id: OffsetAndEpoch) => VoterSet
+  /** Called when the leader lacks committed records. Returns the error with which the node stops. */
+  readonly onLostCommits: (offset: bigint) => Error
   /** Called when the node must stop. */
   readonly onFailure: (cause: Error) => void
 }
@@ -200,6 +202,8 @@ export class RaftRunner {
       case 'high-watermark':
         log.advanceHighWatermark(effect.offset)
         return onHighWatermark(effect.offset)
+      case 'lost-commits':
+        return this.#fail(this.#options.onLostCommits(effect.offset))
     }
   }
 

@@ -282,6 +282,19 @@ export class MetadataRecovery {
     incidents.save()
   }
 
+  /** The quorum has gone on without records that this node has applied. Returns advice. */
+  noteLostCommits(cause: string): string {
+    const { logs, incidents, orderPath } = this.#options
+    if (orderPath === undefined) {
+      return `Restore their files from a backup, or move ${logs.metadataPath} away so that this node copies its data from them. Partitions that have no other replica are then lost`
+    }
+    const text = `changes to topics, configs and ACLs may be lost, and the directories of unknown topics are renamed to -stray: ${cause}`
+    incidents.add({ kind: 'loss', text })
+    incidents.save()
+    this.#setOrder({ kind: 'rejoin', log: 'replace', isVoter: false, cause })
+    return "Start this broker again to go on with the controller's metadata. Its own metadata log is kept in a -stray directory"
+  }
+
   /** A node only gets partitions from a metadata log, so it had one. */
   #hasLostEverything({ log }: RaftNode): boolean {
     const { disk, logs, others } = this.#options

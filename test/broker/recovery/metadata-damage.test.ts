@@ -355,3 +355,13 @@ test('a node writes no witness before it has been checked', async () => {
   watched.restartAt(9n)
   expect([node.readWitness(), log.logEndOffset]).toEqual([null, 9n])
 })
+
+test('a node whose leader lacks its commits reports the loss, and replaces its log at the next start', async () => {
+  const first = await startNode(await createFiles())
+  await check(first)
+  expect(first.recovery.noteLostCommits('the cause')).toContain('Start this broker again')
+  const second = await startNode(first.disk.afterKill())
+  expect((await second.open()).logEndOffset).toBe(0n)
+  expect(second.listStrays()).toHaveLength(1)
+  expect(second.listIncidents()).toContainEqual(expect.stringMatching(/^loss: .*the cause$/))
+})
