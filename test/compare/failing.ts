@@ -45,12 +45,13 @@ function killedBroker(_name: string, random: SeededRandom): Situation {
   const isIdempotent = acks === 'all' && !args.includes('enable.idempotence=false')
   const [before = 0, down = 0, after = 0] = counts
   // Without acks, a tool loses what it sends before it has noticed that the connection is gone.
-  const atRisk = Array.from({ length: acks === '0' ? down : 0 }, (_, i) => before + i + 1)
+  const isProbed = acks === '0' && down > 0
   return {
     commands: [
       'topics $B --create --topic t',
       `console-producer $B --topic t ${typed(args)}`,
       `# lines 1 to ${before}; kill -9 the broker ${isWhole ? 'when it has them all' : 'at its first record'}`,
+      ...(isProbed ? [`# the line ${probe}, until the tool says that it can't connect`] : []),
       `# ${down} more lines; start the broker; ${after} more lines`,
     ],
     async play() {
@@ -69,6 +70,7 @@ function killedBroker(_name: string, random: SeededRandom): Situation {
         for (const maker of makers) await received(connection, maker, isWhole ? before : 1)
         connection.close()
         await cluster.kill(1)
+        for (const tool of isProbed ? tools : []) await probeUntilNoticed(tool)
         write(linesFrom(before + 1, down))
         await cluster.startBroker(1)
         write(linesFrom(before + down + 1, after))
@@ -78,7 +80,7 @@ function killedBroker(_name: string, random: SeededRandom): Situation {
           makers.map(async (maker, i) => {
             const ended = await tools[i]!.finished
             const came = (await received(connection, maker, 0)).map(Number)
-            const missing = total - new Set([...came, ...atRisk]).size
+            const missing = total - new Set(came.filter((line) => line !== probe)).size
             const breaches: string[] = []
             if (missing > 0 && (acks !== '0' || isWhole))
               breaches.push(`${missing} records are missing`)
@@ -95,6 +97,19 @@ function killedBroker(_name: string, random: SeededRandom): Situation {
       }
     },
   }
+}
+
+/** A line that may be lost. */
+const probe = 0
+
+async function probeUntilNoticed(tool: Running): Promise<void> {
+  await retryUntil(
+    async () => {
+      tool.child.stdin!.write(`${probe}\n`)
+      return tool.stderr().toString()
+    },
+    (stderr) => stderr.includes('could not be established'),
+  )
 }
 
 /** A signal ends console-producer while its input is open and its last batch waits for more. */
