@@ -75,6 +75,13 @@ export const bugs: readonly Bug[] = [
     to: 'if (newest === undefined || newest.id > 0) return',
   },
   {
+    name: 'a voter that missed an election or a commit is held back',
+    sim: 'elections',
+    file: 'src/broker/recovery/outdated-voters.ts',
+    from: 'votersCount - majority(votersCount)',
+    to: 'votersCount - majority(votersCount) + 1',
+  },
+  {
     name: 'a lost first segment goes unnoticed after a crash',
     sim: 'disasters',
     file: 'src/log/recovery/missing-records.ts',

@@ -5,6 +5,7 @@ import { playRaftSeed } from './raft-play.ts'
 import type { Trace } from './trace.ts'
 import { playDamageSeed } from './world/damage-play.ts'
 import { playDisastersSeed } from './world/disasters-play.ts'
+import { playElectionsSeed } from './world/elections-play.ts'
 import { playHandoversSeed } from './world/handovers-play.ts'
 import { playOffsetsSeed } from './world/offsets-play.ts'
 import { playOutagesSeed } from './world/outages-play.ts'
@@ -28,6 +29,7 @@ export type Sim =
   | 'handovers'
   | 'damage'
   | 'disasters'
+  | 'elections'
 
 type Play = (seed: number, trace?: Trace) => string | null | Promise<string | null>
 
@@ -60,4 +62,6 @@ export const plays: Record<Sim, Play> = {
   damage: playDamageSeed,
   /** Whole brokers after many elections, with any damage on any number of them. */
   disasters: playDisastersSeed,
+  /** Whole brokers of a local cluster that crash and are partitioned during elections. */
+  elections: playElectionsSeed,
 }

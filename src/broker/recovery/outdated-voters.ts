@@ -7,9 +7,11 @@ import { smaller } from '../../base/bigint.ts'
 import type { Disk } from '../../host/disk.ts'
 import { metadataTopic } from '../../log/directories/names.ts'
 import { KafkaError } from '../../protocol/errors.ts'
+import type { OffsetAndEpoch } from '../../raft/log-view.ts'
 import { majority } from '../../raft/voters.ts'
 import { diskFiles } from '../quorum/quorum-files.ts'
 import { readQuorumState } from '../quorum/quorum-state.ts'
+import { snapshotsIn } from '../quorum/snapshots.ts'
 import { surveyMetadata } from './metadata-survey.ts'
 import { writeOrder } from './quorum-order.ts'
 import { readWitness, type Witness } from './witness.ts'
@@ -24,38 +26,84 @@ export interface BrokerFiles {
 
 type Node = BrokerFiles & { readonly witness: Witness | null }
 
+/** Something that the files of one broker prove about a majority of the voters. */
+interface Proof {
+  readonly brokerId: number
+  /** Only reads the witness, which may lag behind. */
+  readonly mayFail: (witness: Witness) => boolean
+  readonly fails: (node: Node) => boolean
+}
+
 /**
  * A record of an epoch proves that a majority has voted in it, and a committed record that a
- * majority has flushed it. So they must all know it.
+ * majority has flushed it. These needn't be the same voters, so each proof has its own count.
  */
 export function holdBackOutdated(brokers: readonly BrokerFiles[]): void {
   const nodes = readNodes(brokers)
-  const [newest] = nodes
+  const trusted = nodes
     .flatMap((node) =>
       node.witness === null || node.witness.isRejoining
         ? []
         : { id: node.id, ...node.witness, lastEpoch: findLastEpoch(node) },
     )
     .sort((a, b) => b.lastEpoch - a.lastEpoch || Number(findCommittedEnd(b) - findCommittedEnd(a)))
+  const [newest] = trusted
   if (newest === undefined) return
-  const suspects = nodes.filter(
-    ({ witness, disk, orderPath }) =>
-      witness !== null &&
-      !witness.isRejoining &&
-      (witness.epoch < newest.lastEpoch || BigInt(witness.flushedTo) < findCommittedEnd(newest)) &&
-      disk.stat(orderPath) === null,
-  )
-  const hasMajorityWithout = (some: readonly Node[]) =>
-    nodes.filter((node) => !some.includes(node) && !node.witness?.isObserver).length >=
-    majority(newest.otherVoters + (newest.isObserver ? 0 : 1))
-  if (hasMajorityWithout(suspects)) return
-  const behind = suspects.filter((node) => isBehind(node, newest))
-  if (hasMajorityWithout(behind)) return
-  const cause = `its metadata log is from an older copy than that of broker ${newest.id}`
-  for (const { disk, orderPath, isRunning } of behind) {
-    if (!isRunning)
-      writeOrder(disk, orderPath, { kind: 'rejoin', log: 'keep', isVoter: false, cause })
+  const unordered = nodes.filter(({ disk, orderPath }) => disk.stat(orderPath) === null)
+  const proofs = [
+    proveEpoch(newest.id, newest.lastEpoch),
+    ...trusted
+      .filter(({ id }) => id === newest.id || unordered.some((node) => node.id === id))
+      .map((own) =>
+        proveCommit(own.id, { epoch: own.lastEpoch, endOffset: findCommittedEnd(own) }),
+      ),
+    ...unordered.flatMap((node) => listSnapshots(node).map((id) => proveCommit(node.id, id))),
+  ]
+  const votersCount = newest.otherVoters + (newest.isObserver ? 0 : 1)
+  // Half of an even number can't elect a leader, and may be all that a removed voter leaves behind.
+  const fallsShortWithout = (some: readonly Node[]) =>
+    nodes.filter((node) => !some.includes(node) && !node.witness?.isObserver).length <=
+    votersCount - majority(votersCount)
+  const heldBack = new Set<Node>()
+  for (const { brokerId, mayFail, fails } of proofs) {
+    const suspects = unordered.filter(
+      ({ witness }) => witness !== null && !witness.isRejoining && mayFail(witness),
+    )
+    if (!fallsShortWithout(suspects)) continue
+    const behind = suspects.filter(fails)
+    if (!fallsShortWithout(behind)) continue
+    const cause = `its metadata log is from an older copy than that of broker ${brokerId}`
+    for (const node of behind.filter((one) => !one.isRunning && !heldBack.has(one))) {
+      writeOrder(node.disk, node.orderPath, { kind: 'rejoin', log: 'keep', isVoter: false, cause })
+      heldBack.add(node)
+    }
   }
+}
+
+const proveEpoch = (brokerId: number, epoch: number): Proof => ({
+  brokerId,
+  mayFail: (witness) => witness.epoch < epoch,
+  fails: (node) => readEpoch(node) < epoch,
+})
+
+/**
+ * `epoch` is at least that of the last committed record. A log with a later one has that record,
+ * or comes from a takeover, which has reported what it lacks.
+ */
+const proveCommit = (brokerId: number, { epoch, endOffset }: OffsetAndEpoch): Proof => ({
+  brokerId,
+  mayFail: (witness) => BigInt(witness.flushedTo) < endOffset,
+  fails: ({ disk, dataPath, witness, isRunning }) => {
+    if (isRunning) return false
+    const { position } = surveyMetadata(disk, dataPath, witness)
+    return position.lastEpoch <= epoch && BigInt(position.endOffset) < endOffset
+  },
+})
+
+/** A snapshot has only committed records, and shows that even if the witness is gone. */
+function listSnapshots({ disk, dataPath }: BrokerFiles): OffsetAndEpoch[] {
+  const folder = `${dataPath}/${metadataTopic}-0`
+  return disk.stat(folder)?.isDirectory ? snapshotsIn(diskFiles(disk, folder)).slice(-1) : []
 }
 
 /** A power failure may take a witness back, even to nothing. The synced files then decide. */
@@ -81,14 +129,6 @@ function findLastEpoch(node: Node): number {
   return Number.isFinite(epoch) && lastEpoch <= epoch
     ? Math.max(lastEpoch, witness!.lastEpoch)
     : witness!.lastEpoch
-}
-
-function isBehind(node: Node, newest: Witness): boolean {
-  const { disk, dataPath, witness, isRunning } = node
-  if (witness!.epoch < newest.lastEpoch && readEpoch(node) < newest.lastEpoch) return true
-  if (isRunning) return false
-  const { position } = surveyMetadata(disk, dataPath, witness)
-  return BigInt(position.endOffset) < findCommittedEnd(newest)
 }
 
 /** A voter without a readable file rejoins anyway. */

@@ -8,7 +8,7 @@ import { planQuorum } from '../../../src/broker/recovery/quorum-plan.ts'
 import { formatWitness, type Witness, witnessFile } from '../../../src/broker/recovery/witness.ts'
 import { key } from '../../raft/nodes.ts'
 import { SimDisk } from '../../sim/disk.ts'
-import { createFiles, folder as metadataFolder } from './metadata-files.ts'
+import { addSnapshot, createFiles, cutAt, folder as metadataFolder } from './metadata-files.ts'
 
 const at = (lastEpoch: number, endOffset: number) => ({ lastEpoch, endOffset: String(endOffset) })
 const healthy = {}
@@ -173,6 +173,11 @@ test.each<[string, (Files | null)[], number[]]>([
   ['one of the two has an order', [old, {}, { ...old, hasOrder: true }], []],
   ['the newest has given up its log', [old, { isRejoining: true }, old], []],
   ['an observer is ahead of two', [old, old, { lastEpoch: 4 }, observer], [1, 2]],
+  [
+    'one of two is behind, and has no majority',
+    [{ otherVoters: 1 }, { ...old, otherVoters: 1 }],
+    [],
+  ],
   ['an observer is ahead of one', [old, { lastEpoch: 4 }, { lastEpoch: 4 }, observer], []],
 ])("voters from an older copy don't vote if they are a majority: %s", (_, nodes, expected) => {
   expect(listHeldBack(nodes)).toEqual(expected)
@@ -219,4 +224,41 @@ test("a voter's log shows a newer epoch although a power failure has taken its w
   const old = { epoch: 3, lastEpoch: 3, flushedTo: '4' }
   const disks = await Promise.all([5, 3, 3].map((epoch) => createFiles(old, setEpoch(epoch))))
   expect(listOrdered(disks)).toEqual([2, 3])
+})
+
+/** These logs end at offset 4, in epoch 3. The whole ones end at offset 6, in epoch 5. */
+const short = { epoch: 3, lastEpoch: 3, flushedTo: '4' }
+
+test.each([
+  ['one missed the election, and the other the last commit', '4', 5, []],
+  ['both missed the election', '4', 3, [2, 3]],
+  ['both missed a commit, and only one the election', '5', 5, [2, 3]],
+])('each majority is counted on its own: %s', async (_, committedTo, epoch, expected) => {
+  const disks = await Promise.all([
+    createFiles({ committedTo }, setEpoch(5)),
+    createFiles(short, cutAt(4), setEpoch(3)),
+    createFiles({ ...short, flushedTo: '3' }, cutAt(4), cutAt(3), setEpoch(epoch)),
+  ])
+  expect(listOrdered(disks)).toEqual(expected)
+})
+
+test('only the voters that fail a short count are held back', async () => {
+  const five = { otherVoters: 4 }
+  const disks = await Promise.all([
+    createFiles({ ...five, committedTo: '4' }, setEpoch(5)),
+    createFiles({ ...five, ...short, flushedTo: '3' }, cutAt(4), cutAt(3), setEpoch(5)),
+    ...[3, 4, 5].map(() => createFiles({ ...five, ...short }, cutAt(4), setEpoch(3))),
+  ])
+  expect(listOrdered(disks)).toEqual([3, 4, 5])
+})
+
+test.each([
+  ['lack its records', 5, [2, 3]],
+  ['have gone on in a later epoch', 2, []],
+])('a snapshot without a witness holds back voters that %s', async (_, epoch, expected) => {
+  const disks = await Promise.all([
+    createFiles(null, addSnapshot(6n, epoch)),
+    ...[2, 3].map(() => createFiles(short, cutAt(4), setEpoch(5))),
+  ])
+  expect(listOrdered(disks)).toEqual(expected)
 })

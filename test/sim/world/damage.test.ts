@@ -5,7 +5,11 @@
 import { expect, test } from 'vitest'
 import { loadPlays } from '../plant.ts'
 
-const { damage: playDamageSeed, disasters: playDisastersSeed } = await loadPlays()
+const {
+  damage: playDamageSeed,
+  disasters: playDisastersSeed,
+  elections: playElectionsSeed,
+} = await loadPlays()
 
 const seeds = Number(process.env.JACKDAW_WORLDS ?? 30)
 const first = Number(process.env.JACKDAW_SEED ?? 1)
@@ -24,6 +28,7 @@ test.each([
   ['a first segment that is missing from all replicas', 4254],
   ['a missed rollback of a deletion', 4264],
   ['a missing first segment that only a stale replica notices', 4506],
+  ['a snapshot that is the only evidence of the last commits', 30159],
 ])('a cluster reports exactly what it has lost after %s', async (_, seed) => {
   expect(await playDisastersSeed(seed)).toBeNull()
 })
@@ -33,5 +38,12 @@ test.each(Array.from({ length: Math.ceil(seeds * 0.6) }, (_, i) => first + 5 * i
   'after any damage the cluster starts, and has all records or reports the loss (seed %i)',
   async (seed) => {
     expect(await playDisastersSeed(seed)).toBeNull()
+  },
+)
+
+test.each(Array.from({ length: Math.ceil(seeds / 3) }, (_, i) => first + i))(
+  'without damage, crashes and partitions never force a quorum or report a loss (seed %i)',
+  async (seed) => {
+    expect(await playElectionsSeed(seed)).toBeNull()
   },
 )

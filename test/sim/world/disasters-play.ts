@@ -15,13 +15,7 @@ import type { SimDisk } from '../disk.ts'
 import type { Trace } from '../trace.ts'
 import type { SimBroker } from './broker.ts'
 import { type Disaster, disasters, listSegments } from './disasters.ts'
-import {
-  checkpointMs,
-  ElectionsWorld,
-  historyPath,
-  partitionIds,
-  retentionCheckMs,
-} from './elections-world.ts'
+import { checkpointMs, ElectionsWorld, localProperties, partitionIds } from './elections-world.ts'
 import { ensure } from './history.ts'
 import { faultOf } from './play.ts'
 import { type Ending, endings, findPlot, type Outage, type Plot, type Twist } from './plots.ts'
@@ -66,6 +60,7 @@ class DisastersWorld extends ElectionsWorld {
       plot.outage ?? (!hasElr || (isGentle && !hasDamage) ? 'stop' : this.pick(outages))
     await this.#endAll()
     if (hasDamage) {
+      this.mayBeDamaged = true
       for (const { id } of this.brokers) history.damagedIds.add(id)
       if (plot.disaster === undefined) this.#damageAtRandom()
       else
@@ -148,6 +143,7 @@ class DisastersWorld extends ElectionsWorld {
     await this.waitForSync()
     await this.stopAll()
     for (const { id } of this.brokers) this.history.damagedIds.add(id)
+    this.mayBeDamaged = true
     this.history.remembersEpochs = true
     const shuffled = this.shuffle()
     const findSize = () => 1 + this.random.below(Math.floor(shuffled.length / 2))
@@ -166,14 +162,16 @@ class DisastersWorld extends ElectionsWorld {
     const { partitions } = this.brokers[0]!.node!.image.topicsByName.get(topic)!
     for (const [partition, { replicas }] of partitions.entries()) {
       const logs = replicas.map((id) => readValues(this.brokers[id - 1]!, partition)!)
-      // A crash may have undone a deletion on some of them, so only their starts may differ.
-      const listFromEnd = (values: string[]) => values.toReversed()
-      const longest = listFromEnd(logs.toSorted((a, b) => b.length - a.length)[0]!)
+      const [longest] = logs.toSorted((a, b) => b.length - a.length) as [string[]]
       const ends = replicas.map(
         (id) => this.brokers[id - 1]!.node!.logs.get(topic, partition)!.logEndOffset,
       )
-      const isSame = (values: string[]) =>
-        listFromEnd(values).every((value, i) => value === longest[i])
+      // A crash may have undone a deletion on some of them, so others may lack deleted records.
+      const isSame = (values: string[]) => {
+        const start = longest.length - values.length
+        const lacksOnlyDeleted = longest.slice(0, start).every((value) => this.deleted.has(value))
+        return lacksOnlyDeleted && String(longest.slice(start)) === String(values)
+      }
       ensure(
         new Set(ends).size === 1 && logs.every(isSame),
         `the replicas of ${partition} differ: ${logs.join(' | ')}`,
@@ -300,6 +298,9 @@ class DisastersWorld extends ElectionsWorld {
   #judge({ hasDamage }: { hasDamage: boolean }): void {
     const { topicsByName, topicsById } = this.brokers[0]!.node!.image
     const losses = this.#listIncidents('loss')
+    const isReported = this.brokers.some(({ node }) =>
+      node!.incidents.all().some(({ kind, replica }) => kind === 'loss' && !replica),
+    )
     ensure(
       this.#listIncidents('refill').length === 0,
       `still waiting: ${this.#listIncidents('refill')}`,
@@ -309,15 +310,13 @@ class DisastersWorld extends ElectionsWorld {
       (this.#damaged.size === 0 && this.#outage !== 'power failure' && !this.isForced)
     ) {
       ensure(this.hasUncleanElection || losses.length === 0, `a false alarm: ${losses}`)
+      ensure(!isReported, `a false alarm about metadata: ${losses}`)
       const strays = this.brokers.flatMap(({ disk }) =>
         disk.names('/data').filter((name) => name.endsWith('-stray')),
       )
       ensure(this.mayHaveStrays || strays.length === 0, `clean restarts have left ${strays}`)
       this.observe()
     }
-    const isReported = this.brokers.some(({ node }) =>
-      node!.incidents.all().some(({ kind, replica }) => kind === 'loss' && !replica),
-    )
     const lost = [topic, ...this.otherTopics].filter((name) => !topicsByName.has(name))
     const isAnother = !topicsById.has(this.topicId)
     if (lost.length > 0 || isAnother) {
@@ -342,9 +341,10 @@ class DisastersWorld extends ElectionsWorld {
     if (!hasDamage) return this.#judgeCopies(partition, missing)
     if (missing.length === 0) return
     const lostStart = this.#findLostStart(partition)
-    const mayLoseIntact = this.#hasOldMajority() || this.hasLateElection
-    for (const broker of mayLoseIntact ? [] : this.brokers) {
+    const mayGoOnWithout = isReported || this.#outage === 'power failure'
+    for (const broker of this.#hasOldMajority() ? [] : this.brokers) {
       if (this.#isDamaged(broker, findFolder(partition))) continue
+      if (mayGoOnWithout && this.hasMissedElection(broker, partition)) continue
       const disk = this.#remains.get(broker)!
       // A power failure may take the topic ID of a new partition.
       const idPath = `${findFolder(partition)}/partition.metadata`
@@ -484,20 +484,7 @@ function readPrefix(disk: SimDisk, folder: string): string[] {
 export function playDisastersSeed(seed: number, trace?: Trace): Promise<string | null> {
   const plot = findPlot(seed)
   const { voters } = plot
-  const properties = {
-    listeners: 'PLAINTEXT://broker{id}:9092',
-    'controller.quorum.voters': '',
-    'jackdaw.peers': Array.from({ length: voters }, (_, i) => i + 1).join(','),
-    'jackdaw.socket': '/run/{id}.sock',
-    'jackdaw.controller.socket': '/run/controller-{}.sock',
-    'jackdaw.history.file': historyPath,
-    'jackdaw.checkpoint.folder': '/checkpoints',
-    'initial.broker.registration.timeout.ms': '600000',
-    'controller.quorum.retry.backoff.ms': '100',
-    'log.initial.task.delay.ms': '1000',
-    'log.retention.check.interval.ms': String(retentionCheckMs),
-    'replica.high.watermark.checkpoint.interval.ms': String(checkpointMs),
-  }
+  const properties = localProperties(voters)
   const world = new DisastersWorld({ seed, voters, others: 0, troubleMs: 0, properties, trace })
   return faultOf(seed, world, world.tell(plot))
 }

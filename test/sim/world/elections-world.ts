@@ -5,7 +5,7 @@
 import { uuidFrom } from '../../../src/base/uuid.ts'
 import { formatNewNode } from '../../../src/broker/quorum/format.ts'
 import { holdBackOutdated } from '../../../src/broker/recovery/outdated-voters.ts'
-import { orderPath, writeOrder } from '../../../src/broker/recovery/quorum-order.ts'
+import { orderPath, readOrder, writeOrder } from '../../../src/broker/recovery/quorum-order.ts'
 import { planQuorum } from '../../../src/broker/recovery/quorum-plan.ts'
 import { deleteRecords } from '../../../src/client/admin/offsets.ts'
 import { rollBack, takeCheckpoint } from '../../../src/client/checkpoints/checkpoints.ts'
@@ -24,15 +24,41 @@ import { RestartWorld, readValues, soonMs } from './restart-world.ts'
 import { topic } from './topics.ts'
 
 export const partitionIds = [0, 1]
-export const historyPath = '/history'
+const historyPath = '/history'
 export const checkpointMs = 1000
-export const retentionCheckMs = 2000
+const retentionCheckMs = 2000
 const sessionMs = 3000
+
+/** The settings of a broker in a local cluster. */
+export const localProperties = (voters: number) => ({
+  listeners: 'PLAINTEXT://broker{id}:9092',
+  'controller.quorum.voters': '',
+  'jackdaw.peers': Array.from({ length: voters }, (_, i) => i + 1).join(','),
+  'jackdaw.socket': '/run/{id}.sock',
+  'jackdaw.controller.socket': '/run/controller-{}.sock',
+  'jackdaw.history.file': historyPath,
+  'jackdaw.checkpoint.folder': '/checkpoints',
+  'initial.broker.registration.timeout.ms': '600000',
+  'controller.quorum.retry.backoff.ms': '100',
+  'log.initial.task.delay.ms': '1000',
+  'log.retention.check.interval.ms': String(retentionCheckMs),
+  'replica.high.watermark.checkpoint.interval.ms': String(checkpointMs),
+})
+
+/** Compares the brokers' files as `jackdaw start` does. Returns those that have an order then. */
+export function findHeldBack(
+  brokers: readonly Pick<SimBroker, 'id' | 'disk' | 'isUp'>[],
+): number[] {
+  const paths = { dataPath: '/data', orderPath: orderPath(historyPath) }
+  holdBackOutdated(brokers.map(({ id, disk, isUp }) => ({ id, disk, isRunning: isUp, ...paths })))
+  return brokers.filter(({ disk }) => readOrder(disk, paths.orderPath) !== null).map(({ id }) => id)
+}
 
 export class ElectionsWorld extends RestartWorld {
   /** The committed values of each partition that nobody has removed, with their offsets. */
   expected = partitionIds.map(() => new Map<string, bigint>())
   readonly rolledBack = new Set<string>()
+  readonly deleted = new Set<string>()
   readonly otherTopics: string[] = []
   readonly backups = new Map<SimBroker, SimDisk>()
   /** The partitions in the newest metadata that a broker has had. */
@@ -42,6 +68,8 @@ export class ElectionsWorld extends RestartWorld {
   mayHaveStrays = false
   /** Whether the operator has gone on without a voter. */
   isForced = false
+  /** Whether files may have been damaged, or the operator may force the quorum. */
+  mayBeDamaged = false
   hasCrashed = false
   topicId = ''
   #metadataOffset = -1n
@@ -50,7 +78,6 @@ export class ElectionsWorld extends RestartWorld {
   #minInSync = 1
   #replicas = 3
   #allowsUncleanElections = false
-  readonly #deleted = new Set<string>()
 
   pick<T>(list: readonly T[]): T {
     return list[this.random.below(list.length)]!
@@ -83,12 +110,8 @@ export class ElectionsWorld extends RestartWorld {
     )
   }
 
-  async setUp({ hasElr = true, minInSync, replicas = 3, twist }: Plot): Promise<void> {
+  format(): void {
     const { brokers, random } = this
-    this.history.hasRollbacks = true
-    this.#minInSync = minInSync
-    this.#replicas = replicas
-    this.#allowsUncleanElections = twist === 'unclean elections'
     const nodes = brokers.map(({ id }) => ({
       id,
       directory: '/data',
@@ -98,6 +121,15 @@ export class ElectionsWorld extends RestartWorld {
       formatNewNode({ disk, clock: machine }, nodes[index]!, { clusterId, nodes })
       disk.syncDirectory('/')
     }
+  }
+
+  async setUp({ hasElr = true, minInSync, replicas = 3, twist }: Plot): Promise<void> {
+    const { brokers } = this
+    this.history.hasRollbacks = true
+    this.#minInSync = minInSync
+    this.#replicas = replicas
+    this.#allowsUncleanElections = twist === 'unclean elections'
+    this.format()
     await this.startBrokers(brokers)
     if (!hasElr) {
       const feature = 'eligible.leader.replicas.version'
@@ -142,10 +174,11 @@ export class ElectionsWorld extends RestartWorld {
     return this.running.find(({ node }) => node!.replicas.get(topic, partition)?.leading)
   }
 
-  /** Whether the topic lets an election go on without a broker, and one has started too late. */
-  get hasLateElection(): boolean {
-    const times = this.brokers.map(({ startedAt }) => startedAt)
-    return this.#allowsUncleanElections && Math.max(...times) - Math.min(...times) > sessionMs
+  /** Whether this broker started so late that an unclean election has gone on without it. */
+  hasMissedElection({ id, node, startedAt }: SimBroker, partition: number): boolean {
+    const { lossyElection } = node!.image.topicsByName.get(topic)!.partitions[partition]!
+    const isLate = this.brokers.some((other) => startedAt - other.startedAt > sessionMs)
+    return this.#allowsUncleanElections && isLate && (lossyElection?.leader ?? id) !== id
   }
 
   /** A topic that allows it elects a stale replica whenever the others are away for too long. */
@@ -174,7 +207,7 @@ export class ElectionsWorld extends RestartWorld {
       const { logStartOffset } = leader.node!.replicas.get(topic, partition)!.log
       for (const [index, value] of readValues(leader, partition)!.entries()) {
         ensure(!this.rolledBack.has(value), `${value} is back after its rollback`)
-        if (!this.#deleted.has(value))
+        if (!this.deleted.has(value))
           this.expected[partition]!.set(value, logStartOffset + BigInt(index))
       }
     }
@@ -209,21 +242,23 @@ export class ElectionsWorld extends RestartWorld {
     this.observe()
   }
 
+  checkVoters(): void {
+    const heldBack = findHeldBack(this.brokers)
+    ensure(this.mayBeDamaged || heldBack.length === 0, `the undamaged [${heldBack}] are held back`)
+  }
+
   /** Starts the brokers, and follows the advice that it gets, until they serve. */
   async startBrokers(
     brokers: readonly SimBroker[],
     onRefusal?: (broker: SimBroker) => void,
   ): Promise<void> {
-    const files = this.brokers.map(({ id, disk, isUp }) => ({ id, disk, isRunning: isUp }))
-    holdBackOutdated(
-      files.map((own) => ({ ...own, dataPath: '/data', orderPath: orderPath(historyPath) })),
-    )
+    this.checkVoters()
     const shuffled = this.shuffle().filter((broker) => brokers.includes(broker))
     for (const [index, broker] of shuffled.entries()) {
       if (index > 0 && this.random.chance(0.12)) await this.pause()
       broker.start()
     }
-    await this.#awaitProcesses()
+    await this.awaitProcesses()
     if (!this.hasMajority && onRefusal === undefined) return this.run(300)
     const deadline = this.time.now + soonMs
     while (!brokers.every(({ isReady }) => isReady)) {
@@ -233,9 +268,9 @@ export class ElectionsWorld extends RestartWorld {
         onRefusal!(broker)
         broker.refusal = null
         broker.start()
-        await this.#awaitProcesses()
+        await this.awaitProcesses()
       }
-      await this.#recoverQuorum({ isExpected: onRefusal !== undefined })
+      await this.recoverQuorum({ isExpected: onRefusal !== undefined })
     }
   }
 
@@ -279,11 +314,11 @@ export class ElectionsWorld extends RestartWorld {
     for (const broker of brokers) await this.stop(broker)
   }
 
-  #awaitProcesses(): Promise<void> {
+  awaitProcesses(): Promise<void> {
     return this.until(soonMs, 'the processes exist', () => true)
   }
 
-  async #recoverQuorum({ isExpected }: { isExpected: boolean }): Promise<void> {
+  async recoverQuorum({ isExpected = false } = {}): Promise<void> {
     const { running, brokers } = this
     const nodes = brokers.map(({ id, node }) => ({ id, standing: node?.status().standing ?? null }))
     if (running.some(({ id }) => nodes[id - 1]!.standing === null)) return
@@ -302,7 +337,7 @@ export class ElectionsWorld extends RestartWorld {
       writeOrder(brokers[id - 1]!.disk, orderPath(historyPath), order)
     }
     for (const broker of running) broker.start()
-    await this.#awaitProcesses()
+    await this.awaitProcesses()
   }
 
   async crashAll(): Promise<void> {
@@ -345,7 +380,7 @@ export class ElectionsWorld extends RestartWorld {
         // After an unclean election, a replica may have any records of another history.
         if (!saved[partition]!.has(value) && !this.hasUncleanElection) this.rolledBack.add(value)
       }
-      const restored = [...saved[partition]!.keys()].filter((value) => this.#deleted.delete(value))
+      const restored = [...saved[partition]!.keys()].filter((value) => this.deleted.delete(value))
       // An absent broker has to refill its whole log then, and keeps what it cuts.
       this.mayHaveStrays ||= restored.length > 0 && this.running.length < this.brokers.length
     }
@@ -366,7 +401,7 @@ export class ElectionsWorld extends RestartWorld {
     for (const [value, offset] of values) {
       if (offset >= beforeOffset) continue
       values.delete(value)
-      this.#deleted.add(value)
+      this.deleted.add(value)
     }
     await this.finish(
       'the deletion',
