@@ -23,6 +23,7 @@ import { type Socket, type SocketEvents, systemNet } from '../../src/host/net.ts
 import { faultActions } from '../../src/protocol/apis/alter-faults.ts'
 import { apiVersions } from '../../src/protocol/apis/api-versions.ts'
 import { describeCluster } from '../../src/protocol/apis/describe-cluster.ts'
+import { fetch } from '../../src/protocol/apis/fetch.ts'
 import { heartbeat } from '../../src/protocol/apis/heartbeat.ts'
 import { initProducerId } from '../../src/protocol/apis/init-producer-id.ts'
 import { listGroups } from '../../src/protocol/apis/list-groups.ts'
@@ -237,13 +238,23 @@ describe('the server closes the connection, but no other one, and logs the reaso
     expect(lines).toEqual([
       {
         level: 'warn',
-        fields: { listener: 'TEST', client: '' },
+        fields: expect.objectContaining({ listener: 'TEST', client: '' }),
         message: expect.stringContaining(`connection closed: ${logged}`),
       },
     ])
     neighbour.socket.write(beat(5))
     expect(correlationIds(await neighbour.received(1))).toEqual([5])
     await isServed(path)
+  })
+
+  test('a version that is too old, whose client ID is logged', async () => {
+    const { path, lines } = await serve([handler(fetch, () => null)])
+    const client = await connect(path)
+    client.socket.write(framed(Buffer.concat([header(fetch.key, 0), Buffer.from('\0\x03old')])))
+    await client.closed
+    expect(lines).toMatchObject([
+      { fields: { clientId: 'old' }, message: 'connection closed: Fetch version 0 is not served' },
+    ])
   })
 
   test('a version that is unstable in Kafka', async () => {

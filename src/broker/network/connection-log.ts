@@ -20,6 +20,8 @@ type Level = 'info' | 'warn' | 'error'
 interface Entry {
   /** Empty for a unix socket, and if the address is unknown. */
   readonly client?: string
+  /** Absent before the first request. */
+  readonly clientId?: string
   readonly reason: string
   readonly error?: unknown
 }

@@ -427,20 +427,22 @@ export class ServerConnection implements SocketEvents {
   #fail(error: unknown): void {
     const { log } = this.#options
     const client = this.#socket.remoteHost
+    const clientId = this.#control?.clientId
+    const who = { client, ...(clientId && { clientId: clip(clientId) }) }
     this.#clearQueue()
     this.#pipelined.length = 0
     if (error instanceof DropConnection) {
-      log.add('info', 'connection closed', { client, reason: `${error.message} by a fault` })
+      log.add('info', 'connection closed', { ...who, reason: `${error.message} by a fault` })
     } else if (error instanceof CloseConnection || error instanceof FrameTooLarge) {
       const isTls = error instanceof FrameTooLarge && error.size >>> 16 === startOfTls
       const reason = isTls ? 'the client speaks TLS, which this listener does not' : error.message
-      log.add('warn', 'connection closed', { client, reason })
+      log.add('warn', 'connection closed', { ...who, reason })
       const isLogin = this.#session?.isLoggedIn === false || Boolean(this.#session?.refusal)
       const kind = isTls ? 'TLS_HANDSHAKE_FAILED' : isLogin ? 'LOGIN_FAILED' : 'CONNECTION_CLOSED'
       this.#recordRefusal(kind, reason, error instanceof CloseConnection ? error : undefined)
     } else {
       const reason = 'a request failed with an unexpected error'
-      log.add('error', 'connection closed', { client, error, reason })
+      log.add('error', 'connection closed', { ...who, error, reason })
     }
     this.#finishing = true
     this.#socket.end()
