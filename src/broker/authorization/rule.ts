@@ -35,6 +35,9 @@ export type Verdict<A> =
 
 export type Rule<A> = (asked: Asked<A>) => Verdict<A>
 
+/** A rule that allows or refuses the whole request. */
+export type Gate<A> = (asked: Asked<A>) => null | { readonly refused: SentResponseOf<A> | null }
+
 // biome-ignore lint/suspicious/noExplicitAny: a table has rules of every API
 export type AnyRule = Rule<any>
 
@@ -71,7 +74,7 @@ export function needs<A>(
   resourceType: AclResourceType,
   nameOf: (request: RequestOf<A>) => string,
   refuse: Refuse<A>,
-): Rule<A> {
+): Gate<A> {
   const errorCode = code(errorFor[resourceType])
   return ({ access, request }) =>
     access.allows(operation, resourceType, nameOf(request))
@@ -79,19 +82,21 @@ export function needs<A>(
       : { refused: refuse(request, errorCode) }
 }
 
-export const needsCluster = <A>(operation: AclOperation, refuse: Refuse<A>): Rule<A> =>
+export const needsCluster = <A>(operation: AclOperation, refuse: Refuse<A>): Gate<A> =>
   needs(operation, 'CLUSTER', () => clusterResource, refuse)
 
-/** The first refusal counts. Only the last rule may allow a part of the request. */
-export const inOrder =
-  <A>(...rules: readonly Rule<A>[]): Rule<A> =>
-  (asked) => {
+/** The first verdict counts, so a rule that allows only a part of the request must come last. */
+export function inOrder<A>(...gates: readonly Gate<A>[]): Gate<A>
+export function inOrder<A>(...rules: readonly [...Gate<A>[], Rule<A>]): Rule<A>
+export function inOrder<A>(...rules: readonly Rule<A>[]): Rule<A> {
+  return (asked) => {
     for (const rule of rules) {
       const verdict = rule(asked)
       if (verdict !== null) return verdict
     }
     return null
   }
+}
 
 type ListIn<T> = {
   [K in keyof T]-?: NonNullable<T[K]> extends readonly unknown[] ? K : never

@@ -4,7 +4,7 @@ import { shareFetch } from '../../protocol/apis/share-fetch.ts'
 import { code, type ErrorName } from '../../protocol/errors.ts'
 import type { RequestOf, SentResponseOf } from '../../protocol/schema.ts'
 import { findGroupRefusal } from '../share/partitions/group-refusal.ts'
-import { type Asked, atTop, inOrder, needs, type Rule } from './rule.ts'
+import { type Asked, atTop, type Gate, inOrder, needs, type Rule } from './rule.ts'
 
 type ShareApi = typeof shareFetch | typeof shareAcknowledge
 type Topic = RequestOf<typeof shareAcknowledge>['topics'][number]
@@ -13,7 +13,7 @@ type FetchedTopic = SentResponseOf<typeof shareFetch>['responses'][number]
 const noLeader = { leaderId: 0, leaderEpoch: 0 }
 
 /** READ on the group. */
-const mayUseGroup = (api: ShareApi): Rule<ShareApi> =>
+const mayUseGroup = (api: ShareApi): Gate<ShareApi> =>
   inOrder<ShareApi>(
     ({ request, image }) => {
       if (request.groupId !== null) return null
@@ -49,7 +49,7 @@ function listRefused(
 
 /** READ on the group and on each topic. */
 export const mayAcknowledgeShares: Rule<typeof shareAcknowledge> = inOrder(
-  mayUseGroup(shareAcknowledge) as Rule<typeof shareAcknowledge>,
+  mayUseGroup(shareAcknowledge) as Gate<typeof shareAcknowledge>,
   (asked) => {
     const refused = listRefused(asked, () => true)
     if (refused.size === 0) return null
@@ -77,7 +77,7 @@ export const mayAcknowledgeShares: Rule<typeof shareAcknowledge> = inOrder(
  * session, which outlives this request, so the handler authorizes every read from a session.
  */
 export const mayFetchShares: Rule<typeof shareFetch> = inOrder(
-  mayUseGroup(shareFetch) as Rule<typeof shareFetch>,
+  mayUseGroup(shareFetch) as Gate<typeof shareFetch>,
   (asked) => {
     const refused = listRefused(asked, (partition) => partition.acknowledgementBatches.length > 0)
     if (refused.size === 0) return null
