@@ -5,7 +5,7 @@ import { chooseType } from './media-types.ts'
 import type { RegistryRecord } from './records.ts'
 import { Refusal } from './refusal.ts'
 import type { RegistryIdentity, RegistryRequest } from './request.ts'
-import { emptyState, highestIdsOf, type RegistryState } from './state.ts'
+import { emptyState, highestIdsOf, modeInScope, type RegistryState } from './state.ts'
 import { contextOf, parseSubject } from './subject-name.ts'
 
 export interface Rights {
@@ -13,7 +13,7 @@ export interface Rights {
   /** Also true for producers, which need the schemas too. */
   mayRead(topic: string): boolean
   mayWrite(topic: string): boolean
-  /** Whether the caller may change the settings of a context or of the whole registry. */
+  /** Whether the caller may change modes, choose IDs, and configure a context or the registry. */
   readonly mayConfigure: boolean
 }
 
@@ -64,6 +64,22 @@ const toScope = (record: RegistryRecord): string => ('subject' in record ? recor
 const mayChange = (rights: Rights, scope: string): boolean =>
   isContextWide(scope) ? rights.mayConfigure : rights.mayWrite(topicOf(scope))
 
+/**
+ * Whether the records change a mode or choose an ID. All subjects share the IDs, and a subject's
+ * mode overrides the registry's. The mode of a subject that is deleted for good goes with it.
+ */
+function isAdministration(state: RegistryState, records: readonly RegistryRecord[]): boolean {
+  const isDeleting = (subject: string) =>
+    records.some((one) => one.kind === 'SCHEMA' && one.subject === subject && one.value === null)
+  return records.some((record) => {
+    if (record.kind === 'MODE') return record.value !== null || !isDeleting(record.subject)
+    const isAdded = record.kind === 'SCHEMA' && record.value?.deleted === false
+    return isAdded && modeInScope(state, record.subject) !== 'READWRITE'
+  })
+}
+
+const wholeRegistry = ''
+
 export interface AuthorizedAnswer extends Answer {
   /** The subjects and contexts that the request would change, for which the rights mattered. */
   readonly scopes: readonly string[]
@@ -84,12 +100,14 @@ export function answerWithRights(
   const view = visibleTo(rights, state)
   const seen = answer(view, request, identity)
   // A context that is missing from the view may exist, and then needs no record.
-  const scopes = seen.records
+  const changed = seen.records
     .filter(
       (record) =>
         !(record.kind === 'CONTEXT' && record.value && state.contexts.has(record.context)),
     )
     .map(toScope)
+  const isAdministering = isAdministration(state, seen.records)
+  const scopes = isAdministering ? [...changed, wholeRegistry] : changed
   const refuse = (code: number, message: string): AuthorizedAnswer => ({
     records: [],
     response: refusalResponse(new Refusal(code, message), chooseType(request.accept)),
@@ -97,9 +115,16 @@ export function answerWithRights(
   })
   const deny = (where: string) =>
     refuse(40301, `User ${rights.user} is denied operation Write on ${where}`)
-  const denied = scopes.find((scope) => !mayChange(rights, scope))
+  const denied = changed.find((scope) => !mayChange(rights, scope))
   if (denied !== undefined) {
     return deny(isContextWide(denied) ? 'settings of the whole registry' : `subject ${denied}`)
+  }
+  if (isAdministering && !rights.mayConfigure) {
+    const need = 'which is required to change a mode or to choose an ID'
+    return refuse(
+      40301,
+      `User ${rights.user} is denied operation AlterConfigs on the cluster, ${need}`,
+    )
   }
   if (seen.records.length === 0 || view === state) return { ...seen, scopes }
 
@@ -109,7 +134,9 @@ export function answerWithRights(
     const reason = `The change conflicts with a subject that user ${rights.user} may not read`
     return refuse(whole.refusalCode, reason)
   }
-  if (whole.records.every((record) => mayChange(rights, toScope(record))))
-    return { ...whole, scopes }
+  const isAllowed =
+    whole.records.every((record) => mayChange(rights, toScope(record))) &&
+    (rights.mayConfigure || !isAdministration(state, whole.records))
+  if (isAllowed) return { ...whole, scopes }
   return deny('a subject that it may not read')
 }

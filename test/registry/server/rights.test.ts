@@ -96,6 +96,8 @@ const subjects = [
 const record = (field: string, type = '"int"') =>
   `{"type":"record","name":"R","fields":[{"name":"${field}","type":${type},"default":0}]}`
 
+const chosenIdMin = 1000
+
 /** Only the schemas of `payroll-value` have a field called `salary`. */
 function generateRequest(random: SeededRandom, user: string): RegistryRequest {
   const subject = random.pick(subjects)
@@ -125,8 +127,10 @@ function generateRequest(random: SeededRandom, user: string): RegistryRequest {
   ])
   const mode = random.pick(['READWRITE', 'READWRITE', 'READWRITE', 'READONLY', 'IMPORT'])
   const register = toRequest('POST', `/subjects/${subject}/versions`, schema)
+  const imported = { ...schema, id: chosenIdMin + random.below(1000), version: 1 }
   return random.pick([
     ...[register, register, register, register],
+    toRequest('POST', `/subjects/${subject}/versions`, imported),
     toRequest('POST', `/subjects/${subject}${flags}`, schema),
     toRequest(
       'POST',
@@ -182,6 +186,8 @@ test.each(runs)(
       }
       const forbidden = written.map(decodeRecord).filter((one) => !mayWrite(users[user]!, one))
       expect(forbidden, context).toEqual([])
+      const isAdministration = request.path.startsWith('/mode') || request.body?.includes('"id"')
+      if (isAdministration && !users[user]!.configures) expect(written, context).toEqual([])
       expect(body, context).not.toContain('salary')
       const knowsName = hasSecretAlias || JSON.stringify(request).includes('payroll')
       if (!knowsName) expect(body, context).not.toContain('payroll')
@@ -219,4 +225,42 @@ test('a refusal that a hidden subject causes keeps its code, but not its name', 
     error_code: 42206,
     message: 'The change conflicts with a subject that user operator may not read',
   })
+})
+
+const versions = '/subjects/orders-value/versions'
+const importing = toRequest('PUT', '/mode/orders-value', { mode: 'IMPORT' })
+const importInt = toRequest('POST', versions, { schema: '"int"', id: 7, version: 1 })
+const softDeletion = toRequest('DELETE', '/subjects/orders-value')
+
+test.each<[string, RegistryRequest[], RegistryRequest, boolean]>([
+  ['set a mode', [], importing, false],
+  ['delete a mode', [importing], toRequest('DELETE', '/mode/orders-value'), false],
+  [
+    'set a mode to null',
+    [importing],
+    toRequest('PUT', '/mode/orders-value', { mode: null }),
+    false,
+  ],
+  ["choose an ID in its subject's import", [importing], importInt, false],
+  ["choose an ID in the registry's import", [{ ...importing, path: '/mode' }], importInt, false],
+  [
+    'delete an imported version',
+    [importing, importInt],
+    toRequest('DELETE', `${versions}/1`),
+    true,
+  ],
+  [
+    'delete a subject that has a mode for good',
+    [importing, importInt, softDeletion],
+    toRequest('DELETE', '/subjects/orders-value?permanent=true'),
+    true,
+  ],
+])('whether a writer without AlterConfigs may %s', async (_, earlier, request, isAllowed) => {
+  const statuses: number[] = []
+  for (const user of ['producer', 'operator']) {
+    const { send } = await startRegistry(true)
+    for (const one of earlier) expect((await send('admin', one)).status).toBe(200)
+    statuses.push((await send(user, request)).status)
+  }
+  expect(statuses).toEqual([isAllowed ? 200 : 403, 200])
 })
