@@ -50,6 +50,8 @@ interface Known {
   readonly topics: ReadonlyMap<string, number>
   /** Null if the brokers weren't asked. */
   readonly mayConfigure: boolean | null
+  /** The index of the route that accepted the password. It's tried first the next time. */
+  readonly route: number
 }
 
 /** So long a caller keeps a right that was taken away. */
@@ -58,8 +60,11 @@ const knownForMs = 5000
 const callersMax = 100
 
 export interface ClusterAccess {
-  /** Connects as the caller, who is null without credentials. Null if these can't be verified. */
-  connect(login: RegistryLogin | null): Promise<Cluster | null>
+  /**
+   * The ways to connect as the caller, who is null without credentials. Each listener and mechanism
+   * has its own passwords. Empty if the credentials can't be verified.
+   */
+  listRoutes(login: RegistryLogin | null): (() => Promise<Cluster>)[]
   allowsAnonymous(): boolean
   /** Only the cluster's owner can read it. Null if there is none. */
   readOwnerToken(): string | null
@@ -107,7 +112,7 @@ export class Callers implements CallerRights {
       !(isConfiguring && known.mayConfigure === null) &&
       topics.every((topic) => known?.topics.has(topic))
     if (known === undefined || !isKnown) {
-      known = await this.#ask(login, { topics, isConfiguring })
+      known = await this.#ask(login, { topics, isConfiguring }, known?.route ?? 0)
       this.#known.delete(name)
       this.#known.set(name, known)
       const [oldest] = this.#known.keys()
@@ -125,36 +130,47 @@ export class Callers implements CallerRights {
     }
   }
 
-  async #ask(login: RegistryLogin | null, { topics, isConfiguring }: Wanted): Promise<Known> {
-    const cluster = await this.#access.connect(login)
-    if (cluster === null) {
+  async #ask(login: RegistryLogin | null, wanted: Wanted, preferred: number): Promise<Known> {
+    const routes = [...this.#access.listRoutes(login).entries()]
+    if (routes.length === 0) {
       throw new Refusal(
         401,
         'The registry can only verify passwords with a SASL_PLAINTEXT listener, or with the one that "jackdaw start --secure" adds.',
       )
     }
-    try {
-      return await cluster.atAny({ callName: 'rights' }, async (connection) => {
-        const ofTopics = await connection.call(metadata, {
-          topics: topics.map((name) => ({ name })),
-          allowAutoTopicCreation: false,
-          includeTopicAuthorizedOperations: true,
-        })
-        const mayConfigure = isConfiguring ? await mayAlterConfigs(connection) : null
-        return {
-          until: this.#clock.monotonic() + knownForMs,
-          topics: new Map(
-            ofTopics.topics.map((each) => [each.name ?? '', each.topicAuthorizedOperations]),
-          ),
-          mayConfigure,
-        }
-      })
-    } catch (error) {
-      const isRefused = error instanceof KafkaError && error.error === 'SASL_AUTHENTICATION_FAILED'
-      throw isRefused ? new Refusal(401, 'The user or the password is wrong.') : error
-    } finally {
-      cluster.close()
+    for (const [route, connect] of [...routes.slice(preferred), ...routes.slice(0, preferred)]) {
+      const cluster = await connect()
+      try {
+        const rights = await cluster.atAny({ callName: 'rights' }, (at) => askBroker(at, wanted))
+        return { ...rights, route, until: this.#clock.monotonic() + knownForMs }
+      } catch (error) {
+        if (!(error instanceof KafkaError && error.error === 'SASL_AUTHENTICATION_FAILED'))
+          throw error
+      } finally {
+        cluster.close()
+      }
     }
+    throw new Refusal(401, 'The user or the password is wrong.')
+  }
+}
+
+async function askBroker(
+  connection: Connection,
+  { topics, isConfiguring }: Wanted,
+): Promise<Pick<Known, 'topics' | 'mayConfigure'>> {
+  const response = await connection.call(metadata, {
+    topics: topics.map((name) => ({ name })),
+    allowAutoTopicCreation: false,
+    includeTopicAuthorizedOperations: true,
+  })
+  return {
+    topics: new Map(
+      response.topics.map(({ name, topicAuthorizedOperations }) => [
+        name ?? '',
+        topicAuthorizedOperations,
+      ]),
+    ),
+    mayConfigure: isConfiguring ? await mayAlterConfigs(connection) : null,
   }
 }
 

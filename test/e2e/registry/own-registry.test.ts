@@ -213,6 +213,10 @@ test("with ACLs, the owner's tools see every schema, and others only theirs", as
   const byName = url.replace('127.0.0.1', 'localhost')
   expect(await run(`SCHEMA_REGISTRY_URL=${byName} jackdaw schemas`)).toContain('payroll-value')
   expect(JSON.parse(await run('jackdaw export --json')).topics.payroll.schema).toBeDefined()
+  expect(await run(`jackdaw schemas --registry ${byName}`)).toContain('payroll-value')
+  await run('echo 7 | jackdaw produce payroll --schema latest')
+  const decoded = await run(`jackdaw consume payroll --to end --output objects --registry ${url}`)
+  expect(JSON.parse(decoded).value).toBe(7)
 
   // Neither another user of the machine nor a guess gets the owner's rights.
   expect(statSync(ownerTokenPath(registryPath(place))).mode & 0o077).toBe(0)
@@ -223,7 +227,7 @@ test("with ACLs, the owner's tools see every schema, and others only theirs", as
   // The registry has asked the brokers about that caller's rights, which is no client's fault.
   expect((await sh('jackdaw why')).stdout).not.toContain('authorized')
 
-  const anonymous = await sh(`jackdaw export --json --registry ${url}`)
+  const anonymous = await sh(`jackdaw export --json --command-property schema.registry.url=${url}`)
   expect(anonymous).toMatchObject({
     code: 1,
     stderr: expect.stringContaining('no answer for schemas of orders, schemas of payroll'),
@@ -330,3 +334,21 @@ test.each([
     }
   },
 )
+
+test('with PLAIN and SCRAM, the registry accepts the password of either', async () => {
+  const { sh, home, end } = newSession()
+  onTestFinished(end)
+  const plain = 'org.apache.kafka.common.security.plain.PlainLoginModule required user_bob="plain";'
+  const started = await sh(
+    `jackdaw start ${sasl},PLAIN --override listeners=LOGIN://127.0.0.1:0 --override 'listener.name.login.plain.sasl.jaas.config=${plain}' &&
+    jackdaw user add ann --password scram`,
+  )
+  expect(started.code, started.stderr).toBe(0)
+  const { url } = runningRegistry(clusterHost, findHome(home, {}))!
+  const statuses: number[] = []
+  for (const login of ['ann:scram', 'bob:plain', 'bob:scram']) {
+    const headers = { authorization: `Basic ${btoa(login)}` }
+    statuses.push((await fetch(`${url}/subjects`, { headers })).status)
+  }
+  expect(statuses).toEqual([200, 200, 401])
+})

@@ -1,5 +1,6 @@
 /** Connects the built-in registry to the local cluster over TCP, as its callers would connect. */
 
+import type { Cluster } from '../../../client/cluster.ts'
 import { answeringBrokers } from '../../../cluster/brokers.ts'
 import {
   allowsAnonymous,
@@ -30,13 +31,21 @@ export function createClusterAccess(
   { host: registryHost, port }: RunningRegistry,
 ): ClusterAccess {
   let listeners: readonly ClientListener[] | null = null
+  /** One for each name, because the brokers' listeners of that name have the same passwords. */
+  let distinctListeners: readonly ClientListener[] = []
   let listedAt = Number.NEGATIVE_INFINITY
   const findListeners = () => {
     if (host.clock.monotonic() - listedAt < listenersCacheMs) return listeners
     listedAt = host.clock.monotonic()
     const brokers = answeringBrokers(host, home)
     // While every broker is down or paused, the last known listeners still apply.
-    if (brokers.length > 0) listeners = listClientListeners(brokers)
+    if (brokers.length === 0) return listeners
+    listeners = listClientListeners(brokers)
+    const merge = (key: 'addresses' | 'authenticating') =>
+      Object.assign({}, ...brokers.toReversed().map((broker) => broker[key]))
+    distinctListeners = listClientListeners([
+      { addresses: merge('addresses'), authenticating: merge('authenticating') },
+    ])
     return listeners
   }
   const isOpen = () => {
@@ -44,58 +53,51 @@ export function createClusterAccess(
     return known !== null && allowsAnonymous(known, registryHost)
   }
 
-  function findRoute(login: RegistryLogin | null): Route | null {
+  function listRoutes(login: RegistryLogin | null): Route[] {
+    const known = findListeners() ?? []
+    const withPassword = login === null ? [] : listSaslRoutes(distinctListeners, login)
     const secured = securedAddresses(host, home)
     if (login !== null && secured.length > 0) {
-      const settings = javaSettings({
-        ...login,
-        addresses: secured,
-        authority: authorityPath(home),
-      })
-      return { addresses: secured, settings }
+      const authority = authorityPath(home)
+      const settings = javaSettings({ ...login, addresses: secured, authority })
+      return [{ addresses: secured, settings }, ...withPassword]
     }
-    const known = findListeners() ?? []
+    if (!isOpen()) return withPassword
     // Clients often send the credentials of another cluster to one that needs none.
-    if (isOpen())
-      return {
-        addresses: known.flatMap(({ address, authentication }) =>
-          authentication === null ? [address] : [],
-        ),
-        settings: [],
-      }
-    for (const { address, authentication } of known) {
-      const mechanism = passwordMechanisms.find((name) => authentication?.mechanisms.includes(name))
-      if (
-        login === null ||
-        mechanism === undefined ||
-        authentication?.protocol !== 'SASL_PLAINTEXT'
-      )
-        continue
-      const settings = [
-        ['security.protocol', 'SASL_PLAINTEXT'],
-        ['sasl.mechanism', mechanism],
-        ['sasl.jaas.config', formatJaasConfig(mechanism, login)],
-      ] as const
-      return { addresses: [address], settings }
-    }
-    return null
+    const open = known.filter(({ authentication }) => authentication === null)
+    return [{ addresses: open.map(({ address }) => address), settings: [] }]
+  }
+
+  function connectOver(route: Route): Promise<Cluster> {
+    const settings = new Map([
+      ['default.api.timeout.ms', loginTimeoutMs],
+      ['request.timeout.ms', loginTimeoutMs],
+      ...route.settings,
+    ])
+    return connect(
+      { name: 'local', addresses: route.addresses.join(','), settings },
+      silent(machine),
+    )
   }
 
   return {
     allowsAnonymous: isOpen,
     readOwnerToken: () => findOwnerToken(host, home, port),
-    async connect(login) {
-      const route = findRoute(login)
-      if (route === null) return null
-      const settings = new Map([
-        ['default.api.timeout.ms', loginTimeoutMs],
-        ['request.timeout.ms', loginTimeoutMs],
-        ...route.settings,
-      ])
-      return connect(
-        { name: 'local', addresses: route.addresses.join(','), settings },
-        silent(machine),
-      )
-    },
+    listRoutes: (login) => listRoutes(login).map((route) => () => connectOver(route)),
   }
 }
+
+const listSaslRoutes = (listeners: readonly ClientListener[], login: RegistryLogin): Route[] =>
+  listeners.flatMap(({ address, authentication }) => {
+    if (authentication?.protocol !== 'SASL_PLAINTEXT') return []
+    return passwordMechanisms
+      .filter((mechanism) => authentication.mechanisms.includes(mechanism))
+      .map((mechanism) => ({
+        addresses: [address],
+        settings: [
+          ['security.protocol', 'SASL_PLAINTEXT'],
+          ['sasl.mechanism', mechanism],
+          ['sasl.jaas.config', formatJaasConfig(mechanism, login)],
+        ] as const,
+      }))
+  })
