@@ -31,11 +31,13 @@ export function delegationTokens({ kept }: MetadataImage): DelegationToken[] {
   return [...kept.values()].flatMap((each) => (each.kind === 'delegationToken' ? [each.value] : []))
 }
 
-/** Owners and renewers may see and renew a token. Who requested it for another owner may not. */
-export const isOwnerOrRenewer = (
-  { owner, renewers }: DelegationToken,
-  principal: string,
-): boolean => owner === principal || renewers.includes(principal)
+/** Owners and renewers may renew and expire a token. Who requested it for another owner may not. */
+const isOwnerOrRenewer = ({ owner, renewers }: DelegationToken, principal: string): boolean =>
+  owner === principal || renewers.includes(principal)
+
+/** These see a token without an ACL, and a request for the tokens of an owner finds it by them. */
+export const isPartyTo = (token: DelegationToken, principal: string): boolean =>
+  token.requester === principal || isOwnerOrRenewer(token, principal)
 
 const never = -1n
 

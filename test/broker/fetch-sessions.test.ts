@@ -77,6 +77,19 @@ test('a request without a session fetches the partitions that it names', () => {
   expect(sessions.size).toBe(0)
 })
 
+test.each([
+  ['its next process', true, 'FETCH_SESSION_ID_NOT_FOUND'],
+  ['a client without the right to follow', false, 'NONE'],
+])("whether a follower's session ends at a higher epoch from %s", (_, isAllowed, error) => {
+  const { plan } = world()
+  const { sessionId } = plan({ sessionEpoch: 0, partitions: [0] }, follower)
+  plan(
+    { sessionEpoch: 0 },
+    { ...follower, follower: { replicaId: 2, replicaEpoch: 9n, isAllowed } },
+  )
+  expect(plan({ sessionId, sessionEpoch: 1 }, follower).error).toBe(error)
+})
+
 test('a session keeps its partitions, adds new ones and drops forgotten ones', () => {
   const { plan } = world()
   const { sessionId } = plan({ sessionEpoch: 0, partitions: [0, 1] })

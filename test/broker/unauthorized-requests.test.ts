@@ -15,14 +15,19 @@ import { type Access, Authorizer } from '../../src/metadata/authorizer.ts'
 import { emptyImage, type MetadataImage } from '../../src/metadata/image.ts'
 import { record } from '../../src/metadata/records.ts'
 import { type AclOperation, aclOperations } from '../../src/protocol/acls.ts'
+import { createDelegationToken } from '../../src/protocol/apis/create-delegation-token.ts'
 import { createTopics } from '../../src/protocol/apis/create-topics.ts'
 import { deleteTopics } from '../../src/protocol/apis/delete-topics.ts'
+import { describeDelegationToken } from '../../src/protocol/apis/describe-delegation-token.ts'
 import { envelope } from '../../src/protocol/apis/envelope.ts'
+import { fetch } from '../../src/protocol/apis/fetch.ts'
+import { offsetFetch } from '../../src/protocol/apis/offset-fetch.ts'
 import { produce } from '../../src/protocol/apis/produce.ts'
+import { renewDelegationToken } from '../../src/protocol/apis/renew-delegation-token.ts'
 import { rollBackMetadata } from '../../src/protocol/apis/roll-back-metadata.ts'
 import { writeTxnMarkers } from '../../src/protocol/apis/write-txn-markers.ts'
 import { encode } from '../../src/protocol/codec.ts'
-import { errorName } from '../../src/protocol/errors.ts'
+import { code, errorName } from '../../src/protocol/errors.ts'
 import type { Principal } from '../../src/protocol/principal.ts'
 import { encodePrincipal } from '../../src/protocol/records/member-bytes.ts'
 import type { AnyApi } from '../../src/protocol/schema.ts'
@@ -30,17 +35,21 @@ import { batch } from '../log/support.ts'
 import { SeededRandom } from '../sim/random.ts'
 import { ask } from '../sim/world/asking.ts'
 import { quorumPort } from '../sim/world/broker.ts'
-import { listVersions, names, RequestGenerator } from './support/generate-requests.ts'
+import { listVersions, names, RequestGenerator, unknownId } from './support/generate-requests.ts'
 import {
+  admin,
   encodeRequest,
   type Grant,
   GuardedCluster,
-  markers,
   newTopic,
+  type Secret,
   type Sent,
+  standing,
   toAcls,
+  unusedGroupPrefix,
 } from './support/guarded-cluster.ts'
 import { type Circumstances, openApis, requiredRights } from './support/required-rights.ts'
+import { probes } from './support/secret-probes.ts'
 
 const seeds = Array.from(
   { length: Number(process.env.JACKDAW_ACL_SEEDS ?? 1) },
@@ -159,25 +168,52 @@ describe('in a cluster with an authorizer', () => {
       tenant: [
         ['ALLOW', 'READ', names.open],
         ['ALLOW', 'WRITE', names.open],
+        ['ALLOW', 'READ', standing.consumerGroup],
+        ['ALLOW', 'READ', standing.shareGroup],
+        ['ALLOW', 'READ', unusedGroupPrefix],
+        ['ALLOW', 'DESCRIBE', standing.transactionalId],
       ],
       manager: [['ALLOW', 'ALL', 'managed']],
+      issuer: [['ALLOW', 'CREATE_TOKENS', 'User:ann']],
       node: [['ALLOW', 'CLUSTER_ACTION', '*']],
     })
   })
 
   const user = (name: string): Principal => ({ type: 'User', name })
 
-  /** What a user must not learn, unless the request itself has it. */
-  const listSecrets = (name: string): Buffer[] => [
-    Buffer.from(markers.content),
-    ...(name === 'viewer'
-      ? []
-      : [
-          Buffer.from(markers.description),
-          Buffer.from(names.secret),
-          Buffer.from(cluster.findTopicId(names.secret)!, 'base64url'),
-        ]),
-  ]
+  const restricted = ['nobody', 'viewer', 'tenant']
+  const listForbidden = (name: string): Secret[] =>
+    name === 'viewer'
+      ? ['content', 'token']
+      : ['content', 'token', 'description', 'name', 'topic ID']
+
+  type Call = Sent & { version: number; principal: Principal; knows?: Secret | undefined }
+
+  /** The secrets that a response has, and its request doesn't. */
+  function listRevealed(
+    { api, version, request, knows }: Call,
+    response: Buffer,
+    secrets: Secret[],
+  ) {
+    const sent = Buffer.from(encode(api.request, version, request as never))
+    return secrets.filter((secret) => {
+      const bytes = cluster.findSecret(secret)
+      return response.includes(bytes) && !sent.includes(bytes) && secret !== knows
+    })
+  }
+
+  async function expectNoSecrets(calls: readonly Call[]): Promise<void> {
+    const responses = await cluster.dispatchAll(calls)
+    for (const [index, call] of calls.entries()) {
+      const { version, request, principal } = call
+      const { bytes = Buffer.alloc(0), response } = responses[index] ?? {}
+      const revealed = listRevealed(call, bytes, listForbidden(principal.name))
+      if (revealed.length === 0) continue
+      expect.unreachable(
+        `v${version} told ${principal.name} ${show({ revealed, request, response })}`,
+      )
+    }
+  }
 
   test.each(apis)('$name changes and reveals nothing for a user without the right', async (api) => {
     const before = await cluster.describeProtectedState()
@@ -188,24 +224,79 @@ describe('in a cluster with an authorizer', () => {
       const calls = listVersions(api).flatMap((version) =>
         Array.from({ length: requestsPerVersion }, () => generator.generate(api, version)).flatMap(
           (request) =>
-            ['nobody', 'viewer', 'tenant'].map((name) => ({
-              ...{ api, version, request, principal: user(name) },
+            restricted.map((name) => ({
+              api,
+              version,
+              request,
+              principal: user(name),
               listener: random.pick(api.listeners),
             })),
         ),
       )
-      const responses = await cluster.dispatchAll(calls)
-      for (const [index, { version, request, principal }] of calls.entries()) {
-        const sent = Buffer.from(encode(api.request, version, request))
-        const revealed = listSecrets(principal.name).filter(
-          (secret) => responses[index]?.bytes.includes(secret) && !sent.includes(secret),
-        )
-        if (revealed.length === 0) continue
-        const { response } = responses[index]!
-        expect.unreachable(`v${version} told ${principal.name} ${show({ request, response })}`)
-      }
+      await expectNoSecrets(calls)
     }
     expect(await cluster.describeProtectedState()).toEqual(before)
+  })
+
+  const variations = 6
+
+  test.each(probes)(
+    '$api.name $why reveals a secret to a super user, and neither it nor a variation to others',
+    async ({ api, version = api.stable, reveals, knows, build }) => {
+      const before = await cluster.describeProtectedState()
+      const topicIds = [names.open, names.secret].map((name) => cluster.findTopicId(name)!)
+      for (const name of restricted) {
+        const call = { api, version, knows, principal: user(name) }
+        await expectNoSecrets([{ ...call, request: await build(cluster, user(name)) }])
+        const generator = new RequestGenerator(new SeededRandom(seeds.length + api.key), topicIds)
+        for (let count = 0; count < variations; count++) {
+          const request = generator.vary(api, version, await build(cluster, user(name)))
+          await expectNoSecrets([{ ...call, request }])
+        }
+      }
+      expect(await cluster.describeProtectedState()).toEqual(before)
+      const call = { api, version, principal: admin, request: await build(cluster, admin) }
+      const [answered] = await cluster.dispatchAll([call])
+      expect(listRevealed(call, answered!.bytes, [reveals]), show(answered!.response)).toEqual([
+        reveals,
+      ])
+    },
+  )
+
+  test('who requests a token for another user sees it, but may not renew it', async () => {
+    const principal = user('issuer')
+    const send = async (api: AnyApi, request: object) =>
+      (await cluster.dispatchAll([{ api, request, principal }]))[0]!.response
+    const owner = { ownerPrincipalType: 'User', ownerPrincipalName: 'ann' }
+    const { tokenId, hmac } = await send(createDelegationToken, {
+      ...owner,
+      renewers: [],
+      maxLifetimeMs: -1n,
+    })
+    for (const owners of [null, [{ principalType: 'User', principalName: 'issuer' }]]) {
+      expect((await send(describeDelegationToken, { owners })).tokens).toMatchObject([{ tokenId }])
+    }
+    const { errorCode } = await send(renewDelegationToken, { hmac, renewPeriodMs: 1000n })
+    expect(errorName(errorCode)).toBe('DELEGATION_TOKEN_OWNER_MISMATCH')
+  })
+
+  test("a topic without a name, or a refused follower's unknown topic ID, gets Kafka's error", async () => {
+    const groups = [{ groupId: names.open, topics: [{ name: '', partitionIndexes: [0] }] }]
+    const partitions = [{ partition: 0, fetchOffset: 0n, partitionMaxBytes: 1 }]
+    const topics = [{ topicId: unknownId, partitions }]
+    const principal = user('tenant')
+    const [offsets, records] = await cluster.dispatchAll([
+      { api: offsetFetch, version: 9, request: { groups, requireStable: false }, principal },
+      {
+        api: fetch,
+        version: 13,
+        request: { replicaId: 2, isolationLevel: 0, maxWaitMs: 0, minBytes: 0, topics },
+        principal,
+      },
+    ])
+    const refused = [{ partitions: [{ errorCode: code('TOPIC_AUTHORIZATION_FAILED') }] }]
+    expect(offsets!.response.groups[0].topics).toMatchObject(refused)
+    expect(records!.response.responses).toMatchObject(refused)
   })
 
   const deletion = (name: string | null, topicId = zeroUuid) => ({

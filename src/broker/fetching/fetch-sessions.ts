@@ -126,6 +126,8 @@ export class FetchSessions {
 
   #begin(targets: Map<string, FetchTarget>, client: FetchingClient): Session | null {
     const { byId } = client
+    // A follower's session replaces others, so only a client with that right may begin one.
+    if (client.follower?.isAllowed === false) return null
     if (client.follower !== null) this.#endOlder(client.follower)
     if (!this.#makeRoom({ ...client, targets })) return null
     const now = this.#clock.monotonic()

@@ -3,7 +3,7 @@ import { tokenHmac } from '../../base/token-hmac.ts'
 import {
   type DelegationToken,
   delegationTokens,
-  isOwnerOrRenewer,
+  isPartyTo,
 } from '../../metadata/delegation-tokens.ts'
 import { createDelegationToken } from '../../protocol/apis/create-delegation-token.ts'
 import { describeDelegationToken } from '../../protocol/apis/describe-delegation-token.ts'
@@ -55,7 +55,7 @@ export const delegationTokenHandlers: readonly Handler[] = [
       principalText({ type, name }),
     )
     const tokens = delegationTokens(image)
-      .filter((token) => wanted?.some((owner) => isOwnerOrRenewer(token, owner)) ?? true)
+      .filter((token) => wanted?.some((owner) => isPartyTo(token, owner)) ?? true)
       .filter((token) => maySee(call, token))
     return { errorCode: 0, tokens: tokens.map((token) => described(token, secret)) }
   }),
@@ -63,7 +63,7 @@ export const delegationTokenHandlers: readonly Handler[] = [
 
 function maySee({ principal, access }: Call, token: DelegationToken): boolean {
   return (
-    isOwnerOrRenewer(token, principalText(principal)) ||
+    isPartyTo(token, principalText(principal)) ||
     access === null ||
     access.allows('DESCRIBE', 'DELEGATION_TOKEN', token.tokenId, { quiet: true }) ||
     access.allows('DESCRIBE_TOKENS', 'USER', token.owner, { quiet: true })

@@ -51,7 +51,7 @@ async function visibleOffsets(
   const fetchesAll = group.topics === null
   const visible = topics.flatMap((topic) => {
     // An unknown topic id is no secret.
-    if (topic.name === '') return topic
+    if (topic.name === '' && hasTopicIds(options.apiVersion)) return topic
     if (access.allows('DESCRIBE', 'TOPIC', topic.name, { quiet: fetchesAll })) return topic
     return fetchesAll ? [] : { ...topic, partitions: topic.partitions.map(hidden) }
   })

@@ -43,6 +43,13 @@ export class RequestGenerator {
     return decode(api.request, version, encode(api.request, version, request))
   }
 
+  /** The request with a random value in one of its fields. */
+  vary(api: AnyApi, version: number, request: object): object {
+    const other = this.#struct(api.request.fields, version)
+    const name = this.#random.pick(Object.keys(other))
+    return { ...request, [name]: other[name] }
+  }
+
   #struct(fields: Shape, version: number): Record<string, unknown> {
     const present = Object.entries(fields).filter(([, type]) => {
       const { from = 0, to = version } = type as Field<unknown>
