@@ -86,17 +86,15 @@ export const needsCluster = <A>(operation: AclOperation, refuse: Refuse<A>): Gat
   needs(operation, 'CLUSTER', () => clusterResource, refuse)
 
 /** The first verdict counts, so a rule that allows only a part of the request must come last. */
-export function inOrder<A>(...gates: readonly Gate<A>[]): Gate<A>
-export function inOrder<A>(...rules: readonly [...Gate<A>[], Rule<A>]): Rule<A>
-export function inOrder<A>(...rules: readonly Rule<A>[]): Rule<A> {
-  return (asked) => {
+export const inOrder =
+  <A>(...rules: readonly [...Gate<A>[], Rule<A>]): Rule<A> =>
+  (asked) => {
     for (const rule of rules) {
       const verdict = rule(asked)
       if (verdict !== null) return verdict
     }
     return null
   }
-}
 
 type ListIn<T> = {
   [K in keyof T]-?: NonNullable<T[K]> extends readonly unknown[] ? K : never

@@ -13,15 +13,15 @@ type FetchedTopic = SentResponseOf<typeof shareFetch>['responses'][number]
 const noLeader = { leaderId: 0, leaderEpoch: 0 }
 
 /** READ on the group. */
-const mayUseGroup = (api: ShareApi): Gate<ShareApi> =>
-  inOrder<ShareApi>(
-    ({ request, image }) => {
-      if (request.groupId !== null) return null
-      const { error, message } = findGroupRefusal(image, request.groupId)!
-      return { refused: { ...atTop(api)(request, code(error)), errorMessage: message } }
-    },
-    needs('READ', 'GROUP', ({ groupId }) => groupId!, atTop(api)),
-  )
+function mayUseGroup(api: ShareApi): Gate<ShareApi> {
+  const mayRead = needs<ShareApi>('READ', 'GROUP', ({ groupId }) => groupId!, atTop(api))
+  return (asked) => {
+    const { request, image } = asked
+    if (request.groupId !== null) return mayRead(asked)
+    const { error, message } = findGroupRefusal(image, request.groupId)!
+    return { refused: { ...atTop(api)(request, code(error)), errorMessage: message } }
+  }
+}
 
 interface RefusedTopic {
   readonly errorCode: number

@@ -37,7 +37,7 @@ export interface RaftRunnerOptions {
   readonly onHighWatermark: (offset: bigint) => void
   /** Called when a snapshot from the leader has replaced the log. Returns the snapshot's voters. */
   readonly onSnapshot: (id: OffsetAndEpoch) => VoterSet
-  /** Called when the leader lacks committed records. Returns the error with which the node stops. */
+  /** Called when the leader lacks committed records. Returns the error to stop with. */
   readonly onLostCommits: (offset: bigint) => Error
   /** Called when the node must stop. */
   readonly onFailure: (cause: Error) => void

@@ -75,7 +75,7 @@ export const markers = {
 
 export type Secret = 'content' | 'description' | 'name' | 'topic ID' | 'token'
 
-/** These have members or are in progress. Random requests don't name them, so they stay that way. */
+/** These have members or are in progress. No random request names them, so they stay so. */
 export const standing = {
   consumerGroup: 'open-consumers',
   shareGroup: 'open-shares',

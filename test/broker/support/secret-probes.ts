@@ -1,6 +1,6 @@
 /**
- * Valid requests that reveal a secret of the guarded cluster to a super user. Random requests rarely
- * get that far, so the generated ones include these, and variations of them.
+ * Valid requests that reveal a secret of the guarded cluster to a super user. Random requests
+ * rarely get that far, so the generated ones include these, and variations of them.
  */
 import { consumerGroupDescribe } from '../../../src/protocol/apis/consumer-group-describe.ts'
 import { consumerGroupHeartbeat } from '../../../src/protocol/apis/consumer-group-heartbeat.ts'

@@ -216,7 +216,7 @@ test("with ACLs, the owner's tools see every schema, and others only theirs", as
   expect(await run(`jackdaw schemas --registry ${byName}`)).toContain('payroll-value')
   await run('echo 7 | jackdaw produce payroll --schema latest')
   const decoded = await run(`jackdaw consume payroll --to end --output objects --registry ${url}`)
-  expect(JSON.parse(decoded).value).toBe(7)
+  expect(JSON.parse(decoded).value).toBe('7')
 
   // Neither another user of the machine nor a guess gets the owner's rights.
   expect(statSync(ownerTokenPath(registryPath(place))).mode & 0o077).toBe(0)

@@ -1,7 +1,7 @@
 /**
  * Plays one seed: the voters of a local cluster crash and are partitioned during elections and
- * commits, from the cluster's first start on. No file is damaged, so `jackdaw start` must never hold
- * a voter back or force the quorum, and no broker may report lost metadata.
+ * commits, from the cluster's first start on. No file is damaged, so `jackdaw start` must never
+ * hold a voter back or force the quorum, and no broker may report lost metadata.
  */
 import { alterClientQuotas } from '../../../src/protocol/apis/alter-client-quotas.ts'
 import type { Trace } from '../trace.ts'
@@ -112,7 +112,7 @@ class UnstableQuorumWorld extends ElectionsWorld {
     }
   }
 
-  /** The next majority then has a voter that missed the last commits, and lacks one that has them. */
+  /** The next majority then has a voter that missed the last commits. */
   async #swapFollower(): Promise<void> {
     const controller = this.#findController()
     const stopped = this.shuffle().find(({ isUp }) => !isUp)
