@@ -212,8 +212,6 @@ const other: Step[] = [
 
 export const consumerGroups: Scene = {
   name: 'consumer-groups',
-  // Kafka 4.4 raises the group's epochs in two more cases (KAFKA-20434, KAFKA-20442).
-  followsKafka43: true,
   config: { ...longSessions, 'group.consumer.assignment.interval.ms': 0 },
   tooEarly,
   steps: [

@@ -30,8 +30,6 @@ export interface Step {
 
 export interface Scene {
   readonly name: string
-  /** The answers are recorded with Kafka 4.3.1 instead of 4.4. */
-  readonly followsKafka43?: true
   /** Additional broker configurations of this scene. */
   readonly config?: Record<string, string | number>
   /** Errors that mean that the broker is not ready yet. The request is then repeated. */

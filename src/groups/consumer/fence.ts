@@ -3,7 +3,7 @@
 import { addToHistory, disarm, type Step } from '../effects.ts'
 import { memberIdentity } from '../history-events.ts'
 import { downgradeWithout, isDowngradedWithout } from './migrate/downgrade.ts'
-import { deleteMember, persistGroupEpoch } from './persist.ts'
+import { deleteMember, persistGroupEpoch, persistTargetAssignmentEpoch } from './persist.ts'
 import type { ConsumerGroup, Member } from './state.ts'
 import { deleteUnusedRegexes, metadataHash } from './subscriptions.ts'
 import { timersOf } from './timers.ts'
@@ -23,4 +23,6 @@ export function fenceMembers(
   for (const { id } of members) deleteMember(step, id)
   deleteUnusedRegexes(step, group)
   persistGroupEpoch(step, group.epoch + 1, metadataHash(group, step.world.topics))
+  // Without a time, the assignment interval doesn't delay the next member (KAFKA-20442).
+  if (group.members.size === 0) persistTargetAssignmentEpoch(step, group.epoch, 0)
 }

@@ -17,7 +17,10 @@ export const assignors: Readonly<Record<string, Assignor>> = {
 }
 
 /** The assignor that most members prefer. By default, the first of `group.consumer.assignors`. */
-export function assignorOf(group: ConsumerGroup, configured: readonly string[]): string {
+export function assignorOf(
+  group: Pick<ConsumerGroup, 'members'>,
+  configured: readonly string[],
+): string {
   const votes = new Map<string, number>()
   for (const { serverAssignor } of group.members.values()) {
     if (serverAssignor !== null) votes.set(serverAssignor, (votes.get(serverAssignor) ?? 0) + 1)

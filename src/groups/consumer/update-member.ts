@@ -1,6 +1,6 @@
 /**
- * Applies a change of a member: writes the member, raises the group epoch if the subscriptions
- * changed, computes a new target assignment if one is due, and reconciles the member with it.
+ * Applies a change of a member: writes the member, raises the group epoch if the subscriptions or
+ * the assignor changed, computes a new target assignment if one is due, and reconciles the member.
  */
 import { arm, disarm, type Step } from '../effects.ts'
 import type { PartitionSet } from './assign/assignor.ts'
@@ -15,7 +15,7 @@ import {
   resolveNewRegex,
   topicIdsOf,
 } from './subscriptions.ts'
-import { assign, mayAssign } from './target.ts'
+import { assign, assignorOf, mayAssign } from './target.ts'
 import { revokeTimer } from './timers.ts'
 
 export interface MemberChange {
@@ -33,7 +33,9 @@ export interface MemberChange {
 export function updateMember(step: Step, change: MemberChange): Member {
   const { before, after, reported, keepsTarget = false } = change
   const isNew = !step.group.consumer?.members.has(after.id)
+  const oldAssignor = before.serverAssignor === after.serverAssignor ? null : findAssignor(step)
   if (isNew || !sameMetadata(before, after)) persistMember(step, after)
+  const hasOtherAssignor = oldAssignor !== null && oldAssignor !== findAssignor(step)
   // The record of the first member creates the group.
   const group = step.group.consumer!
   const namesChanged = !sameNames(before.topicNames, after.topicNames)
@@ -44,15 +46,18 @@ export function updateMember(step: Step, change: MemberChange): Member {
   // that changes its expression doesn't wait, so it keeps the partitions that both match.
   const hasFoundTopics = !isNew && resolveNewRegex(step, group, after)
   const hasOtherRegex = regexChanged && !awaitsRegex(group, after)
-  updateGroupEpoch(step, group, namesChanged || hasOtherRegex || hasFoundTopics)
+  updateGroupEpoch(step, group, namesChanged || hasOtherRegex || hasFoundTopics || hasOtherAssignor)
   if (!keepsTarget && mayAssign(step, group)) assign(step, group)
   return reconcileMember(step, group, { id: after.id, reported, subscriptionChanged })
 }
 
-/** Raises the group epoch if a subscription changed, or the metadata of a subscribed topic. */
-function updateGroupEpoch(step: Step, group: ConsumerGroup, subscriptionsChanged: boolean): void {
+const findAssignor = ({ group, world }: Step): string =>
+  assignorOf(group.consumer ?? { members: new Map() }, world.config.groupConsumerAssignors)
+
+/** Raises the group epoch if the target is outdated, or a subscribed topic has changed. */
+function updateGroupEpoch(step: Step, group: ConsumerGroup, isTargetOutdated: boolean): void {
   const { topics } = step.world
-  let raise = subscriptionsChanged
+  let raise = isTargetOutdated
   const topicsChanged = topics.version !== group.seenTopicsVersion
   if (refreshRegexes(step, group)) raise = true
   if (!raise && !topicsChanged) return

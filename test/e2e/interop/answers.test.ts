@@ -28,7 +28,7 @@ if (process.env.JACKDAW_RECORD === '1') {
     const release = apacheRelease('4.4')
     if (!release.ok) throw new Error(release.reason)
     const kafka = await startApacheKafka({
-      ...(!scene.followsKafka43 && { release: release.value }),
+      release: release.value,
       // The levels of a new Jackdaw cluster.
       format: ['--release-version', '4.3'],
       config: { ...config, ...scene.config },

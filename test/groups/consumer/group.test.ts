@@ -75,7 +75,7 @@ test('a heartbeat without changes writes no records and returns no assignment', 
   expect(held(heartbeat(harness, { memberEpoch: 2, ...full }))).toEqual({ t: [0, 1, 2] })
 })
 
-test('a member that leaves is deleted with three tombstones, and the group epoch is raised', () => {
+test('the last member that leaves is deleted with three tombstones, and both epochs are raised', () => {
   const harness = new GroupHarness()
   join(harness, 'm')
   const before = harness.records.length
@@ -85,8 +85,12 @@ test('a member that leaves is deleted with three tombstones, and the group epoch
     'target deleted',
     'member deleted',
     'groupEpoch',
+    'targetEpoch',
   ])
-  expect(harness.records.at(-1)!.value).toEqual({ epoch: 3, metadataHash: 0n })
+  expect(harness.records.slice(-2).map(({ value }) => value)).toEqual([
+    { epoch: 3, metadataHash: 0n },
+    { assignmentEpoch: 3, assignmentTimestamp: 0n },
+  ])
   expect(describe(harness)).toMatchObject({ state: 'Empty', assignor: 'uniform', members: [] })
 })
 
@@ -167,6 +171,19 @@ test('the members vote for the assignor, and unknown assignors are refused', () 
   join(harness, 'm', { serverAssignor: 'range' })
   expect(describe(harness).assignor).toBe('range')
 })
+
+test.each([
+  ['uniform', 0],
+  ['range', 1],
+])(
+  'a member that starts to prefer the assignor %s raises the epoch by %i',
+  (serverAssignor, step) => {
+    const harness = new GroupHarness()
+    const { memberEpoch } = join(harness, 'm')
+    harness.advance(10_000)
+    expect(heartbeat(harness, { memberEpoch, serverAssignor }).memberEpoch).toBe(memberEpoch + step)
+  },
+)
 
 test('heartbeats with an unknown group, member or epoch fail', () => {
   const harness = new GroupHarness()
