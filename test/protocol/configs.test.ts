@@ -238,10 +238,10 @@ describe('BrokerConfigs', () => {
     const fault = (overrides: Entries) => groupConfigsFault(configs, properties(overrides))
     expect(fault({ 'consumer.session.timeout.ms': '50000' })).toBeNull()
     expect(fault({ 'consumer.session.timeout.ms': '1' })).toBe(
-      'consumer.session.timeout.ms must be greater than or equal to group.consumer.min.session.timeout.ms',
+      'consumer.session.timeout.ms must be in the range 45000 to 60000 inclusive.',
     )
     expect(fault({ 'share.heartbeat.interval.ms': '99999' })).toBe(
-      'share.heartbeat.interval.ms must be less than or equal to group.share.max.heartbeat.interval.ms',
+      'share.heartbeat.interval.ms must be in the range 5000 to 15000 inclusive.',
     )
     expect(fault({ nonsense: '1' })).toBe('Unknown group config name: nonsense')
   })

@@ -126,11 +126,12 @@ export function groupConfigsFault(broker: BrokerConfigs, overrides: Properties):
   if (fault !== null) return fault
   const group = broker.group(overrides)
   for (const [name, lower, upper] of bounds) {
-    const value = group.get(name)
-    if (lower !== null && value < broker.get(lower)) {
-      return `${name} must be greater than or equal to ${lower}`
+    const [value, max] = [group.get(name), broker.get(upper)]
+    if (lower === null) {
+      if (value > max) return `${name} must be less than or equal to ${max}`
+    } else if (value < broker.get(lower) || value > max) {
+      return `${name} must be in the range ${broker.get(lower)} to ${max} inclusive.`
     }
-    if (value > broker.get(upper)) return `${name} must be less than or equal to ${upper}`
   }
   for (const kind of ['consumer', 'share', 'streams'] as const) {
     const session = `${kind}.session.timeout.ms` as const

@@ -137,23 +137,19 @@ test('a second member gets its partitions after the group’s assignment interva
 test.each([
   {
     configs: { 'consumer.session.timeout.ms': '999' },
-    message:
-      'consumer.session.timeout.ms must be greater than or equal to group.consumer.min.session.timeout.ms',
+    message: 'consumer.session.timeout.ms must be in the range 1000 to 60000 inclusive.',
   },
   {
     configs: { 'consumer.session.timeout.ms': '60001' },
-    message:
-      'consumer.session.timeout.ms must be less than or equal to group.consumer.max.session.timeout.ms',
+    message: 'consumer.session.timeout.ms must be in the range 1000 to 60000 inclusive.',
   },
   {
     configs: { 'consumer.heartbeat.interval.ms': '99' },
-    message:
-      'consumer.heartbeat.interval.ms must be greater than or equal to group.consumer.min.heartbeat.interval.ms',
+    message: 'consumer.heartbeat.interval.ms must be in the range 100 to 15000 inclusive.',
   },
   {
     configs: { 'consumer.heartbeat.interval.ms': '15001' },
-    message:
-      'consumer.heartbeat.interval.ms must be less than or equal to group.consumer.max.heartbeat.interval.ms',
+    message: 'consumer.heartbeat.interval.ms must be in the range 100 to 15000 inclusive.',
   },
 ])('the broker refuses a value outside its limits: $configs', async ({ configs, message }) => {
   expect(await alter('g', configs)).toEqual({ error: 'INVALID_CONFIG', message })
