@@ -176,9 +176,22 @@ record Server(Swap.Call call, Node node, String role) {
                                     int connectionRateForIp(InetAddress client) {
                                         return findConnectionRate(client);
                                     }
+
+                                    int maxConnectionsPerIpForIp(InetAddress client) {
+                                        return refreshConfig().maxConnectionsPerIp();
+                                    }
+
+                                    Object maxConnectionsPerIpOverrideForIp(InetAddress client) {
+                                        var limits = refreshConfig().maxConnectionsPerIpOverrides();
+                                        return Option.apply(limits.get("localhost"));
+                                    }
                                 });
                     }
                 });
+    }
+
+    private KafkaConfig refreshConfig() {
+        return node.settings.refresh(node.config);
     }
 
     private int findConnectionRate(InetAddress client) {
