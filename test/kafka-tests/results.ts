@@ -25,7 +25,10 @@ export const readResults = (out: string): Result[] =>
 const groups: readonly (readonly [title: string, pattern: RegExp])[] = [
   ['Share consumers', /^clients\.consumer\.Share/],
   ['Consumers', /^clients\.consumer\./],
-  ['Producers and transactions', /^(clients\.producer\.|tiered\.storage\.integration\.Transactions)/],
+  [
+    'Producers and transactions',
+    /^(clients\.producer\.|tiered\.storage\.integration\.Transactions)/,
+  ],
   ['Admin and other clients', /^clients\./],
   ['APIs and security', /^((integration\.)?kafka\.)?(api|admin)\./],
   ['Tools', /^tools\./],

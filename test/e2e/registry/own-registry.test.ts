@@ -227,7 +227,9 @@ test("with ACLs, the owner's tools see every schema, and others only theirs", as
   // The registry has asked the brokers about that caller's rights, which is no client's fault.
   expect((await sh('jackdaw why')).stdout).not.toContain('authorized')
 
-  const anonymous = await sh(`jackdaw export --json --command-property schema.registry.url=${url}`)
+  const anonymous = await sh(
+    `echo schema.registry.url=${url} > other.properties && jackdaw export --json --command-config other.properties`,
+  )
   expect(anonymous).toMatchObject({
     code: 1,
     stderr: expect.stringContaining('no answer for schemas of orders, schemas of payroll'),
@@ -260,6 +262,30 @@ test("with ACLs, the owner's tools see every schema, and others only theirs", as
   expect(await ask(as('alice'), '/subjects/orders-value/versions', registering)).toMatchObject({
     body: { error_code: 40301 },
   })
+})
+
+test("a writer's copy gets new IDs, because only an administrator may choose them", async () => {
+  const [source, target] = [newSession(), newSession()]
+  onTestFinished(async () => void (await Promise.all([source.end(), target.end()])))
+  const prepared = await Promise.all([
+    source.sh(
+      `echo '"long"' > other.avsc && jackdaw schemas register other.avsc --subject other-value &&
+      echo '"int"' > int.avsc && echo 7 | jackdaw produce orders --schema int.avsc`,
+    ),
+    target.sh(
+      `jackdaw start --override authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer &&
+      jackdaw acls --add --allow-principal User:ANONYMOUS --operation All --topic orders --topic _jackdaw_copies --transactional-id '*'`,
+    ),
+  ])
+  expect(prepared).toMatchObject([{ code: 0 }, { code: 0 }])
+  const { url } = runningRegistry(clusterHost, findHome(target.home, {}))!
+  const { address } = (await target.status()).brokers[0]!
+  const copied = await source.sh(
+    `jackdaw copy orders --to-bootstrap-server ${address} --to-registry ${url} --yes`,
+  )
+  expect(copied.code, copied.stderr).toBe(0)
+  const { stdout } = await target.sh(`jackdaw consume orders --to end --registry ${url}`)
+  expect(JSON.parse(stdout)).toMatchObject({ value: '7', valueSchema: { id: 1 } })
 })
 
 test('a temporary registry serves only the command that started it', async () => {
