@@ -19,6 +19,7 @@ import {
   findByLock,
   findEvidence,
   hasRefused,
+  isConfirmed,
   isDisplaced,
   probeBroker,
 } from './broker-identity.ts'
@@ -167,7 +168,7 @@ export async function signalBroker(
   ...signals: NodeJS.Signals[]
 ): Promise<boolean> {
   const { id, pid } = broker
-  const evidence = await findEvidence(host, broker)
+  const evidence = isConfirmed(host, broker) ? 'lasting' : await findEvidence(host, broker)
   if (evidence === 'foreign') {
     throw new ClusterError(
       `broker ${id} was started in another container or sandbox, so it was left alone\n` +
@@ -207,7 +208,7 @@ export type StopSignal = 'SIGTERM' | 'SIGKILL'
 
 /**
  * Resolves with the ids of the stopped brokers when they have ended. Ignores brokers that do not
- * run.
+ * run. It finds the brokers before it returns, so the caller may delete the home meanwhile.
  */
 export async function stopBrokers(
   host: ClusterHost,
@@ -215,7 +216,6 @@ export async function stopBrokers(
   ids: readonly number[],
   signal: StopSignal = 'SIGTERM',
 ): Promise<number[]> {
-  await probeBrokers(host, home)
   // Otherwise the supervisor would take the end for a crash.
   for (const id of ids) leaveAlone(host, home, id)
   const running = ids.flatMap((id) => runningProcess(host, home, id) ?? [])

@@ -13,6 +13,7 @@ import { join } from 'node:path'
 import { Kafka } from 'kafkajs'
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
 import { parseProperties } from '../../../src/base/properties.ts'
+import { systemProcesses } from '../../../src/host/processes.ts'
 import { startKafka } from '../../../src/library/kafka.ts'
 import type { FailureOptions } from '../../../src/library/types.ts'
 import { gone, jackdawCommand, portsOfItsOwn } from '../../support/jackdaw-cluster.ts'
@@ -402,4 +403,11 @@ test('the partition -1 leaves the choice to the partitioner', async () => {
   await using kafka = await startKafka()
   await kafka.produce('any', { value: 'a', partition: -1 })
   expect(await kafka.records('any')).toMatchObject([{ partition: 0, value: 'a' }])
+})
+
+test("a temporary cluster's broker has exited when stop resolves", async () => {
+  const kafka = await startKafka()
+  const { pid } = JSON.parse(readFileSync(join(kafka.home, 'run/1.json'), 'utf8'))
+  await kafka.stop()
+  expect(systemProcesses.identity(pid)).toBeNull()
 })
