@@ -70,7 +70,7 @@ function describeCounts(counts: Required<TopicHealth>, total: number): string[] 
   )
   const clauses = kinds.map((kind, index) => {
     const count = counts[kind]
-    const subject = index === 0 ? formatShare(count, total) : exactText(count)
+    const subject = index === 0 ? formatShare(count, total) : `${exactText(count)} more`
     return `${subject} ${phrases[kind][count === 1 ? 0 : 1]}`
   })
   return clauses.length === 0 ? [] : [`${clauses.join(', and ')}.`]

@@ -134,8 +134,8 @@ export function judgeGroup(measured: GroupLag): Cell {
     describeState(state) && `It ${describeState(state)}.`,
     lag.value > 0n && describeSlowest(measured),
   ]
-  const tone =
-    rows.length === 0 && isKnown ? 'plain' : isKnown && lag.value === 0n ? 'good' : 'warning'
+  // Some lag is normal, and a whole sentence in yellow is hard to read on a light background.
+  const tone = !isKnown ? 'bad' : rows.length > 0 && lag.value === 0n ? 'good' : 'plain'
   return toned(sentences.filter(Boolean).join(' '), tone)
 }
 
