@@ -3,7 +3,7 @@ import { zeroUuid } from '../base/uuid.ts'
 import { brokerConfigs, type Step } from './controller-state.ts'
 import { refuse } from './faults.ts'
 import { recordVersions } from './features.ts'
-import { type BrokerImage, configsOf, type MetadataImage } from './image.ts'
+import type { BrokerImage, MetadataImage } from './image.ts'
 import { type PlacementSpec, place } from './placement.ts'
 import { type RecordOf, record } from './records.ts'
 
@@ -41,7 +41,7 @@ export function checkManualAssignment(
     if (broker === undefined) {
       return refuse(error, `${say} broker ${id}, but no such broker is registered.`)
     }
-    if (isAllCordoned(image, broker) && !present.includes(id)) {
+    if (allCordoned(broker) && !present.includes(id)) {
       refuse(error, `${say} broker ${id}, but all its log directories are cordoned.`)
     }
     if (id === previous) refuse(error, `${say} the broker ${id} more than once.`)
@@ -107,27 +107,14 @@ function usableBrokers(image: MetadataImage) {
   return (
     [...image.brokers.values()]
       // A broker in controlled shutdown may never come back.
-      .filter(
-        (broker) =>
-          !isAllCordoned(image, broker) && !(broker.inControlledShutdown && !broker.fenced),
-      )
+      .filter((broker) => !allCordoned(broker) && !(broker.inControlledShutdown && !broker.fenced))
       .sort((a, b) => a.id - b.id)
       .map(({ id, rack, fenced }) => ({ id, rack, fenced }))
   )
 }
 
-/**
- * A broker reports its cordons with a heartbeat, just after clients can see its new config. The
- * values for all directories and for none need no report.
- */
-function isAllCordoned(
-  image: MetadataImage,
-  { id, logDirs, cordonedLogDirs }: BrokerImage,
-): boolean {
-  const configured = configsOf(image, 'broker', String(id)).get('cordoned.log.dirs')?.trim()
-  if (configured === '*' || configured === '') return configured === '*'
-  return logDirs.length > 0 && logDirs.every((dir) => cordonedLogDirs?.includes(dir) === true)
-}
+const allCordoned = ({ logDirs, cordonedLogDirs }: BrokerImage): boolean =>
+  logDirs.length > 0 && logDirs.every((each) => cordonedLogDirs?.includes(each) === true)
 
 export function firstPartitionRecord(
   image: MetadataImage,

@@ -254,19 +254,6 @@ test('a broker whose log directories are all cordoned gets no new replicas, but 
   expect(move(cluster, [1, 3])).toEqual(ok)
 })
 
-test.each([
-  ['*', [], 'INVALID_REPLICA_ASSIGNMENT'],
-  ['', [uuid('directory3')], 'NONE'],
-])('cordoned.log.dirs=%s counts before the broker has reported it', (value, reported, error) => {
-  const cluster = new Cluster().brokers(3)
-  cluster.create('t', { replicas: [[1, 2]] })
-  cluster.beat(3, { cordonedLogDirs: reported })
-  const configs = [{ name: 'cordoned.log.dirs', configOperation: 0, value }]
-  const resources = [{ resourceType: 4, resourceName: '3', configs }]
-  cluster.ask(incrementalAlterConfigs, { resources, validateOnly: false })
-  expect(move(cluster, [1, 3])[0]).toBe(error)
-})
-
 test('a reassignment cannot change the replication factor if the request forbids it', () => {
   const cluster = new Cluster().brokers(3)
   cluster.create('t', { replicas: [[1, 2]] })
