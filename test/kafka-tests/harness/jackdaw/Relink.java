@@ -34,7 +34,9 @@ public final class Relink {
                     "org/apache/kafka/common/utils/Exit$Procedure",
                     "org/apache/kafka/common/utils/internals/Exit$Procedure",
                     "org/apache/kafka/common/utils/LogContext",
-                    "org/apache/kafka/common/utils/internals/LogContext");
+                    "org/apache/kafka/common/utils/internals/LogContext",
+                    "org/apache/kafka/streams/KafkaStreamsTest$StateListenerStub",
+                    "jackdaw/StateCounter");
 
     private static final Set<String> MOVED_METHODS =
             Arrays.stream(MovedMethods.class.getDeclaredMethods())
