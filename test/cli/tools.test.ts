@@ -5,10 +5,17 @@ import { describe, expect, test } from 'vitest'
 import { jackdawVersion } from '../../src/base/version.ts'
 import { toolOfClass } from '../../src/cli/commands/shims/kafka-home/run-class.ts'
 import { toolGroups } from '../../src/cli/program/tool-summaries.ts'
+import { confluentTools } from '../../src/cli/tools/confluent.ts'
 import { toolNames, tools } from '../../src/cli/tools.ts'
 import { projectRoot } from '../support/project.ts'
 
 const read = (path: string) => readFileSync(join(projectRoot, path), 'utf8')
+
+function findSource(command: string) {
+  if (command === 'jackdaw') return 'src/cli/main.ts'
+  if (command in confluentTools) return 'src/cli/tools/confluent.ts'
+  return `src/cli/tools/${command}/${command}.ts`
+}
 
 test("package.json's bin lists jackdaw and all tools", () => {
   const { name, bin } = JSON.parse(read('package.json')) as { name: string; bin: object }
@@ -21,9 +28,12 @@ test("package.json's bin lists jackdaw and all tools", () => {
 })
 
 describe.each(['jackdaw', ...toolNames])('%s', (name) => {
-  test('has an executable command in bin/', () => {
+  test('has an executable command in bin/, which names its source', () => {
     accessSync(join(projectRoot, 'bin', name), constants.X_OK)
-    const like = read('bin/topics').replace("'../dist/topics.cjs'", `'../dist/${name}.cjs'`)
+    accessSync(join(projectRoot, findSource(name)))
+    const like = read('bin/topics')
+      .replace("'../dist/topics.cjs'", `'../dist/${name}.cjs'`)
+      .replace('src/cli/tools/topics/topics.ts', findSource(name))
     expect(read(`bin/${name}`)).toBe(like)
   })
 
