@@ -28,6 +28,7 @@ const allPages = [
   'CHANGELOG.md',
   '.github/CONTRIBUTING.md',
   'python/README.md',
+  'test/README.md',
   ...docPages,
 ]
 
@@ -86,6 +87,15 @@ test("docs/README.md links to every page, except those that the CLI reference's 
   const expected = docPages.filter((page) => !isCommandPage(page) && page !== 'docs/README.md')
   expect(expected.length).toBeGreaterThan(30)
   expect(expected.filter((page) => !table.includes(`(${page.replace('docs/', '')})`))).toEqual([])
+})
+
+test('test/README.md names every directory of tests that is not named like a layer', () => {
+  const map = readPage('test/README.md')
+  const others = readdirSync(join(root, 'test'), { withFileTypes: true })
+    .filter((entry) => entry.isDirectory() && !existsSync(join(root, 'src', entry.name)))
+    .map(({ name }) => name)
+  expect(others).toContain('e2e')
+  expect(others.filter((name) => !map.includes(`\`${name}\``))).toEqual([])
 })
 
 test('docs/reference/environment-variables.md lists every JACKDAW_* variable that Jackdaw uses', () => {
