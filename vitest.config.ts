@@ -1,6 +1,7 @@
 import { defineConfig } from 'vitest/config'
 import { BaseSequencer, type TestSpecification } from 'vitest/node'
 import { level } from './test/support/level.ts'
+import { workerCount } from './test/support/workers.ts'
 
 /**
  * Recorded sessions and downloads wait more than they work: begun last, they would run alone for
@@ -77,8 +78,7 @@ export default defineConfig({
     testTimeout: 300_000,
     // Longer than the timeouts of whatever a hook waits for, so that their messages are shown.
     hookTimeout: 300_000,
-    // Two processors, and most tests wait for a process of their own a good part of their time.
-    maxWorkers: 3,
+    maxWorkers: workerCount,
     // No test may leave anything behind for another; a process for each file costs a sixth of the whole.
     isolate: false,
     sequence: { sequencer: WaitingFirst },

@@ -6,21 +6,25 @@
 import { randomInt } from 'node:crypto'
 import { once } from 'node:events'
 import { type AddressInfo, connect, createServer, type Server } from 'node:net'
+import { workerCount } from './workers.ts'
 
-/** One lane for each of vitest's three workers, and one for scripts. */
-const lanes = { start: 10_000, size: 4000, count: 4 }
+/** One lane for each of vitest's workers, and one for scripts or for the extra worker of CI. */
+const lanes = { start: 10_000, end: 26_000, count: workerCount + 1 }
+const laneSize = Math.floor((lanes.end - lanes.start) / lanes.count)
 /** Leaves room in the lane for the registry, 1,011 ports below, and for graduated brokers above. */
-const firstPorts = { offset: 1100, step: 20, count: 125 }
-let clusterCount = randomInt(firstPorts.count)
+const margins = { below: 1100, above: 400 }
+const slotSize = 20
+const slotCount = Math.floor((laneSize - margins.below - margins.above) / slotSize)
+let clusterCount = randomInt(slotCount)
 
 /** A value for JACKDAW_FIRST_PORT, far from those of the other clusters of this test run. */
 export function nextFirstPort(): number {
   const lane = Number(process.env.VITEST_POOL_ID ?? 0) % lanes.count
-  const slot = clusterCount++ % firstPorts.count
-  return lanes.start + lane * lanes.size + firstPorts.offset + slot * firstPorts.step
+  const slot = clusterCount++ % slotCount
+  return lanes.start + lane * laneSize + margins.below + slot * slotSize
 }
 
-const blocks = { start: lanes.start + lanes.count * lanes.size, size: 25, count: 268 }
+const blocks = { start: lanes.end, size: 25, count: 268 }
 
 /** A process owns a block of ports by listening on the first one, until it exits. */
 async function* claimPorts(): AsyncGenerator<number, never> {
