@@ -1,7 +1,7 @@
 /** Durations as people write them. */
 const units = { ms: 1, s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000, w: 604_800_000 } as const
 
-const part = /(\d+(?:\.\d+)?)(ms|[smhdw])/g
+const part = /(\d+)(?:\.(\d+))?(ms|[smhdw])/g
 const parts = new RegExp(`^(?:${part.source})+$`)
 
 /**
@@ -11,9 +11,11 @@ const parts = new RegExp(`^(?:${part.source})+$`)
 export function readDuration(text: string): number | null {
   if (/^[-+]?P/i.test(text)) return isoDuration(text)
   if (!parts.test(text)) return null
-  const sizes = [...text.matchAll(part)].map(
-    ([, count, unit]) => Number(count) * units[unit as keyof typeof units],
-  )
+  // Multiply the digits first: in floating point, 1.005 × 1000 is less than 1005.
+  const sizes = [...text.matchAll(part)].map(([, whole, fraction = '', unit]) => {
+    const digits = BigInt(whole + fraction) * BigInt(units[unit as keyof typeof units])
+    return Number(`${digits}e-${fraction.length}`)
+  })
   return sizes.reduce((sum, each) => sum + each, 0)
 }
 
@@ -30,11 +32,11 @@ export function isoDuration(text: string): number | null {
   const [sign, days = '0', hours = '0', minutes = '0', seconds = '0', fraction = ''] = match.slice(
     1,
   ) as [string, ...(string | undefined)[]]
-  const fractional = Number(`0.${fraction}0`) * (seconds.startsWith('-') ? -1 : 1)
-  const total =
-    ((Number(days) * 24 + Number(hours)) * 60 + Number(minutes)) * 60 + Number(seconds) + fractional
-  const ms = Math.floor(total * 1000)
-  return sign === '-' ? -ms : ms
+  const wholeSeconds =
+    ((BigInt(days) * 24n + BigInt(hours)) * 60n + BigInt(minutes)) * 60n + BigInt(seconds)
+  const nanos = BigInt(fraction.padEnd(9, '0')) * (seconds.startsWith('-') ? -1n : 1n)
+  const ms = (wholeSeconds * 1_000_000_000n + nanos) / 1_000_000n
+  return Number(sign === '-' ? -ms : ms)
 }
 
 /** Two units at most, for people: `850ms`, `12s`, `3m 20s`, `2d 4h`. */

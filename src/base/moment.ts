@@ -34,21 +34,37 @@ export function parseMoment(text: string, now: number): number | null {
   }
   const [, year, month, dayOfMonth, time] = date.exec(text) ?? []
   if (year === undefined) return null
-  const isThere = new Date(Date.UTC(+year, +month! - 1, +dayOfMonth!)).getUTCDate() === +dayOfMonth!
-  return isThere && +month! <= 12 ? momentOn(+year, +month! - 1, +dayOfMonth!, time) : null
+  return isCalendarDay(+year, +month!, +dayOfMonth!)
+    ? momentOn(+year, +month! - 1, +dayOfMonth!, time)
+    : null
+}
+
+const monthLengths = [31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31]
+
+/** `Date` would turn February 30 into March 2, and month 0 into December. January is 1. */
+export function isCalendarDay(year: number, month: number, dayOfMonth: number): boolean {
+  const isLeapYear = year % 4 === 0 && (year % 100 !== 0 || year % 400 === 0)
+  const length = month === 2 && isLeapYear ? 29 : (monthLengths[month - 1] ?? 0)
+  return dayOfMonth >= 1 && dayOfMonth <= length
 }
 
 function momentOn(year: number, month: number, dayOfMonth: number, time = '00:00'): number | null {
   const match = clockTime.exec(time)
   if (match === null) return null
-  const [, hour, minute, second = '0', fraction = '', utc, sign, zoneHours, zoneMinutes = '0'] =
-    match
-  if (+hour! > 23 || +minute! > 59 || +second > 59) return null
-  const ms = Math.floor(Number(`0.${fraction}0`) * 1000)
-  const fields = [year, month, dayOfMonth, +hour!, +minute!, +second, ms] as const
-  if (utc === undefined && sign === undefined) return new Date(...fields).getTime()
-  const ahead = (Number(zoneHours ?? 0) * 60 + Number(zoneMinutes)) * (sign === '-' ? -1 : 1)
-  return Date.UTC(...fields) - ahead * 60_000
+  const [, hour, minute, second = '0', fraction = '', utc, sign] = match
+  const [zoneHours, zoneMinutes] = [Number(match[7] ?? 0), Number(match[8] ?? 0)]
+  if (+hour! > 23 || +minute! > 59 || +second > 59 || zoneHours > 23 || zoneMinutes > 59)
+    return null
+  const ms = Number(fraction.padEnd(3, '0').slice(0, 3))
+  // The constructor and `Date.UTC` would add 1900 to a year below 100.
+  const moment = new Date(2000, 0, 1, 12)
+  if (utc === undefined && sign === undefined) {
+    moment.setFullYear(year, month, dayOfMonth)
+    return moment.setHours(+hour!, +minute!, +second, ms)
+  }
+  const ahead = (zoneHours * 60 + zoneMinutes) * (sign === '-' ? -1 : 1)
+  moment.setUTCFullYear(year, month, dayOfMonth)
+  return moment.setUTCHours(+hour!, +minute! - ahead, +second, ms)
 }
 
 /** `2026-11-25T09:00:00+01:00`, in this machine's zone; milliseconds only where there are some. */

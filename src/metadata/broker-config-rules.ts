@@ -1,5 +1,6 @@
 /** The rules for dynamic configurations of one broker or of all brokers (KIP-226, KIP-966). */
 
+import { isCalendarDay } from '../base/moment.ts'
 import { connectionOverridesFault } from '../protocol/configs/connection-overrides.ts'
 import { BrokerConfigs, brokerConfig } from '../protocol/configs/effective.ts'
 import { keepBeforeConfig } from '../protocol/configs/keep-before.ts'
@@ -44,7 +45,7 @@ export function checkBrokerConfigs(
   }
   // A value that an earlier release stored must not block other changes.
   const keepBefore = wanted.get(keepBeforeConfig)
-  if (typeof keepBefore === 'string' && Number.isNaN(Date.parse(keepBefore))) {
+  if (typeof keepBefore === 'string' && !isTime(keepBefore)) {
     refuse(
       'INVALID_CONFIG',
       `${keepBeforeConfig} must be a time such as 2026-03-01T09:00:00Z, not "${keepBefore}". To turn it off, delete the config.`,
@@ -99,4 +100,10 @@ function beforeAndAfter(
   }
   const then = resourceName === '' ? { clusterDefault: result } : { broker: result }
   return [new BrokerConfigs(now), new BrokerConfigs({ ...now, ...then })]
+}
+
+function isTime(text: string): boolean {
+  const [, year, month, day] = /^(\d{4})-(\d\d?)-(\d\d?)/.exec(text) ?? []
+  const hasRealDay = year === undefined || isCalendarDay(Number(year), Number(month), Number(day))
+  return hasRealDay && !Number.isNaN(Date.parse(text))
 }

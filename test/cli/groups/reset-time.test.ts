@@ -39,3 +39,11 @@ test('at a terminal, the error explains the format of the option', () => {
     /^--by-duration must be a duration such as/,
   )
 })
+
+test('only a script for Kafka accepts a zone whose minutes are out of range', () => {
+  expect(timeOf(`${kafkas}+01:99 ${server}`, false)).toBe(Date.UTC(2020, 10, 1, 8))
+  for (const terminal of [true, false]) {
+    expect(() => timeOf(`${kafkas}+01:99`, terminal)).toThrow(/^--to-datetime must be a time/)
+    expect(timeOf(`${kafkas}+01:59`, terminal)).toBe(Date.UTC(2020, 10, 1, 7, 1))
+  }
+})

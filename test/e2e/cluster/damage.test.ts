@@ -267,7 +267,7 @@ test('status names the replaced file that made a broker exit', async () => {
 test('jackdaw.keep.before only accepts a time', async () => {
   await run('jackdaw start --no-registry')
   const alter = 'configs --alter --entity-type brokers --entity-default --add-config'
-  for (const value of ['false', 'none', '1767225600000']) {
+  for (const value of ['false', 'none', '1767225600000', '2026-02-30T09:00:00Z']) {
     const { stderr } = await session.sh(`${alter} jackdaw.keep.before=${value}`)
     expect(stderr).toContain('must be a time')
   }

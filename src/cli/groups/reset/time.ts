@@ -17,7 +17,9 @@ export function resetTime(options: Options, machine: Machine): number {
   // If --to-datetime is repeated, Kafka's tool uses the first one.
   const text = options.all(option)[0]!
   const now = machine.clock.now()
-  if (!applies('acceptMoreForms', machine)) {
+  // Kafka's parser drops a zone's minutes if they are out of range.
+  const hasInvalidZone = /[+-]\d\d:?[6-9]\d$/.test(text) && !isKafkaScript(machine)
+  if (!applies('acceptMoreForms', machine) && !hasInvalidZone) {
     try {
       return option === 'to-datetime' ? parseDateTime(text) : now - parseDuration(text)
     } catch (cause) {
