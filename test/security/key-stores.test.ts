@@ -1,9 +1,11 @@
 /** PEM files in the forms in which users save them, and certificates that TLS cannot use. */
 import { createPrivateKey, X509Certificate } from 'node:crypto'
 import { createSecureContext } from 'node:tls'
+import forge from 'node-forge'
 import { describe, expect, test } from 'vitest'
 import { decodeProperties, parseProperties } from '../../src/base/properties.ts'
 import { authoritiesOf, identityOf } from '../../src/security/key-stores/key-stores.ts'
+import { readPkcs12 } from '../../src/security/key-stores/pkcs12.ts'
 import type { SslConfigs } from '../../src/security/ssl-configs.ts'
 import { issue, pkcs12 } from '../support/certificates.ts'
 
@@ -127,5 +129,56 @@ describe('an unusable key store is refused with its file and a solution', () => 
         identityOf(configsOf(values), () => Buffer.from(client.certificate + key)),
       ).toThrow(/^\/etc\/own \(ssl.keystore.location\): ssl.key.password does not decrypt/)
     }
+  })
+})
+
+describe('a PKCS#12 store', () => {
+  const { create, Class, Type, fromDer, toDer, oidToDer } = forge.asn1
+  const sequence = (...parts: forge.asn1.Asn1[]) =>
+    create(Class.UNIVERSAL, Type.SEQUENCE, true, parts)
+  const typed = (oid: string | undefined, content: forge.asn1.Asn1) =>
+    sequence(
+      create(Class.UNIVERSAL, Type.OID, false, oidToDer(oid!).getBytes()),
+      create(Class.CONTEXT_SPECIFIC, 0, true, [content]),
+    )
+  const data = (content: forge.asn1.Asn1) =>
+    typed(
+      forge.pki.oids.data,
+      create(Class.UNIVERSAL, Type.OCTETSTRING, false, toDer(content).getBytes()),
+    )
+
+  /** A store without a MAC, whose key Node's OpenSSL has encrypted with PBES2. */
+  function createStore(cipher: string, passphrase: string | Buffer) {
+    const key = createPrivateKey(client.key).export({
+      type: 'pkcs8',
+      format: 'der',
+      cipher,
+      passphrase,
+    })
+    const bag = typed(forge.pki.oids.pkcs8ShroudedKeyBag, fromDer(key.toString('latin1')))
+    const version = create(Class.UNIVERSAL, Type.INTEGER, false, '\x03')
+    const file = sequence(version, data(sequence(data(sequence(bag)))))
+    return Buffer.from(toDer(file).getBytes(), 'latin1')
+  }
+
+  test.each([
+    ['AES', 'pässwörd', createStore('aes-256-cbc', 'pässwörd')],
+    ['AES', '密码🔑', createStore('aes-256-cbc', '密码🔑')],
+    ['AES in a Latin-1 locale', 'ä', createStore('aes-256-cbc', Buffer.from('ä', 'latin1'))],
+    ['3DES', 'pässwörd', pkcs12(client.key, [client.certificate], 'pässwörd')],
+  ])('that was encrypted with %s opens with the password %s', (_, password, store) => {
+    const key = createPrivateKey(readPkcs12(store, password).key()!)
+    expect(key.equals(createPrivateKey(client.key))).toBe(true)
+    expect(() => readPkcs12(store, `${password}ü`).key()).toThrow('the password is wrong')
+  })
+
+  test('with an unsupported cipher is refused with its OID, and not for its password', () => {
+    const values = new Map([
+      ['ssl.keystore.location', '/etc/own'],
+      ['ssl.keystore.password', 'secret'],
+    ])
+    expect(() =>
+      identityOf(configsOf(values), () => createStore('camellia-128-cbc', 'secret')),
+    ).toThrow(/^\/etc\/own \S+ it is encrypted with .*1\.2\.392\.200011\S+ which Jackdaw doesn't/)
   })
 })

@@ -8,7 +8,7 @@ import { KafkaError } from '../../protocol/errors.ts'
 import type { SslConfigs } from '../ssl-configs.ts'
 import { jksMagic, readJks } from './jks.ts'
 import { isPem, readPem } from './pem.ts'
-import { readPkcs12 } from './pkcs12.ts'
+import { readPkcs12, UnsupportedCipher } from './pkcs12.ts'
 import type { StoreContent } from './store-content.ts'
 
 export type ReadFile = (path: string) => Uint8Array
@@ -101,6 +101,7 @@ function orRefused<T>(place: string, read: () => T, likely = damaged): T {
   try {
     return read()
   } catch (cause) {
+    if (cause instanceof UnsupportedCipher) throw invalid(`${place}: ${cause.message}`)
     const reason = reasonOf(cause as Error)
     const remedy = remedies.find(([pattern]) => pattern.test(reason))?.[1] ?? likely
     throw new KafkaError('INVALID_CONFIG', `${place}: ${remedy} (${reason})`, { cause })
@@ -144,6 +145,8 @@ function readStore(
   try {
     return (isJks ? readJks : readPkcs12)(bytes, password, keyPassword)
   } catch (cause) {
+    if (cause instanceof UnsupportedCipher)
+      throw invalid(`Failed to load SSL keystore ${path}: ${cause.message}`)
     const kind = isJks ? 'is damaged' : 'is neither PEM, PKCS#12 nor JKS'
     throw invalid(
       `Failed to load SSL keystore ${path}: it ${kind}, or ${what}.password is wrong (${(cause as Error).message})`,

@@ -17,6 +17,15 @@ import type { StoreContent } from './store-content.ts'
 
 type Asn1 = forge.asn1.Asn1
 
+/** No password would open the file. */
+export class UnsupportedCipher extends Error {
+  constructor(name: string) {
+    super(
+      `it is encrypted with ${name}, which Jackdaw doesn't support; export it again with AES, or convert it to PEM`,
+    )
+  }
+}
+
 const bagTypes = {
   key: '1.2.840.113549.1.12.10.1.1',
   shroudedKey: '1.2.840.113549.1.12.10.1.2',
@@ -152,14 +161,30 @@ function decrypt(algorithm: Asn1, content: string, password: string): Asn1 {
   const { create, Class, Type } = forge.asn1
   const octets = create(Class.UNIVERSAL, Type.OCTETSTRING, false, content)
   const info = create(Class.UNIVERSAL, Type.SEQUENCE, true, [algorithm, octets])
-  let found: Asn1 | null = null
-  try {
-    found = forge.pki.decryptPrivateKeyInfo(info, password)
-  } catch {
-    // A wrong password gives bytes that are rarely valid ASN.1.
+  // The library takes each character for a byte in PBES2. OpenSSL passes the password's bytes,
+  // which are UTF-8 except in a Latin-1 locale. The older schemes encode it themselves.
+  const isPbes2 = identifierOf(partsOf(algorithm)[0]!) === forge.pki.oids.pkcs5PBES2
+  const asUtf8 = isPbes2 ? Buffer.from(password).toString('latin1') : password
+  for (const candidate of new Set([asUtf8, password])) {
+    try {
+      const found: Asn1 | null = forge.pki.decryptPrivateKeyInfo(info, candidate)
+      if (found !== null) return found
+    } catch (error) {
+      // The library's errors about an algorithm have one of these fields. A wrong password gives
+      // bytes that are rarely valid ASN.1.
+      if ('oid' in (error as Error) || 'errors' in (error as Error))
+        throw new UnsupportedCipher(listAlgorithms(algorithm).join(', '))
+    }
   }
-  if (found === null) throw new Error('the password is wrong')
-  return found
+  throw new Error('the password is wrong')
+}
+
+/** The names, or else the OIDs, of an algorithm and of those among its parameters. */
+function listAlgorithms(element: Asn1): string[] {
+  if (typeof element.value !== 'string') return element.value.flatMap(listAlgorithms)
+  if (element.type !== forge.asn1.Type.OID) return []
+  const oid = identifierOf(element)
+  return [forge.pki.oids[oid] ?? oid]
 }
 
 const decoded = (der: string): Asn1 => forge.asn1.fromDer(der, false)
