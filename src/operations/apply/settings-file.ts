@@ -96,7 +96,7 @@ function configsOf(given: unknown, path: Path, faults: Faults): Configs {
       if (![value].flat().every(isText)) {
         faults.fault([...path, name], `${name} must be a string, a number or a list of them`)
       }
-      return [name, String(value)]
+      return [name, formatValue(value)]
     }),
   )
 }
@@ -118,7 +118,7 @@ function quotaOf(item: Content, path: Path, { fault }: Faults): EntityQuotas | n
   }
   return {
     entity: new Map(types.map((type) => [type, item[type] === null ? null : String(item[type])])),
-    quotas: new Map(quotas.map(([name, value]) => [name, Number(value)])),
+    quotas: new Map(quotas.map(([name, value]) => [name, Number(formatValue(value))])),
   }
 }
 
@@ -138,7 +138,7 @@ function aclOf(item: Content, path: Path, { fault, unknownKey }: Faults): Acl | 
   }
   const [permission, resource] = [oneOf(permissionKeys), oneOf(resourceKeys)]
   const { prefix = false, host = wildcard } = item
-  const operation = String(item.operation).toUpperCase()
+  const operation = formatValue(item.operation).toUpperCase()
   if (!permission?.name.includes(':'))
     return refuse('an ACL must have either allow or deny, with a principal such as User:ann')
   if (resource === null)
@@ -160,7 +160,7 @@ function aclOf(item: Content, path: Path, { fault, unknownKey }: Faults): Acl | 
 
 function loginsOf(user: string, given: unknown, { fault }: Faults): Login[] {
   const known = Object.keys(scramMechanisms)
-  const mechanisms = [given].flat().map(String)
+  const mechanisms = [given].flat().map(formatValue)
   if (mechanisms.every((each) => known.includes(each))) {
     return mechanisms.map((mechanism) => ({ user, mechanism }))
   }
@@ -207,6 +207,12 @@ export const configsContent = (configs: Configs): Content =>
   Object.fromEntries(
     [...configs].map(([name, text]) => [name, /^(0|-?[1-9]\d*)$/.test(text) ? BigInt(text) : text]),
   )
+
+/** Like `String`, which throws for a mapping with the key `toString`. */
+export function formatValue(value: unknown): string {
+  if (Array.isArray(value)) return value.map(formatValue).join()
+  return isObject(value) ? JSON.stringify(Object.keys(value)) : String(value)
+}
 
 export const isText = (value: unknown): boolean => value !== null && typeof value !== 'object'
 

@@ -28,6 +28,7 @@ import type { SchemaType } from '../../schemas/format.ts'
 import { formatJson, isTypedNumber, keepAsTyped } from './as-typed.ts'
 import {
   type ClusterSettings,
+  formatValue,
   isObject,
   isText,
   readSettings,
@@ -262,7 +263,7 @@ class Reader {
     const { topicName, ...settings } = isObject(spec) ? spec : {}
     const name = topicName ?? (isObject(metadata) ? metadata.name : undefined)
     if (kind !== 'KafkaTopic') {
-      const found = kind === undefined ? 'has no kind' : `is a ${kind}`
+      const found = kind === undefined ? 'has no kind' : `is a ${formatValue(kind)}`
       this.#fault(
         [...path, 'kind'],
         `only KafkaTopic resources can be applied, but this one ${found}`,
@@ -411,7 +412,7 @@ class Reader {
         }
         return [
           name,
-          { value: value === null ? null : expandConfigDuration(name, String(value)), path },
+          { value: value === null ? null : expandConfigDuration(name, formatValue(value)), path },
         ]
       }),
     )

@@ -280,3 +280,23 @@ test.each([
 ])('a fault in a second document has its line number (%#)', (second, message) => {
   expect(() => parse(`${resource('a', '{}')}---\n${second}`)).toThrow(message)
 })
+
+test.each([
+  'topics:\nusers: {a: X}',
+  'topics:\nusers: {a: [X]}',
+  'topics:\nbrokers: {a: X}',
+  'topics:\ngroups: {a: {b: [X]}}',
+  'topics:\nquotas: [{user: a, producer_byte_rate: X}]',
+  'topics:\nquotas: [{user: X}]',
+  'topics:\nacls: [{allow: "User:a", topic: b, operation: X}]',
+  'topics:\nacls: [{allow: X, topic: X, operation: READ}]',
+  'topics:\n  a: {config: {b: X}}',
+  'topics:\n  a: {partitions: X, schema: {avro: X}}',
+  'topics:\n  a: {records: [{partition: X, headers: X}]}',
+  'topics:\n  - name: X',
+  '---\nkind: X',
+])('a mapping with the key toString in %j is a fault with its line', (text) => {
+  expect(() => parse(text.replaceAll('X', '{toString: 1, valueOf: 1}'))).toThrow(
+    /^topics\.yaml:2: (?!Cannot convert)/,
+  )
+})
