@@ -149,6 +149,11 @@ export class DataError extends Error {
     return this.#path === '' ? null : shortened(this.#path)
   }
 
+  /** Continues a sentence about the data: `does not fit order.avsc`. */
+  formatVerdict(schemaTitle: string): string {
+    return `does not fit ${schemaTitle}`
+  }
+
   /** The same error, seen from the value around. `step` is a field, or an index such as `[3]`. */
   within(step: string): DataError {
     const dot = this.#path === '' || this.#path.startsWith('[') ? '' : '.'
@@ -158,6 +163,13 @@ export class DataError extends Error {
 
 /** The data is well-formed, but a value in it has no exact JSON, such as invalid UTF-8. */
 export class UnprintableError extends DataError {}
+
+/** Jackdaw has given up on the data, which may well fit its schema. */
+export class LimitError extends DataError {
+  override formatVerdict(schemaTitle: string): string {
+    return `exceeds a limit of Jackdaw, although it may fit ${schemaTitle}`
+  }
+}
 
 const pathMax = 200
 

@@ -34,6 +34,9 @@ export class JsonError extends Error {
   override name = 'JsonError'
 }
 
+/** The text may be JSON, but it's nested too deep or has too long a number. */
+export class JsonLimitError extends JsonError {}
+
 /** Jackson, with which Confluent's registry reads JSON, has the same limit. */
 export const jsonNestingMax = 1000
 
@@ -101,7 +104,7 @@ class Parser {
 
   #nested<T>(parse: () => T): T {
     if (++this.#depth > jsonNestingMax) {
-      throw new JsonError(`the JSON is nested deeper than ${jsonNestingMax} levels`)
+      throw new JsonLimitError(`the JSON is nested deeper than ${jsonNestingMax} levels`)
     }
     this.#at++
     this.#skipBlanks()

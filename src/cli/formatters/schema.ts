@@ -138,7 +138,10 @@ export class SchemaFormatter implements Formatter {
       const place = `${topic} ${partition}:${cursor.offset()}`
       throw serializationError(
         `Error deserializing ${formatNames[type]} message for id ${idText(schema, type)}`,
-        { sentence: `${place} does not fit its schema: ${error.message}`, cause: causeOf(error) },
+        {
+          sentence: `${place} ${error.formatVerdict('its schema')}: ${error.message}`,
+          cause: causeOf(error),
+        },
       )
     }
   }

@@ -4,7 +4,7 @@ import { membersOf } from '../../record-json/json-text.ts'
 import { base64In } from '../../record-json/record-json.ts'
 import { encodeValue, resolveMessage } from '../../registry/client/encode-value.ts'
 import { headOf } from '../../registry/client/frames.ts'
-import { DataError, type SchemaCodec } from '../../schemas/format.ts'
+import { DataError, LimitError, type SchemaCodec } from '../../schemas/format.ts'
 import {
   type Fault,
   type RecordPart,
@@ -36,8 +36,10 @@ export function encodeRecords(
         parts[part] = data && Buffer.concat([headOf(schema.id), data])
       } catch (error) {
         if (!(error instanceof DataError)) throw error
-        const message = `the ${part} does not match the schema of topic ${name}: ${error.message}`
-        faults.push({ path: record.path, message })
+        const title = `the schema of topic ${name}`
+        const verdict =
+          error instanceof LimitError ? error.formatVerdict(title) : `does not match ${title}`
+        faults.push({ path: record.path, message: `the ${part} ${verdict}: ${error.message}` })
       }
     }
     return { ...record, value: { ...record.value, ...parts } }

@@ -258,8 +258,8 @@ export class RecordEncoder {
           : []),
         ...(line === undefined ? [] : this.#explainAsValue(line)),
       ]
-      const subject = side === 'key' ? 'has a key that does' : 'does'
-      throw new RecordError(`${subject} not fit ${schema.title}: ${notes.join('; ')}`, {
+      const subject = side === 'key' ? 'has a key that ' : ''
+      throw new RecordError(`${subject}${error.formatVerdict(schema.title)}: ${notes.join('; ')}`, {
         cause: error,
       })
     }

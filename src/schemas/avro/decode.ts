@@ -8,7 +8,7 @@ import {
   readVarlongExactly,
   VarintError,
 } from '../../base/varint.ts'
-import { DataError, type JsonForm, UnprintableError } from '../format.ts'
+import { DataError, type JsonForm, LimitError, UnprintableError } from '../format.ts'
 import { doubleText, quoted, quotedForStream } from '../java-json.ts'
 import { JsonNumber, type JsonObject, parseJson } from '../json-value.ts'
 import { unscaledText } from '../unscaled.ts'
@@ -132,7 +132,8 @@ class Compiler {
     if (known !== undefined) return known
     let fields: ReadJson | undefined
     const read: ReadJson = (source) => {
-      if (++source.depth > recordDepthMax) fail(`records are nested deeper than ${recordDepthMax}`)
+      if (++source.depth > recordDepthMax)
+        throw new LimitError(`records are nested deeper than ${recordDepthMax}`)
       if (source.depth > canonicalDepthMax) source.isCanonical = false
       fields ??= this.#fields(type)
       const json = fields(source)
@@ -296,7 +297,7 @@ const counted =
 
 function countEmpty(source: Source): void {
   if (++source.emptyValues > emptyValuesMax + source.end) {
-    fail(`more than ${emptyValuesMax} values take no bytes`)
+    throw new LimitError(`more than ${emptyValuesMax} values take no bytes`)
   }
 }
 

@@ -1,7 +1,7 @@
 /** Writes JSON in Avro's binary encoding. */
 import { OutputBuffer } from '../../base/output-buffer.ts'
 import { readVarint, writeVarlong } from '../../base/varint.ts'
-import { checkUnicode, DataError, type JsonForm } from '../format.ts'
+import { checkUnicode, DataError, type JsonForm, LimitError } from '../format.ts'
 import { latin1Text } from '../java-json.ts'
 import {
   isJsonArray,
@@ -98,7 +98,7 @@ class Encoder {
   }
 
   write(type: AvroType, value: JsonValue): void {
-    if (++this.#steps > stepsMax) throw new DataError(`a record is limited to ${stepsMax} values`)
+    if (++this.#steps > stepsMax) throw new LimitError(`a record is limited to ${stepsMax} values`)
     if (type.kind === 'union') this.#union(type, value)
     else if (this.#form === 'plain' && this.#readable(type, value)) return
     else if (type.kind === 'record') this.#record(type, value)
@@ -322,7 +322,7 @@ class Encoder {
       this.#valueCount ??= countValues(this.#root)
       const limit = failuresMax + (failuresPerValue + this.#widestUnion) * this.#valueCount
       if (++this.#failures > limit) {
-        throw new DataError(
+        throw new LimitError(
           `reached the limit of ${limit} attempts to match union branches; name the branches, as in {"TypeName": …}`,
         )
       }

@@ -30,8 +30,8 @@ export class JsonCodec implements SchemaCodec {
     return refusing(DataError, () => {
       const text = textOf(data)
       const value = parseJson(text)
-      const missing = this.#check(value, text.length)
-      const isRebuilt = this.#options.isChecked && !this.#options.isNewerDraft
+      const isRebuilt = form !== 'plain' && this.#options.isChecked && !this.#options.isNewerDraft
+      const missing = this.#check(value, text.length, isRebuilt)
       if (form === 'plain') return plainText(value)
       if (!isRebuilt) return canonicalText(value)
       addDefaults(missing)
@@ -83,8 +83,8 @@ export class JsonCodec implements SchemaCodec {
     return isObject(this.#root)
   }
 
-  #check(value: JsonValue, length: number): readonly MissingMember[] {
-    return this.#options.isChecked ? validate(this.#root, value, length) : []
+  #check(value: JsonValue, length: number, needsDefaults = false): readonly MissingMember[] {
+    return this.#options.isChecked ? validate(this.#root, value, length, needsDefaults) : []
   }
 }
 

@@ -1,5 +1,5 @@
 /** Numbers of JSON with all their digits, as Java's BigDecimal has them. */
-import { JsonError, type JsonNumber } from '../json-value.ts'
+import { JsonLimitError, type JsonNumber } from '../json-value.ts'
 
 /** `digits` times ten to the power of `exponent`. */
 export interface Decimal {
@@ -15,13 +15,14 @@ const exponentMax = 2 ** 31 - 1
 export function decimalOf(number: JsonNumber): Decimal {
   const { text } = number
   if (text.length > numberLengthMax) {
-    throw new JsonError(`a number has more than ${numberLengthMax} characters`)
+    throw new JsonLimitError(`a number has more than ${numberLengthMax} characters`)
   }
   if (number.isInteger) return { digits: BigInt(text), exponent: 0 }
   const [mantissa = '', power = '0'] = text.split(/[eE]/)
   const [whole = '', fraction = ''] = mantissa.split('.')
   const exponent = Number(power) - fraction.length
-  if (Math.abs(exponent) > exponentMax) throw new JsonError(`the number ${text} is out of range`)
+  if (Math.abs(exponent) > exponentMax)
+    throw new JsonLimitError(`the number ${text} is out of range`)
   return { digits: BigInt(whole + fraction), exponent }
 }
 

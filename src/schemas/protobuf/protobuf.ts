@@ -9,6 +9,7 @@ import {
   SchemaError,
   type SchemaFormat,
 } from '../format.ts'
+import { refusing } from '../refusing.ts'
 import { checkFile } from './check-file.ts'
 import { compareFiles } from './compare/compare.ts'
 import { ProtobufCodec } from './data/codec.ts'
@@ -24,7 +25,7 @@ import { withoutExtensions } from './syntax/without-extensions.ts'
 
 export const protobuf: SchemaFormat = {
   type: 'PROTOBUF',
-  parse: (text, options = {}) => new ProtobufSchema(text, options),
+  parse: (text, options = {}) => refusing(SchemaError, () => new ProtobufSchema(text, options)),
 }
 
 export class ProtobufSchema implements Schema {
@@ -55,14 +56,15 @@ export class ProtobufSchema implements Schema {
   }
 
   get normalized(): string {
-    this.#normalized ??= printProtoFile(normalizeFile(this.#names))
+    this.#normalized ??= refusing(SchemaError, () => printProtoFile(normalizeFile(this.#names)))
     return this.#normalized
   }
 
   formatted(format: string): string {
-    if (format === 'ignore_extensions') return printProtoFile(withoutExtensions(this.#names.file))
-    if (format !== 'serialized') return this.canonical
-    return this.#serialized()
+    return refusing(SchemaError, () => {
+      if (format === 'ignore_extensions') return printProtoFile(withoutExtensions(this.#names.file))
+      return format === 'serialized' ? this.#serialized() : this.canonical
+    })
   }
 
   differencesFrom(writer: Schema, options: CompareOptions): Difference[] {

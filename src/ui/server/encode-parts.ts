@@ -10,7 +10,7 @@ import { parseOrigin } from '../../registry/client/origin.ts'
 import type { SchemaRegistry } from '../../registry/client/schema-registry.ts'
 import { planTargets, type Wanted } from '../../registry/client/targets.ts'
 import { createExample } from '../../schemas/example.ts'
-import { DataError, type SchemaCodec } from '../../schemas/format.ts'
+import { DataError, LimitError, type SchemaCodec } from '../../schemas/format.ts'
 import type { PartFault, PartSchema, TopicSchemas, Written } from '../api.ts'
 
 const lineWidth = 72
@@ -93,7 +93,7 @@ export async function encodePart(
   } catch (error) {
     if (!(error instanceof RecordError)) throw error
     const { cause } = error
-    return cause instanceof DataError
+    return cause instanceof DataError && !(cause instanceof LimitError)
       ? refuse(cause.message, cause.field)
       : refuse(`The record ${error.message}`)
   }

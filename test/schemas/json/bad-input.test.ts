@@ -1,5 +1,6 @@
 /** Bad schemas and records are refused quickly and with a clear reason. */
 import { expect, test } from 'vitest'
+import { LimitError } from '../../../src/schemas/format.ts'
 import { parseJsonSchema } from '../../../src/schemas/json/json-schema.ts'
 
 const nested = (open: string, close: string, depth: number) =>
@@ -60,6 +61,12 @@ test.each([
     'has 2^40 alternatives to check',
     doubling((next) => `{"anyOf":[${next},${next}]}`, '{"type":"integer"}'),
     '"a"',
+    /no subschema matched/,
+  ],
+  [
+    'has 2000 alternatives to try on each of 2000 items',
+    `{"items":{"oneOf":[${list(2000, (at) => `{"maxLength":${at},"minLength":${at}}`)}]}}`,
+    `[${list(2000, () => '""')}]`,
     /too many steps/,
   ],
   [
@@ -85,6 +92,16 @@ test.each([
   expect(() => codec.decode(Buffer.from(record), 'plain')).toThrow(
     expect.objectContaining({ name: 'DataError', message: expect.stringMatching(reason) }),
   )
+})
+
+test('a string that is too slow to match is a limit, and later strings are still checked', () => {
+  const { codec } = parseJsonSchema('{"pattern":"^(?!admin)([a-z]+ ?)+$"}')
+  const encode = (text: string) => () => codec.encode(`"${text}"`, 'plain')
+  for (const length of [60, 61]) {
+    expect(encode(`${'a'.repeat(length)}!`)).toThrow(LimitError)
+    expect(encode(`bob ${'b'.repeat(length)}`)).not.toThrow()
+    expect(encode(`admin ${length}`)).toThrow('does not match pattern')
+  }
 })
 
 test('a record that is not UTF-8 is refused', () => {

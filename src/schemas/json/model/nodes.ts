@@ -126,6 +126,8 @@ export interface EnumNode extends Notes {
 export interface ConstNode extends Notes {
   readonly kind: 'const'
   readonly value: JsonValue
+  /** The value's `valueKey`. */
+  readonly key: string
 }
 
 export interface NotNode extends Notes {

@@ -161,7 +161,7 @@ class SchemaReader {
     const forbidden = this.#schema(keywords, 'not')
     if (forbidden !== undefined) parts.push({ kind: 'not', location, schema: forbidden })
     const value = draft === 4 ? undefined : keywords.value('const')
-    if (value !== undefined) parts.push({ kind: 'const', location, value })
+    if (value !== undefined) parts.push({ kind: 'const', location, value, key: valueKey(value) })
     return parts
   }
 

@@ -17,10 +17,13 @@ export function checkArray(node: ArrayNode, value: JsonValue, visit: Visit): voi
   if (length > (maxItems ?? length)) {
     visit.fail(`expected maximum item count: ${maxItems}, found: ${length}`, 'maxItems')
   }
+  if (visit.isDone) return
   if (node.isUnique && new Set(value.map(valueKey)).size < length) {
     visit.fail('array items are not unique', 'uniqueItems')
   }
-  if (items !== undefined) for (const [at, item] of value.entries()) visit.element(items, item, at)
+  for (let at = 0; items !== undefined && at < length && !visit.isDone; at++) {
+    visit.element(items, value[at]!, at)
+  }
   const first = node.firstItems ?? []
   if (node.firstItems !== undefined && otherItems === false && length > first.length) {
     visit.fail(`expected: [${first.length}] array items, found: [${length}]`, 'items')
@@ -29,17 +32,18 @@ export function checkArray(node: ArrayNode, value: JsonValue, visit: Visit): voi
     visit.element(first[at]!, item, at)
   }
   if (node.firstItems !== undefined && otherItems !== undefined && otherItems !== false) {
-    for (let at = first.length; at < length; at++) visit.element(otherItems, value[at]!, at)
+    for (let at = first.length; at < length && !visit.isDone; at++)
+      visit.element(otherItems, value[at]!, at)
   }
   checkContained(node, value, visit)
 }
 
 function checkContained(node: ArrayNode, value: readonly JsonValue[], visit: Visit): void {
   const { contains, minContains = 1, maxContains } = node
-  if (contains === undefined) return
+  if (contains === undefined || visit.isDone) return
   let count = 0
   for (const [at, item] of value.entries()) {
-    if (visit.validation.check(contains, item, undefined, undefined) !== undefined) continue
+    if (!visit.validation.fits(contains, item)) continue
     count++
     visit.evaluated?.addIndex(at)
   }
@@ -61,17 +65,10 @@ export function checkObject(node: ObjectNode, value: JsonValue, visit: Visit): v
   const { minProperties, maxProperties, names, dependentNames, dependentSchemas } = node
   for (const name of node.required) {
     if (!value.has(name)) visit.fail(`required key [${name}] not found`, 'required')
+    if (visit.isDone) return
   }
   if (names !== undefined) {
-    for (const name of value.keys()) {
-      const failure = visit.validation.check(
-        names,
-        name,
-        { key: name, isElement: false, outer: visit.place },
-        undefined,
-      )
-      if (failure !== undefined) visit.add(failure)
-    }
+    for (const name of value.keys()) visit.inner(names, name, name)
   }
   if (value.size < (minProperties ?? 0)) {
     visit.fail(`minimum size: [${minProperties}], found: [${value.size}]`, 'minProperties')
@@ -84,14 +81,18 @@ export function checkObject(node: ObjectNode, value: JsonValue, visit: Visit): v
       if (!value.has(each)) visit.fail(`property [${each}] is required`, 'dependencies')
     }
   }
-  checkMembers(node, value, visit)
+  checkOtherMembers(node, value, visit)
+  checkProperties(node, value, visit)
   for (const [name, schema] of dependentSchemas) if (value.has(name)) visit.same(schema, value)
 }
 
-function checkMembers(node: ObjectNode, value: JsonObject, visit: Visit): void {
+/** The rules that apply to a member because of a pattern, or because no other rule does. */
+function checkOtherMembers(node: ObjectNode, value: JsonObject, visit: Visit): void {
   const { properties, patterns, otherProperties } = node
-  visit.validation.spend(patterns.length * value.size)
+  if (patterns.length === 0 && otherProperties === undefined) return
   for (const [name, member] of value) {
+    if (visit.isDone) return
+    visit.validation.spend(patterns.length)
     const fitting = patterns.filter(([pattern]) => pattern.occursIn(name))
     for (const [, schema] of fitting) visit.member(schema, member, name)
     if (fitting.length > 0 || properties.has(name)) continue
@@ -101,7 +102,11 @@ function checkMembers(node: ObjectNode, value: JsonObject, visit: Visit): void {
       visit.member(otherProperties, member, name)
     }
   }
+}
+
+function checkProperties({ properties }: ObjectNode, value: JsonObject, visit: Visit): void {
   for (const [name, schema] of properties) {
+    if (visit.isDone) return
     const member = value.get(name)
     if (member !== undefined) visit.member(schema, member, name)
     else if (schema.default !== undefined) visit.validation.addDefault(value, name, schema.default)

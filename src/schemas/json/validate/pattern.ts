@@ -1,7 +1,7 @@
 /** A regular expression of a schema, which comes from a stranger and must not take for ever. */
 import { createContext, Script } from 'node:vm'
 import { re2 } from '../../../base/re2.ts'
-import { DataError } from '../../format.ts'
+import { LimitError } from '../../format.ts'
 
 interface Matcher {
   occursIn(text: string): boolean
@@ -32,10 +32,14 @@ function matcherFor(source: string): Matcher {
   const pattern = javaScript(source)
   if (pattern !== undefined) return new BacktrackingPattern(pattern)
   // A stored schema can have one that only Java knows, such as `a++`.
-  throw new DataError(`the pattern ${source} is not one of RE2 or JavaScript`)
+  throw new LimitError(`the pattern ${source} is not one of RE2 or JavaScript`)
 }
 
-const timeLimitMs = 1000
+/**
+ * The time limits of the attempts to match one text. Once a text has been too slow, many more may
+ * follow, so they get less time. That is split in two, because a busy machine can stall any attempt.
+ */
+const timeLimitsMs = { usual: [1000], afterSlowText: [50, 50] }
 const cachedTextsMax = 1000
 const matching = new Script('pattern.test(text)')
 
@@ -45,31 +49,36 @@ const matching = new Script('pattern.test(text)')
  */
 class BacktrackingPattern implements Matcher {
   readonly #context: { pattern: RegExp; text: string }
-  readonly #results = new Map<string, boolean>()
-  #isTooSlow = false
+  /** Null for a text that was too slow. */
+  readonly #results = new Map<string, boolean | null>()
+  #timeLimitsMs = timeLimitsMs.usual
 
   constructor(pattern: RegExp) {
     this.#context = { pattern, text: '' }
   }
 
   occursIn(text: string): boolean {
-    const known = this.#results.get(text)
-    if (known !== undefined) return known
-    const result = this.#match(text)
-    if (this.#results.size === cachedTextsMax) this.#results.clear()
-    this.#results.set(text, result)
-    return result
+    let result = this.#results.get(text)
+    if (result === undefined) {
+      result = this.#match(text)
+      if (this.#results.size === cachedTextsMax) this.#results.clear()
+      this.#results.set(text, result)
+    }
+    if (result !== null) return result
+    throw new LimitError(`the pattern ${this.#context.pattern.source} takes too long`)
   }
 
-  #match(text: string): boolean {
-    try {
-      if (this.#isTooSlow) throw undefined
-      this.#context.text = text
-      return matching.runInContext(createContext(this.#context), { timeout: timeLimitMs })
-    } catch {
-      this.#isTooSlow = true
-      throw new DataError(`the pattern ${this.#context.pattern.source} takes too long`)
+  #match(text: string): boolean | null {
+    this.#context.text = text
+    for (const timeout of this.#timeLimitsMs) {
+      try {
+        return matching.runInContext(createContext(this.#context), { timeout })
+      } catch {
+        // The time is up, or the expression has run out of stack.
+      }
     }
+    this.#timeLimitsMs = timeLimitsMs.afterSlowText
+    return null
   }
 }
 

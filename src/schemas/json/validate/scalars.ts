@@ -20,6 +20,7 @@ export function checkString(node: StringNode, value: JsonValue, visit: Visit): v
       visit.fail(`expected maxLength: ${maxLength}, actual: ${length}`, 'maxLength')
     }
   }
+  if (visit.isDone) return
   if (pattern !== undefined && !pattern.occursIn(value)) {
     visit.fail(`string [${value}] does not match pattern ${pattern.source}`, 'pattern')
   }

@@ -7,85 +7,105 @@ import type { Evaluated } from './evaluated.ts'
 import type { Failure, Step } from './failure.ts'
 
 export interface Validation {
-  check(
-    node: Node,
-    value: JsonValue,
-    place: Step | undefined,
-    evaluated: Evaluated | undefined,
-  ): Failure | undefined
-  /** Throws a DataError if the record has taken too many steps. */
+  /** Whether the value fits. It stops at the first failure. */
+  fits(node: Node, value: JsonValue, evaluated?: Evaluated): boolean
+  /** All that is wrong with a value that doesn't fit. */
+  explain(node: Node, value: JsonValue, place: Step | undefined): Failure
+  /** Throws a LimitError if the record has taken too many steps. */
   spend(steps: number): void
   /** So much is wrong that more would help nobody. */
   readonly isFull: boolean
+  /** Whether every alternative that fits matters, because it may have defaults. */
+  readonly isCollecting: boolean
   /** The record lacks a member that has a default. */
   addDefault(object: JsonObject, name: string, value: JsonValue): void
 }
 
+/** Where a value is in the record, and what has been found wrong with it. */
+export interface Report {
+  readonly location: Place
+  readonly place: Step | undefined
+  readonly failures: Failure[]
+}
+
 export class Visit {
   readonly validation: Validation
-  readonly place: Step | undefined
   /** Undefined if no schema around asks for it. */
   readonly evaluated: Evaluated | undefined
-  readonly failures: Failure[] = []
-  readonly #location: Place
+  hasFailed = false
+  /** Undefined if only the verdict is needed. */
+  readonly #report: Report | undefined
 
-  constructor(
-    validation: Validation,
-    location: Place,
-    place: Step | undefined,
-    evaluated: Evaluated | undefined,
-  ) {
+  constructor(validation: Validation, evaluated: Evaluated | undefined, report?: Report) {
     this.validation = validation
-    this.#location = location
-    this.place = place
     this.evaluated = evaluated
+    this.#report = report
+  }
+
+  get isExplaining(): boolean {
+    return this.#report !== undefined
+  }
+
+  /** Whether further rules would change nothing. */
+  get isDone(): boolean {
+    return this.hasFailed && (this.#report === undefined || this.validation.isFull)
   }
 
   fail(message: string, keyword: string, causes: readonly Failure[] = []): void {
-    const { isFull } = this.validation
-    this.add({
-      location: this.#location,
-      place: this.place,
-      message,
-      keyword,
-      causes: isFull ? [] : causes,
-    })
+    if (this.#report !== undefined && !this.isDone) {
+      const { location, place, failures } = this.#report
+      failures.push({ location, place, message, keyword, causes })
+    }
+    this.hasFailed = true
   }
 
-  add(failure: Failure): void {
-    if (this.failures.length === 0 || !this.validation.isFull) this.failures.push(failure)
+  /** Why the same value fits none of these nodes. Empty if nobody needs that, or it's too much. */
+  listCauses(misfits: readonly Node[], value: JsonValue): Failure[] {
+    if (this.#report === undefined) return []
+    const { validation } = this
+    const { place } = this.#report
+    const causes = misfits.flatMap((node) =>
+      validation.isFull ? [] : validation.explain(node, value, place),
+    )
+    return validation.isFull ? [] : causes
   }
 
   failType(expected: string, value: JsonValue): void {
-    this.fail(`expected type: ${expected}, found: ${javaType(value)}`, 'type')
+    if (this.#report === undefined) this.hasFailed = true
+    else this.fail(`expected type: ${expected}, found: ${javaType(value)}`, 'type')
   }
 
   /** `true` allows any value. */
   member(node: Node | true, value: JsonValue, name: string): void {
     this.evaluated?.addName(name)
-    if (node === true) return
-    this.#inner(node, value, { key: name, isElement: false, outer: this.place })
+    if (node !== true) this.inner(node, value, name)
   }
 
   element(node: Node | true, value: JsonValue, index: number): void {
     this.evaluated?.addIndex(index)
-    if (node === true) return
-    this.#inner(node, value, { key: String(index), isElement: true, outer: this.place })
+    if (node !== true) this.inner(node, value, index)
+  }
+
+  /** Adds what is wrong if something at this name or index does not fit a node. */
+  inner(node: Node, value: JsonValue, key: string | number): void {
+    if (this.isDone || this.validation.fits(node, value)) return
+    const outer = this.#report?.place
+    this.#add(node, value, { key: String(key), isElement: typeof key === 'number', outer })
   }
 
   /** Adds what is wrong if the same value does not fit another node. */
   same(node: Node, value: JsonValue): void {
-    const failure = this.validation.check(node, value, this.place, this.evaluated)
-    if (failure !== undefined) this.add(failure)
+    if (!this.isDone && !this.fits(node, value)) this.#add(node, value, this.#report?.place)
   }
 
-  /** What is wrong with the same value, without adding it. */
-  failureOf(node: Node, value: JsonValue): Failure | undefined {
-    return this.validation.check(node, value, this.place, this.evaluated)
+  /** Whether the same value fits another node. If it doesn't, that isn't a failure yet. */
+  fits(node: Node, value: JsonValue): boolean {
+    return this.validation.fits(node, value, this.evaluated)
   }
 
-  #inner(node: Node, value: JsonValue, place: Step): void {
-    const failure = this.validation.check(node, value, place, undefined)
-    if (failure !== undefined) this.add(failure)
+  #add(node: Node, value: JsonValue, place: Step | undefined): void {
+    const failure = this.#report && this.validation.explain(node, value, place)
+    if (failure !== undefined && !this.isDone) this.#report!.failures.push(failure)
+    this.hasFailed = true
   }
 }

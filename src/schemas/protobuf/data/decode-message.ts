@@ -1,5 +1,5 @@
 import { unsignedVarintSize, writeUnsignedVarint } from '../../../base/varint.ts'
-import { DataError } from '../../format.ts'
+import { DataError, LimitError } from '../../format.ts'
 import type { MessageField, MessageType } from './message-type.ts'
 import { addUnknown, emptyMessage, type MessageValue, type Single, setValue } from './values.ts'
 import { depthMax, fieldsMax, WireInput, wireTypes } from './wire-input.ts'
@@ -17,7 +17,7 @@ export function decodeMessage(
 
 /** `group` is the number of the group field whose end tag closes this message. */
 function readFields(message: MessageValue, input: WireInput, depth: number, group?: number): void {
-  if (depth > depthMax) throw new DataError(`more than ${depthMax} levels of messages`)
+  if (depth > depthMax) throw new LimitError(`more than ${depthMax} levels of messages`)
   input.countFields(message.type.fields.length)
   while (group !== undefined || !input.isAtEnd) {
     const start = input.position

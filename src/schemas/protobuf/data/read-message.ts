@@ -1,5 +1,5 @@
 /** Reads Protobuf's JSON: what Java's JsonFormat accepts, so that scripts can move. */
-import { DataError, type JsonForm } from '../../format.ts'
+import { DataError, type JsonForm, LimitError } from '../../format.ts'
 import { isJsonArray, isJsonObject, type JsonValue } from '../../json-value.ts'
 import type { MessageField, MessageType } from './message-type.ts'
 import { misfit } from './misfit.ts'
@@ -34,7 +34,7 @@ export class MessageReader implements Reader {
 
   /** Throws a DataError that names the field which does not fit. */
   message(type: MessageType, json: JsonValue): MessageValue {
-    if (++this.#depth > depthMax) throw new DataError(`more than ${depthMax} levels of messages`)
+    if (++this.#depth > depthMax) throw new LimitError(`more than ${depthMax} levels of messages`)
     const readable = this.form === 'plain' ? readReadable(type, json) : undefined
     const message = readable ?? readWellKnown(type, json, this) ?? this.fields(type, json)
     this.#depth--

@@ -1,5 +1,5 @@
 /** Protobuf's binary format: https://protobuf.dev/programming-guides/encoding/ */
-import { DataError } from '../../format.ts'
+import { DataError, LimitError } from '../../format.ts'
 
 export const wireTypes = { varint: 0, fixed64: 1, bytes: 2, groupStart: 3, groupEnd: 4, fixed32: 5 }
 
@@ -44,7 +44,7 @@ export class WireInput {
   countFields(count: number): void {
     this.#fields += count
     if (this.#fields <= this.#fieldsMax) return
-    throw new DataError(`more than ${this.#fieldsMax} fields in one record`)
+    throw new LimitError(`more than ${this.#fieldsMax} fields in one record`)
   }
 
   /** Reads a message, or packed values, that have their length in front. */
@@ -132,7 +132,7 @@ export class WireInput {
   }
 
   #skipGroup(group: number, depth: number): void {
-    if (depth > depthMax) throw new DataError(`more than ${depthMax} levels of messages`)
+    if (depth > depthMax) throw new LimitError(`more than ${depthMax} levels of messages`)
     for (;;) {
       const { number, wireType } = this.tag()
       if (wireType === wireTypes.groupEnd && number === group) return

@@ -65,8 +65,9 @@ class SchemaWriter {
       return codec.encode(json, 'standard', message)
     } catch (error) {
       if (!(error instanceof DataError)) throw error
-      const sentence = `line ${line}: the ${side} does not fit its schema: ${reasonFor(error, () =>
-        codec.encode(json, 'plain', message),
+      const sentence = `line ${line}: the ${side} ${error.formatVerdict('its schema')}: ${reasonFor(
+        error,
+        () => codec.encode(json, 'plain', message),
       )}`
       throw misfit(error, { schema: this.#schema, json, sentence })
     }
