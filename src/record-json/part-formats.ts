@@ -9,6 +9,8 @@ export interface PartFormat {
   decode(bytes: Buffer): string | null
   /** Rewrites what a user has typed the way `decode` would print it. */
   normalize(text: string): string
+  /** Why the format may not be what the user means. */
+  readonly warnings?: readonly string[]
 }
 
 const defineFixed = (

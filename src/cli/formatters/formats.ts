@@ -67,6 +67,9 @@ export async function loadFormats(
   }
 }
 
+export const listFormatWarnings = (formats: Formats | null): string[] =>
+  sides.flatMap((side) => formats?.[side]?.warnings ?? [])
+
 /** Whether Jackdaw decodes what a console consumer prints, instead of Kafka's formatter. */
 export function printsFormats(options: Options): boolean {
   const own = ['key-format', 'value-format', 'key-message', 'message'] as const

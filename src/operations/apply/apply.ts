@@ -12,6 +12,7 @@ import type { LocalCluster } from '../../cluster/local-cluster.ts'
 import { formatCommand, type Suggest } from '../../inspect/connect-options.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import { schemaTopicName } from '../../protocol/names.ts'
+import { listWarnings } from '../../registry/client/schema-file.ts'
 import type { SchemaRegistry } from '../../registry/client/schema-registry.ts'
 import { withOwnRegistry } from '../../registry/server/own-registry.ts'
 import { isJournal } from '../journal-topic.ts'
@@ -168,6 +169,9 @@ export async function planApply(
     !name.startsWith('__') &&
     name !== schemaTopicName &&
     !isJournal(name)
+  const warnings = [...schemas.values()].flatMap((parts) =>
+    Object.values(parts).flatMap(listWarnings),
+  )
   return {
     kept: prune ? listed.filter(isOther).map(nameOf) : [],
     lines: [
@@ -175,7 +179,9 @@ export async function planApply(
       ...changes.map((change) => lineOf(change, created)),
       ...settingsPlan.changes.flatMap(({ lines }) => lines.map(terminalText)),
     ],
-    notes: [...(schemaPlan?.notes ?? []), ...settingsPlan.notes].map(terminalText),
+    notes: [...new Set(warnings), ...(schemaPlan?.notes ?? []), ...settingsPlan.notes].map(
+      terminalText,
+    ),
     changesSchemas: (schemaPlan?.lines.length ?? 0) > 0,
     expired: listExpiredSeeds(changes, { created, existing: now, now: host.clock.now() }),
     async execute() {

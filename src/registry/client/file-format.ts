@@ -6,14 +6,14 @@ import { DataError, SchemaError } from '../../schemas/format.ts'
 import { resolveMessage } from './encode-value.ts'
 import { readPrefix } from './frames.ts'
 import { decodeText } from './origin.ts'
-import { parseLocalSchema, readSchemaFile } from './schema-file.ts'
+import { listWarnings, parseLocalSchema, readSchemaFile } from './schema-file.ts'
 
 /** The data may be bare, or have the prefix of Confluent's serializers, whose ID is ignored. */
 export function readFileFormat(
   path: string,
   message?: { readonly name: string | undefined; readonly option: string },
 ): PartFormat {
-  const { title, schema } = parseFile(path)
+  const { title, schema, warnings } = parseFile(path)
   const { codec, type } = schema
   const chosen = message && resolveMessage(codec, message.name, message.option)
   const indexes = codec.encodeIndexes?.(chosen)
@@ -36,6 +36,7 @@ export function readFileFormat(
 
   return {
     name: title,
+    warnings,
     decode(bytes) {
       const bare = decodeAll(indexes === undefined ? bytes : Buffer.concat([indexes, bytes]))
       if (bare !== null) return bare
@@ -56,7 +57,7 @@ export function readFileFormat(
 function parseFile(path: string) {
   const local = readSchemaFile(path, path)
   try {
-    return { title: local.title, schema: parseLocalSchema(local) }
+    return { title: local.title, schema: parseLocalSchema(local), warnings: listWarnings(local) }
   } catch (cause) {
     if (!(cause instanceof SchemaError)) throw cause
     throw new UserError(`${path} is not a valid schema: ${cause.message}`, { cause })

@@ -8,7 +8,7 @@ import { formats } from '../../schemas/formats.ts'
 import type { SchemaReference } from '../../schemas/guid.ts'
 import { knownFile } from '../../schemas/protobuf/known/known-files.ts'
 import { importsOf } from '../../schemas/protobuf/names.ts'
-import { parseProtoFile } from '../../schemas/protobuf/syntax/parse-file.ts'
+import { listProtocDifferences, parseProtoFile } from '../../schemas/protobuf/syntax/parse-file.ts'
 
 export interface LocalSchema {
   /** Names the schema in messages. */
@@ -152,6 +152,15 @@ export function listReferences(root: LocalSchema): Map<LocalSchema, string> {
   }
   collect(root)
   return all
+}
+
+/** Where protoc would read the schema, or a file that it imports, in another way. */
+export function listWarnings(root: LocalSchema): string[] {
+  return [...listReferences(root).keys(), root].flatMap(({ title, schemaType, schema }) =>
+    schemaType === 'PROTOBUF'
+      ? listProtocDifferences(schema).map((text) => `${title}:${text}`)
+      : [],
+  )
 }
 
 /**

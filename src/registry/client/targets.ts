@@ -12,7 +12,7 @@ import { resolveMessage } from './encode-value.ts'
 import type { Side } from './frames.ts'
 import { findGuid, prepareContent } from './parse-schema.ts'
 import { checkFile, isRegistered, parseFile, registerFile } from './register.ts'
-import { readSchemaFile } from './schema-file.ts'
+import { listWarnings, readSchemaFile } from './schema-file.ts'
 import {
   RegistryError,
   type SchemaRegistry,
@@ -32,6 +32,7 @@ interface Request extends Wanted {
   readonly subject: string
   /** Whether the input can have records of earlier versions. */
   readonly needsHistory: boolean
+  readonly warn?: ((text: string) => void) | undefined
 }
 
 export type Targets = { readonly [side in Side]: Target }
@@ -48,10 +49,10 @@ export async function planTargets(
   registry: SchemaRegistry,
   topic: string,
   wanted: { readonly [side in Side]: Wanted },
-  { needsHistory }: { readonly needsHistory: boolean },
+  { needsHistory, warn }: Pick<Request, 'needsHistory' | 'warn'>,
 ): Promise<TargetPlan> {
   const plan = (side: Side) => {
-    const request = { ...wanted[side], side, subject: `${topic}-${side}`, needsHistory }
+    const request = { ...wanted[side], side, subject: `${topic}-${side}`, needsHistory, warn }
     const { schema } = request
     return schema === undefined || schema === 'latest'
       ? planLatest(registry, request)
@@ -93,6 +94,7 @@ async function planFile(registry: SchemaRegistry, request: Request, path: string
       ? new UserError(`${path} cannot be used: ${error.message}`)
       : error
   }
+  for (const warning of listWarnings(file)) request.warn?.(warning)
   const message = resolveMessage(parsed.codec, request.message, messageOptions[side])
   // Values are registered first, so only the check for keys has to be made in advance.
   const faults = side === 'key' ? await checkFile(registry, file, { acceptsRegistered: true }) : []

@@ -15,6 +15,10 @@ const files = {
     message Item { int32 id = 1; } message Order { int32 id = 1; common.Money total = 2; }`,
   'proto/shop/v1/lost.proto': `${proto3} import "common/gone.proto"; message M { common.Gone g = 1; }`,
   'proto/shop/v1/newer.proto': `${proto3} import "common/new.proto"; message M {}`,
+  'octal.proto': `${proto3}\nmessage M { int32 a = 010; }`,
+  'uses-octal.proto': `${proto3} import "octal.proto"; message N { M m = 1; }`,
+  'octal.yaml': 'topics: { octal-applied: { schema: octal.proto } }',
+  'words.json': '{"properties":{"s":{"pattern":"^(?!admin)([a-z]+ ?)+$"}}}',
   'topics.yaml': `topics:
     applied:
       schema: { file: proto/shop/v1/order.proto, message: Order }
@@ -168,4 +172,35 @@ test('produce registers a schema file only after the input has passed every chec
   expect(await run('topics --list')).not.toContain('fresh')
   await run('jackdaw consume source -e | jackdaw produce fresh --schema key.avsc')
   expect(await readBytes('fresh')).toEqual(await readBytes('source'))
+})
+
+test('a literal that protoc reads in another way causes a warning, also in an import', async () => {
+  for (const line of [
+    `jackdaw produce octal '{"a":1}' --schema octal.proto`,
+    `jackdaw produce uses-octal '{}' --schema uses-octal.proto`,
+    'jackdaw consume octal --to end --value-format octal.proto',
+    'jackdaw find octal a --value-format octal.proto',
+    'jackdaw schemas check octal.proto --subject octal-value',
+    'jackdaw schemas register octal.proto --subject octal-value',
+    'jackdaw apply octal.yaml',
+  ]) {
+    expect(await session.sh(line), line).toMatchObject({
+      code: 0,
+      stderr: expect.stringMatching(
+        /: octal\.proto:2: .* 010 as 10, but protoc reads it as octal 8/,
+      ),
+    })
+  }
+})
+
+test('a record that reaches a limit is not called a misfit', async () => {
+  const value = `{"s":"${'a'.repeat(60)}!"}`
+  expect(
+    await session.sh(`echo '${value}' | jackdaw produce words --schema words.json`),
+  ).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining(
+      'Line 1 exceeds a limit of Jackdaw, although it may fit words.json: the pattern',
+    ),
+  })
 })

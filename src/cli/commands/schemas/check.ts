@@ -5,9 +5,15 @@ import { formatSuggestion } from '../../../base/missing-name.ts'
 import { terminalText } from '../../../base/terminal-text.ts'
 import { checkFile, isRegistered, registerFile } from '../../../registry/client/register.ts'
 import { isDeclined } from '../../../registry/client/registry-error.ts'
-import { parseReference, readSchemaFile } from '../../../registry/client/schema-file.ts'
+import {
+  type LocalSchema,
+  listWarnings,
+  parseReference,
+  readSchemaFile,
+} from '../../../registry/client/schema-file.ts'
 import { summarize } from '../../../registry/client/versions.ts'
 import { findRegistry, type RegistryOptions } from '../../connect/find-registry.ts'
+import { warnAboutData } from '../../output/data-warning.ts'
 import { announceLine } from '../../output/messages.ts'
 import type { Machine } from '../../run/machine.ts'
 
@@ -21,7 +27,7 @@ export async function registerSchema(
   file: string,
   { subject, reference = [], ...options }: FileOptions,
 ): Promise<number> {
-  const local = readSchemaFile(file, subject, { registered: reference.map(parseReference) })
+  const local = readFile(machine, file, { subject, reference })
   const registry = await findRegistry(options, machine)
   const wasRegistered = await isRegistered(registry, local).catch((error) => {
     // Registering explains what is wrong, and may be allowed where reading isn't.
@@ -46,7 +52,7 @@ export async function checkSchema(
   file: string,
   { subject, reference = [], ...options }: FileOptions,
 ): Promise<number> {
-  const local = readSchemaFile(file, subject, { registered: reference.map(parseReference) })
+  const local = readFile(machine, file, { subject, reference })
   const registry = await findRegistry(options, machine)
   const faults = await checkFile(registry, local)
   if (faults.length > 0) {
@@ -60,6 +66,16 @@ export async function checkSchema(
       : `${basename(file)} is compatible with ${subject} (${summary.compatibility})`
   machine.stdout.write(`${terminalText(text)}\n`)
   return 0
+}
+
+function readFile(
+  machine: Machine,
+  file: string,
+  { subject, reference }: { readonly subject: string; readonly reference: readonly string[] },
+): LocalSchema {
+  const local = readSchemaFile(file, subject, { registered: reference.map(parseReference) })
+  for (const warning of listWarnings(local)) warnAboutData(machine, 'jackdaw schemas', warning)
+  return local
 }
 
 function reportFaults(

@@ -7,7 +7,7 @@ import { isClosedPipe, refused, ToolError } from '../../../compat/tool-error.ts'
 import { describeError } from '../../../protocol/describe-error.ts'
 import { readTargetOptions } from '../../connect/target.ts'
 import type { FormatterChoice } from '../../formatters/choice.ts'
-import { loadToolFormats, printsFormats } from '../../formatters/formats.ts'
+import { listFormatWarnings, loadToolFormats, printsFormats } from '../../formatters/formats.ts'
 import type { Formatter } from '../../formatters/formatter.ts'
 import type { Options } from '../../options/options.ts'
 import { shows } from '../../output/display.ts'
@@ -80,6 +80,7 @@ export async function schemasFor(
   const formats = await loadToolFormats(options)
   const report = (reason: string) =>
     machine.stderr.write(`${commandName(tool, machine)}: ${terminalText(reason)}\n`)
+  for (const warning of listFormatWarnings(formats)) report(warning)
   if (isPlain) {
     const { withFormats } = await import('../../../record-json/format-decoder.ts')
     return formats && { decoder: withFormats(null, formats, report), arePrinted }

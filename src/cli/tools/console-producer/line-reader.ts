@@ -59,7 +59,7 @@ export async function prepareLineReader(
 
 async function prepareSchemaReader(
   type: SchemaType,
-  { options, machine, target }: Invocation<ConsoleProducerOption>,
+  { options, machine, target, presentation }: Invocation<ConsoleProducerOption>,
 ): Promise<LineReader> {
   const [{ schemaParts }, { registryOf }, { ensurePaired }] = await Promise.all([
     import('./reader/schema-parts.ts'),
@@ -76,6 +76,7 @@ async function prepareSchemaReader(
     properties,
     registry,
     machine,
+    warn: presentation.warn,
   })
   return {
     lineParts: parts,

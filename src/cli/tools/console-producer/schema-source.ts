@@ -36,7 +36,7 @@ export async function encodeSource(
     recordBytesMax: number
   },
 ): Promise<Encoding> {
-  const { options, machine, target } = job.invocation
+  const { options, machine, target, presentation } = job.invocation
   const { cluster, recordBytesMax } = job
   const { topic, input: request, isTyped, isSync } = job.plan
   const value = { schema: options.text('schema'), message: options.text('message') }
@@ -49,7 +49,12 @@ export async function encodeSource(
   const nameFault = topicNameFault(topic)
   if (nameFault !== null) throw new ToolError(nameFault)
   const isSingle = request.origin !== 'stream'
-  const plan = await planTargets(registry, topic, { key, value }, { needsHistory: !isSingle })
+  const plan = await planTargets(
+    registry,
+    topic,
+    { key, value },
+    { needsHistory: !isSingle, warn: presentation.warn },
+  )
   const encode = async (input: Input, targets: Targets): Promise<Source> => {
     // A format replaces the schema that the topic's subject would imply.
     const choose = (side: 'key' | 'value') =>

@@ -1,3 +1,4 @@
+import { SchemaError } from '../../format.ts'
 import { optionText, withFieldOptions } from './options.ts'
 import { parseOption, parseOptionList } from './parse-options.ts'
 import { isMapKey } from './scalars.ts'
@@ -24,7 +25,19 @@ import { fieldNumberMax } from './tree.ts'
 
 /** Throws a SchemaError with the line and column of what is wrong. */
 export function parseProtoFile(text: string): ProtoFile {
-  return new Parser(text).file()
+  return new Parser(new Scanner(text)).file()
+}
+
+/** The literals that protoc reads in another way, each as `LINE: sentence`. */
+export function listProtocDifferences(text: string): readonly string[] {
+  const scanner = new Scanner(text)
+  try {
+    new Parser(scanner).file()
+  } catch (error) {
+    // Whoever uses the schema reports its faults.
+    if (!(error instanceof SchemaError)) throw error
+  }
+  return scanner.warnings
 }
 
 /** Messages, fields, values of enums and all others: what fills 1 MB in the schemas of people. */
@@ -39,8 +52,8 @@ class Parser {
   #syntax: ProtoFile['syntax']
   #declarations = 0
 
-  constructor(text: string) {
-    this.#scanner = new Scanner(text)
+  constructor(scanner: Scanner) {
+    this.#scanner = scanner
   }
 
   file(): ProtoFile {
@@ -164,7 +177,7 @@ class Parser {
     const name = scanner.fieldName()
     scanner.expect('=')
     const number = scanner.integer()
-    const options = this.#statement(() => parseOptionList(scanner))
+    const options = this.#statement(() => parseOptionList(scanner, type))
     const others = options.filter(
       ({ name: option }) => option !== 'default' && option !== 'json_name',
     )

@@ -2,25 +2,26 @@ import { groupBy } from '../../../base/group-by.ts'
 import type { Scanner } from './scanner.ts'
 import type { Option, OptionValue } from './tree.ts'
 
-/** `[deprecated = true, (my.option) = {…}]`, or nothing. */
-export function parseOptionList(scanner: Scanner): Option[] {
+/** `[deprecated = true, (my.option) = {…}]`, or nothing. `fieldType` is that of their field. */
+export function parseOptionList(scanner: Scanner, fieldType?: string): Option[] {
   const options: Option[] = []
   if (!scanner.take('[')) return options
   for (;;) {
-    options.push(parseOption(scanner))
+    options.push(parseOption(scanner, fieldType))
     if (scanner.take(']')) return options
     if (!scanner.take(',')) throw scanner.fault("Expected ',' or ']'")
   }
 }
 
 /** `name = value`, without what precedes and follows it. */
-export function parseOption(scanner: Scanner): Option {
+export function parseOption(scanner: Scanner, fieldType?: string): Option {
   const path = readPath(scanner)
   scanner.expect('=')
-  return along(
-    path,
-    scanner.nested(() => readValue(scanner)),
-  )
+  const isDefault = path[0].name === 'default'
+  const value = scanner.nested(() => readValue(scanner, isDefault && fieldType === 'bytes'))
+  // Other options keep the text of their numbers.
+  if (isDefault && value.kind === 'number') scanner.noteNumber(value.text)
+  return along(path, value)
 }
 
 type Name = Pick<Option, 'name' | 'isCustom'>
@@ -50,11 +51,11 @@ function along([first, ...rest]: [Name, ...Name[]], value: OptionValue): Option 
   return { ...first, value: inner }
 }
 
-function readValue(scanner: Scanner): OptionValue {
+function readValue(scanner: Scanner, isBytes = false): OptionValue {
   const next = scanner.peek()
   if (next === '{') return readMap(scanner)
   if (next === '[') return readList(scanner)
-  if (scanner.isAtString()) return { kind: 'string', text: scanner.string() }
+  if (scanner.isAtString()) return { kind: 'string', text: scanner.string({ isBytes }) }
   const text = scanner.word()
   if (/^[-\d]/.test(text)) return { kind: 'number', text }
   return { kind: text === 'true' || text === 'false' ? 'boolean' : 'enum', text }

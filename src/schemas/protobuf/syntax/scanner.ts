@@ -1,4 +1,5 @@
 import { SchemaError } from '../../format.ts'
+import { compareInteger, compareString } from './literals.ts'
 
 /** Messages in messages and lists in options, together. Protobuf's own compiler allows 32. */
 const nestingMax = 50
@@ -6,9 +7,12 @@ const nestingMax = 50
 const reasonMax = 200
 /** How far to look back for the start of a statement that has an error. */
 const statementMax = 500
+const warningsMax = 5
 
 /** Reads the words and signs of a .proto file, and skips blanks and comments before them. */
 export class Scanner {
+  /** The first literals that protoc reads in another way, each as `LINE: sentence`. */
+  readonly warnings: string[] = []
   readonly #text: string
   #at = 0
   #nesting = 0
@@ -60,8 +64,19 @@ export class Scanner {
   integer(): number {
     const word = this.word()
     const value = /^(-?\d+|0[xX][\da-fA-F]+)$/.test(word) ? Number(word) : Number.NaN
-    if (value === (value | 0)) return value
-    throw this.fault(`expected an integer but was ${word}`)
+    if (value !== (value | 0)) throw this.fault(`expected an integer but was ${word}`)
+    this.noteNumber(word)
+    return value
+  }
+
+  /** Warns if protoc reads the number that has just been read in another way. */
+  noteNumber(literal: string): void {
+    if (literal.length <= reasonMax) this.#warn(compareInteger(literal))
+  }
+
+  #warn(sentence: string | undefined): void {
+    if (sentence === undefined || this.warnings.length === warningsMax) return
+    this.warnings.push(`${this.#text.slice(0, this.#at).split('\n').length}: ${sentence}`)
   }
 
   isAtString(): boolean {
@@ -70,10 +85,14 @@ export class Scanner {
   }
 
   /** Strings that follow each other are one string. */
-  string(): string {
+  string({ isBytes = false } = {}): string {
     if (!this.isAtString()) throw this.fault('expected quoted string')
     const parts: string[] = []
-    while (this.isAtString()) parts.push(this.#quoted())
+    while (this.isAtString()) {
+      const start = this.#at
+      parts.push(this.#quoted())
+      this.#warn(compareString(this.#text.slice(start, this.#at), isBytes))
+    }
     return parts.join('')
   }
 

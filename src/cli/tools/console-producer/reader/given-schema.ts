@@ -8,8 +8,10 @@ import { parseContent } from '../../../../registry/client/parse-schema.ts'
 import type { SchemaContent, SchemaRegistry } from '../../../../registry/client/schema-registry.ts'
 import { type Schema, SchemaError, type SchemaType } from '../../../../schemas/format.ts'
 import type { SchemaReference } from '../../../../schemas/guid.ts'
+import { listProtocDifferences } from '../../../../schemas/protobuf/syntax/parse-file.ts'
 import { registryFailure, serializationError } from '../../../connect/confluent-tools.ts'
 import { readNamed } from '../../../connect/settings/file.ts'
+import { isKafkaScript } from '../../../run/audience.ts'
 import type { Machine } from '../../../run/machine.ts'
 
 export type Side = 'key' | 'value'
@@ -21,6 +23,7 @@ export interface SchemaSettings {
   readonly properties: ReadonlyMap<string, string>
   readonly registry: SchemaRegistry
   readonly machine: Machine
+  readonly warn?: (text: string) => void
 }
 
 export interface GivenSchema {
@@ -32,6 +35,10 @@ export interface GivenSchema {
 export async function findSchema(side: Side, settings: SchemaSettings): Promise<GivenSchema> {
   const content = await findContent(side, settings)
   const schema = await parse(side, content, settings)
+  if (schema.type === 'PROTOBUF' && !isKafkaScript(settings.machine)) {
+    for (const text of listProtocDifferences(content.schema))
+      settings.warn?.(`${side}.schema:${text}`)
+  }
   return { schema, content, subject: await findSubject(side, schema, settings) }
 }
 
