@@ -1,6 +1,6 @@
 /**
- * Limits must let ordinary input pass. Each shape is valid at any size, and grows until it's refused
- * or is far larger than what users bring. A refusal must then be a limit, and not a misfit.
+ * Limits must let ordinary input pass. Each shape is valid at any size, and grows until it's
+ * refused or is far larger than what users bring. A refusal must be a limit, and not a misfit.
  */
 import { expect, test } from 'vitest'
 import { avro } from '../../src/schemas/avro/avro.ts'

@@ -1,6 +1,6 @@
 /**
- * Spells the numbers and strings of a schema in the ways that protoc allows. Each spelling must give
- * the schema that protoc reads, or a warning that it doesn't.
+ * Spells the numbers and strings of a schema in the ways that protoc allows. Each spelling must
+ * give the schema that protoc reads, or a warning that it doesn't.
  */
 import fc from 'fast-check'
 import { expect, test } from 'vitest'

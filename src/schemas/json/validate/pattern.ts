@@ -37,7 +37,7 @@ function matcherFor(source: string): Matcher {
 
 /**
  * The time limits of the attempts to match one text. Once a text has been too slow, many more may
- * follow, so they get less time. That is split in two, because a busy machine can stall any attempt.
+ * follow, so they get less time, in two attempts because a busy machine can stall one.
  */
 const timeLimitsMs = { usual: [1000], afterSlowText: [50, 50] }
 const cachedTextsMax = 1000
