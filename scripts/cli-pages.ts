@@ -8,11 +8,8 @@ import {
   type Shorthand,
 } from '../src/cli/options/command.ts'
 import type { OptionDeclaration, ToolDeclaration } from '../src/cli/options/declare.ts'
-import {
-  type CommandHelp,
-  describeCommand,
-  describeToolOption,
-} from '../src/cli/program/command-help.ts'
+import { nameExamples } from '../src/cli/options/examples.ts'
+import { type CommandHelp, describeCommand } from '../src/cli/program/command-help.ts'
 import {
   commands,
   documentedCommands,
@@ -20,6 +17,7 @@ import {
   findToolCommands,
 } from '../src/cli/program/commands.ts'
 import type { Row } from '../src/cli/program/layout.ts'
+import { describeToolOption, type Section } from '../src/cli/program/option-help.ts'
 import { listActions } from '../src/cli/program/short-forms.ts'
 import { describeTool, formatScriptName } from '../src/cli/program/tool-help.ts'
 import { toolGroups } from '../src/cli/program/tool-summaries.ts'
@@ -28,6 +26,7 @@ import { type TerminalCondition, terminalRules } from '../src/cli/run/terminal-r
 import { commonOptions, guidesDirectory, isCommonOption, listFlags } from './common-options.ts'
 import { generated, table } from './markdown.ts'
 
+const optionsPerTableMax = 12
 const confluentPage = 'confluent-console-tools'
 
 /** The text of each page by its path in the project. */
@@ -93,7 +92,7 @@ function formatIndex(tools: readonly ToolDeclaration[]): string {
   return joinBlocks([
     '# CLI reference',
     generated,
-    'Run any of these as `jackdaw <command>`. `jackdaw help <command>` prints the same information in your terminal. If you type a command or flag of kcat, rpk, kafkactl, kaf, kcl or the Confluent CLI, the error shows the equivalent, or how Jackdaw differs. An option that has no effect on the action causes a warning, except in a script for Kafka’s tool. See also the [common options](#common-options) and [exit codes](#exit-codes).',
+    'Run any of these as `jackdaw <command>`. In your terminal, `jackdaw <command> -h` prints one screen of help, and `jackdaw help <command>` prints all of it. If you type a command or flag of kcat, rpk, kafkactl, kaf, kcl or the Confluent CLI, the error shows the equivalent, or how Jackdaw differs. An option that has no effect on the action causes a warning, except in a script for Kafka’s tool. See also the [common options](#common-options) and [exit codes](#exit-codes).',
     "## Jackdaw's commands",
     ...own,
     '## Kafka tools',
@@ -148,21 +147,29 @@ async function formatSubcommands(parent: Command | undefined): Promise<string[]>
 }
 
 function formatHelp({ paragraphs, usage, examples, sections, lists }: CommandHelp): string[] {
-  // Subcommands have sections of their own.
-  const rows = sections.flatMap((section) => (section.heading === 'Commands' ? [] : section.rows))
+  const rows = sections.flatMap((section) => section.rows)
+  const hasHeadings = rows.filter((row) => !isCommonOption(row)).length > optionsPerTableMax
+  const tables = hasHeadings ? sections.flatMap(formatSection) : formatOwnRows(rows)
   return [
     ...paragraphs.map(withCode),
     `Usage: ${quoted(usage)}`,
     code(examples),
-    ...formatOwnRows(rows),
+    ...tables,
     ...formatCommonOptions(rows),
     ...lists.map(({ heading, names }) => `${withCode(heading)}: ${names.map(quoted).join(', ')}.`),
   ]
 }
 
+/** The options that a command only passes on are described on the page of its tool. */
+function formatSection({ heading, rows, tool }: Section): string[] {
+  if (tool === undefined) return formatOwnRows(rows, `**${heading}**`)
+  const flags = rows.filter((row) => !isCommonOption(row)).flatMap(([term]) => listFlags(term))
+  return [`See [${quoted(tool)}](${tool}.md) for ${flags.map(quoted).join(', ')}.`]
+}
+
 async function formatToolPage(tool: ToolDeclaration): Promise<string> {
   const { name, options } = tool
-  const { paragraphs, examples } = describeTool(tool)
+  const { paragraphs, examples } = await describeTool(tool)
   return joinBlocks([
     `# jackdaw ${name}`,
     generated,
@@ -186,12 +193,10 @@ function formatAddedOptions(tool: ToolDeclaration): string[] {
   const added = tool.options.filter(({ ours }) => ours)
   const shorthand = commands.filter(isShorthand).find((command) => command.tool === tool.name)
   if (shorthand === undefined) return formatOwnRows(describeOptions(added), heading)
-  const { name, featured, descriptions = {} } = shorthand
+  const { name, sections = {}, descriptions = {} } = shorthand
+  const described = Object.values(sections).flatMap((names) => names.split(' '))
   const shared = added.filter(
-    (option) =>
-      featured.includes(option.name) &&
-      !(option.name in descriptions) &&
-      option.default === undefined,
+    ({ name }) => described.includes(`--${name}`) && !(`--${name}` in descriptions),
   )
   const flags = describeOptions(shared)
     .filter((row) => !isCommonOption(row))
@@ -241,7 +246,7 @@ function formatConfluentPage(tools: readonly ToolDeclaration[]): string {
     return [
       `## ${heading}`,
       `${new Intl.ListFormat('en-GB').format(variants.map((tool) => quoted(tool.name)))} are used in the same way:`,
-      code(describeTool(variants[0]!).examples),
+      code(nameExamples(variants[0]!, (called) => `jackdaw ${called}`)),
       `They have the options of [${quoted(name)}](${name}.md), except ${missing.sort().join(', ')}. These options differ:`,
       formatRows([...different.values()]),
     ]

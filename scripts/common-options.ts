@@ -49,7 +49,11 @@ export const commonOptions: readonly (readonly [string, string, RegExp])[] = [
   ['--json', 'Print [JSON](../json-output.md)', /^(Print JSON|Same as --output json)$/],
   ['--debug', 'Print stack traces for errors', /stack trace/],
   ['--version', 'Print the Kafka version that the tool is compatible with', /Kafka version/],
-  ['--help', "Print the command's help. Every command accepts this.", /^Print this help$/],
+  [
+    '--help',
+    "Print the command's help. With `-h`, Jackdaw's commands and the short forms print one screen.",
+    /^Print (this help|one screen of help, or all of it)$/,
+  ],
 ]
 
 /** `-b, --bootstrap-server <addresses>` has `-b` and `--bootstrap-server`. */

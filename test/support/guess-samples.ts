@@ -50,7 +50,7 @@ const starts: Record<string, string> = {
   produce: 'produce inbox',
   find: 'find orders',
   lag: 'lag billing',
-  'groups reset': 'groups rewind billing',
+  'groups reset': 'groups seek billing',
   'groups delete': 'groups delete billing',
   'consumer-groups --delete-offsets': 'group offset-delete billing -t orders',
   'topics alter TOPIC --partitions TOTAL': 'topics add-partitions orders',
@@ -60,7 +60,7 @@ const starts: Record<string, string> = {
   'configs --alter': 'alter broker 1',
   'configs --describe': 'topics config orders',
   'delete-records --offset-json-file /dev/stdin': 'topics trim orders -o 1 -p 0',
-  'delete-records': 'purge orders --yes',
+  'delete-records': 'purge orders',
   'clusters add': 'profile create staging',
   'schemas register': 'schemas register --subject other',
   'user add': 'user add ann',
@@ -79,6 +79,7 @@ const lines: Record<string, string> = {
   'consume --config CONFIG': 'consume orders --config client.id=a',
   'produce --key-column NAME': 'produce inbox {"id":1} --key-column id',
   'produce --key-encoding hex': 'produce inbox a -k ff --key-encoding hex',
+  'produce --delimiter TEXT': 'produce inbox --parse-key --delimiter ,',
   'produce -l': 'produce inbox -l -k a lines.txt',
   'produce --null-value': 'produce inbox -k a --null-value',
   'produce --compression TEXT': 'produce inbox --compression gzip',
@@ -89,6 +90,9 @@ const lines: Record<string, string> = {
   'produce --proto-type NAME': 'produce typed {} --schema order.proto --proto-type Order',
   'produce --key-proto-type NAME':
     'produce keyed {} -k {} --schema order.proto --key-schema order.proto --key-proto-type Order',
+  'groups reset --topics TOPICS': 'groups rewind billing --topics orders,typed',
+  'groups reset -e': 'groups reset billing --to-earliest -e',
+  'groups reset --all-partitions': 'groups rewind billing --all-partitions',
   'groups reset -p PARTITION': 'groups rewind billing -t orders -p 0',
   'topics -p N': 'topics --create --topic fresh -p 2',
   'topics -r N': 'topics --create --topic fresh -r 1',
@@ -119,8 +123,8 @@ const phraseLines: Record<string, string> = {
   'topics describe TOPIC,...': 'topics describe orders typed',
   'topics alter TOPIC --partitions N': 'topics add-partitions orders 4',
   'topics alter TOPIC --partitions TOTAL': 'topics add-partitions orders --num 1',
-  'topics delete .*': 'delete all topics --yes',
-  'delete-records --topic TOPIC': 'purge orders --yes',
+  'topics delete .*': 'delete all topics',
+  'delete-records --topic TOPIC': 'purge orders',
   'topics alter TOPIC --delete-config NAME': 'topic rm-config orders retention.ms',
   'groups delete GROUP...': 'groups rm billing audit',
   'produce TOPIC --file FILE': '-P -t inbox lines.txt',
@@ -135,7 +139,7 @@ const phraseLines: Record<string, string> = {
   'produce TOPIC < FILE': 'restore inbox lines.txt',
   'schemas register SCHEMA --subject NAME': 'schema create order.proto --subject other',
   'why [NAME]': 'diagnose',
-  reset: 'cluster purge --yes',
+  reset: 'cluster purge',
 }
 
 export interface Sample {
@@ -196,6 +200,7 @@ export async function listRejectedValues(): Promise<string[][]> {
         .split(' ')
         .map((part) => part.split('|'))
       const start = (typed.includes('LONE') ? command : starts[command]!).split(' ')
+      if (names.includes('--delimiter')) start.push('--parse-key')
       return names.flatMap((name) => forms.map((form) => [...start, name, fill(form, samples)]))
     }),
   )

@@ -49,6 +49,16 @@ const formatters: { readonly [name: string]: Make } = {
     (await import('./internal-topics.ts')).shareGroupStateFormatter,
 }
 
+const formatterByTopic: { readonly [topic: string]: string } = {
+  __consumer_offsets: `${tools}OffsetsMessageFormatter`,
+  __transaction_state: `${tools}TransactionLogMessageFormatter`,
+  __share_group_state: `${tools}group.share.ShareGroupStateMessageFormatter`,
+}
+
+/** The class that decodes the records of an internal topic, or undefined for any other topic. */
+export const findInternalFormatter = (topic: string): string | undefined =>
+  Object.hasOwn(formatterByTopic, topic) ? formatterByTopic[topic] : undefined
+
 /** Errors become usage errors, without the class of the exception. */
 export function formatterChoice(
   options: Options,

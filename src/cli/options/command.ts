@@ -18,7 +18,17 @@ export const commandGroups = [
   'Setup',
 ] as const
 
-interface Described {
+/** How the help presents a command's options. It names them with their dashes. */
+export interface HelpLayout {
+  /** The options of `-h`, each with one short line. By default, it has all but the shared ones. */
+  readonly main?: { readonly [option: string]: string }
+  /** The options under each heading of `--help`, separated by spaces. */
+  readonly sections?: { readonly [heading: string]: string }
+  /** Replacements for descriptions that only make sense in the help of a Kafka tool. */
+  readonly descriptions?: { readonly [option: string]: string }
+}
+
+interface Described extends HelpLayout {
   readonly name: string
   /** One line without a full stop, short enough for `jackdaw help --all`. */
   readonly summary: string
@@ -26,6 +36,7 @@ interface Described {
   readonly details?: readonly string[]
   /** Internal commands have no group, and aren't listed anywhere. */
   readonly group?: (typeof commandGroups)[number]
+  /** The commonest ones come first, because `-h` shows as many as it has room for. */
   readonly examples: readonly Example[]
 }
 
@@ -97,6 +108,8 @@ export interface CommandOption {
   readonly aliases?: readonly string[]
   readonly repeatable?: true
   readonly required?: true
+  /** The option makes the command change or delete what it would otherwise show or keep. */
+  readonly changes?: true
   readonly completes?: Completion
   /** The option is rejected without one of these options, because it would have no effect. */
   readonly needs?: readonly string[]
@@ -115,10 +128,6 @@ export interface Shorthand extends Described {
   readonly takesSeveral?: true
   /** The tool's options that this command implies. */
   readonly presets: (words: readonly string[], machine: Machine) => string[]
-  /** The tool's options that the help describes. It only lists the others. */
-  readonly featured: readonly string[]
-  /** Replacements for descriptions that only make sense in the tool's own help. */
-  readonly descriptions?: { readonly [option: string]: string }
   /** The tool's options that make no sense for this command, and are rejected. */
   readonly inapplicable?: readonly string[]
   /** Other names of the tool's options. A replacement such as `--to=end` includes the value. */

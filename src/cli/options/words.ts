@@ -41,6 +41,23 @@ export function expandAliases(
   return { words: expanded, spellings }
 }
 
+/** `-h` or `--help` as it was typed, unless it's the text of an option or follows `--`. */
+export function findHelpOption(
+  words: readonly string[],
+  aliases: { readonly [alias: string]: string },
+  declarations: Declarations,
+): string | undefined {
+  const expanded = expandAliases(words, aliases, declarations).words
+  for (let index = 0; index < words.length && words[index] !== '--'; index++) {
+    if (words[index] === '-h' || words[index] === '--help') return words[index]
+    const word = expanded[index]!
+    if (!looksLikeOption(word) || word.includes('=')) continue
+    const argument = declarations.find(({ name }) => name === splitOption(word).name)?.argument
+    if (argument?.type === 'String' && !argument.optional && !argument.oneOf) index++
+  }
+  return undefined
+}
+
 /** As in kcat, a value may follow a single letter directly: `-K:`, `-p0`, `-o-5`. */
 export function splitAlias(word: string): (string | undefined)[] {
   const [, alias, value] =

@@ -78,7 +78,7 @@ function named(command: string, rest: readonly string[]): Line {
     if (!toolNames.includes(first) || others.length === 0 || isNested)
       return { tool: null, words: rest }
     const actions = [
-      ...listActions(first).map(({ name, example }) => ({ text: name, description: example.does })),
+      ...listActions(first).map(({ name, summary }) => ({ text: name, description: summary })),
       ...nested.map(({ name, summary }) => ({ text: name, description: summary })),
     ]
     return { tool: first, words: others, actions: others.length === 1 ? actions : [] }

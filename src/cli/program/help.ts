@@ -11,8 +11,9 @@ export const versions = `jackdaw ${jackdawVersion}, with Node ${process.versions
 
 const featured = [
   ['start, stop, status', 'Manage the local cluster'],
-  ['topics', 'Manage topics: topics create|list|describe|delete NAME'],
+  ['topics', 'Manage topics: create, list, describe, alter, delete'],
   ['produce, consume', 'Write and read records'],
+  ['groups', 'Manage consumer groups: list, describe, reset, delete'],
   ['lag', 'Show consumer group lag'],
   ['why', "Diagnose why records aren't arriving"],
   ['top, ui', 'Monitor a cluster in the terminal or the browser'],
@@ -42,7 +43,7 @@ export function formatOverview(): string {
     `Kafka tools: ${featuredTools.join(', ')} and ${moreTools.length} more`,
     '',
     ...wrap(
-      'Run "jackdaw help --all" for every command, or "jackdaw help <command>". "jackdaw --version" prints the version, and --debug adds stack traces to errors.',
+      'Add -h to a command for its main options, or --help for all of them. "jackdaw help --all" lists every command, and "jackdaw --version" prints the version.',
     ),
   ])
 }

@@ -1,15 +1,25 @@
-/** Lays out help text for a terminal of 80 columns. */
+/** Lays out help text. */
 
-const width = 80
+import type { Output } from '../../host/stdio.ts'
+
+/** For a pipe, and for text that must fit any terminal. */
+export const standardWidth = 80
+/** Longer lines are hard to read. */
+const widthMax = 100
+/** Leaves room for a description beside the longest term. */
+const widthMin = 60
 /** A longer term gets a line of its own, and its description starts on the next one. */
 const termWidthMax = 28
 
 export type Row = readonly [term: string, description: string]
 
+export const findHelpWidth = (output: Output): number =>
+  output.isTerminal ? Math.max(widthMin, Math.min(widthMax, output.columns())) : standardWidth
+
 export const joinLines = (lines: readonly string[]): string =>
   lines.map((line) => `${line.trimEnd()}\n`).join('')
 
-export function wrap(text: string, indent = 0): string[] {
+export function wrap(text: string, { indent = 0, width = standardWidth } = {}): string[] {
   const lines: string[] = []
   for (const word of text.split(' ')) {
     const last = lines.at(-1)
@@ -20,16 +30,26 @@ export function wrap(text: string, indent = 0): string[] {
   return lines
 }
 
-export function formatRows(rows: readonly Row[], widthMax = termWidthMax): string[] {
-  const widths = rows.map(([term]) => term.length).filter((length) => length <= widthMax)
-  const indent = 2 + Math.max(10, ...widths) + 2
+/** The width of the column of terms. Rows that are formatted apart can share it. */
+export const measureTerms = (rows: readonly Row[]): number =>
+  Math.max(10, ...rows.map(([term]) => term.length).filter((length) => length <= termWidthMax))
+
+export function formatRows(
+  rows: readonly Row[],
+  { width = standardWidth, termWidth = measureTerms(rows) } = {},
+): string[] {
+  const indent = 2 + termWidth + 2
+  // A Java class name can be wider than the column of descriptions.
+  const outdentIfWide = (line: string) => line.trimStart().padStart(Math.min(line.length, width))
   return rows.flatMap(([term, description]) => {
-    const [first = '', ...rest] = wrap(description, indent).map(outdentIfWide)
-    if (term.length > widthMax) return [`  ${term}`, first, ...rest]
+    const [first = '', ...rest] = wrap(description, { indent, width }).map(outdentIfWide)
+    if (term.length > termWidth) return [`  ${term}`, first, ...rest]
     return [`  ${term}`.padEnd(indent) + first.trimStart(), ...rest]
   })
 }
 
-/** A Java class name can be wider than the column of descriptions. */
-const outdentIfWide = (line: string): string =>
-  line.trimStart().padStart(Math.min(line.length, width))
+/** One line for each row, however long. A term without a description doesn't widen the column. */
+export function formatLines(rows: readonly Row[]): string[] {
+  const termWidth = Math.max(...rows.map(([term, description]) => (description ? term.length : 0)))
+  return rows.map(([term, description]) => `  ${term.padEnd(termWidth)}  ${description}`)
+}

@@ -2,6 +2,7 @@
 
 import { UserError } from '../../base/user-error.ts'
 import { probeBrokers } from '../../cluster/brokers.ts'
+import type { Output } from '../../host/stdio.ts'
 import { type Command, isShorthand, type Shorthand } from '../options/command.ts'
 import { respell } from '../options/words.ts'
 import { context } from '../run/context.ts'
@@ -12,7 +13,7 @@ import { findTool } from '../tools.ts'
 import { findOwnCommand, findToolCommands } from './commands.ts'
 import { parseCommand, selectSubcommand } from './parse-command.ts'
 import { reportError } from './report-error.ts'
-import { resolveToolAlias } from './short-forms.ts'
+import { findAction, listActions, resolveToolAlias } from './short-forms.ts'
 
 /** Returns the exit code. */
 export async function runProgram(machine: Machine): Promise<number> {
@@ -56,8 +57,12 @@ async function dispatch(machine: Machine): Promise<number> {
   else if (words.includes('--all')) stdout.write(formatAllCommands())
   else if (words.length === 0 || ['help', '--help', '-h'].includes(words[0]!))
     stdout.write(formatOverview())
-  else if (asksForToolHelp([tool, ...words.slice(1)])) await printToolHelp(tool, stdout)
-  else return dispatch({ ...machine, argv: [...words, '--help'] })
+  else if (asksForToolHelp([tool, ...words.slice(1)])) {
+    const { printToolHelp } = await import('./print-help.ts')
+    const verb = findAction(tool, words[1] ?? '') && words[1]
+    const isBrief = name === '-h' && listActions(tool).length > 0
+    await printToolHelp({ tool, verb, isBrief }, stdout)
+  } else return dispatch({ ...machine, argv: [...words, name === '-h' ? name : '--help'] })
   return 0
 }
 
@@ -66,6 +71,12 @@ async function runCommand(
   words: readonly string[],
   machine: Machine,
 ): Promise<number> {
+  const printHelp = async (command: Command | Shorthand, title: string, output: Output) => {
+    const { printCommandHelp } = await import('./print-help.ts')
+    const isBrief = words.includes('-h') && !words.includes('--help')
+    await printCommandHelp(command, { title, isBrief }, output)
+    return 0
+  }
   // main.ts runs shorthands itself, and only passes on requests for help.
   if (isShorthand(declared)) return printHelp(declared, `jackdaw ${declared.name}`, machine.stdout)
   const { command, title, values, spellings } = parseCommand(declared, words)
@@ -86,26 +97,9 @@ async function runCommand(
   }
 }
 
-async function printHelp(
-  command: Command | Shorthand,
-  title: string,
-  output: Machine['stdout'],
-): Promise<number> {
-  const { describeCommand, formatCommandHelp } = await import('./command-help.ts')
-  output.write(formatCommandHelp(await describeCommand(command, title)))
-  return 0
-}
-
 function asksForToolHelp([tool = '', word]: readonly string[]): boolean {
   const isNested = findToolCommands(tool)?.subcommands?.some(({ name }) => name === word)
   return findTool(tool) !== undefined && !isNested
-}
-
-async function printToolHelp(tool: string, output: Machine['stdout']): Promise<void> {
-  const { loadDeclaration } = await import('../declarations.ts')
-  const { formatCommandHelp } = await import('./command-help.ts')
-  const { describeTool } = await import('./tool-help.ts')
-  output.write(formatCommandHelp(describeTool(await loadDeclaration(tool))))
 }
 
 function rejectUnknown(name: string): UserError {

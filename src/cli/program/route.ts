@@ -1,6 +1,7 @@
 /** Decides what a command line of `jackdaw` runs, without running it. */
 import { commandNames } from '../../compat/command-names.ts'
 import type { ToolDeclaration } from '../options/declare.ts'
+import { findHelpOption } from '../options/words.ts'
 import { isForPerson } from '../run/audience.ts'
 import type { Machine } from '../run/machine.ts'
 import type { Preparation } from '../run/run-tool.ts'
@@ -9,39 +10,48 @@ import { findTool } from '../tools.ts'
 import {
   findShortForm,
   listActions,
+  onlyAsksForHelp,
   resolveToolAlias,
   type ShortForm,
   translateWords,
 } from './short-forms.ts'
-import { findShorthand, translateShorthand } from './shorthands.ts'
+import { findShorthand, listAliases, translateShorthand } from './shorthands.ts'
+
+export interface ToolHelpRequest {
+  readonly tool: string
+  readonly verb: string | undefined
+  /** The tool as the user has called it, if that isn't `jackdaw TOOL`. */
+  readonly called?: string
+  readonly isBrief: boolean
+}
 
 export type Route =
   /** One of Jackdaw's own commands, or the help. */
   | { readonly kind: 'program'; readonly argv: readonly string[] }
-  | {
-      readonly kind: 'short form help'
-      readonly title: string
-      readonly form: ShortForm
-      readonly declaration: ToolDeclaration
-    }
+  /** The help of a tool with verbs, or of one of its verbs. */
+  | ({ readonly kind: 'tool help' } & ToolHelpRequest)
   | ({
       readonly kind: 'tool'
       readonly tool: Tool
       readonly machine: Machine
       /** The line to look up among other CLIs' commands, unless errors must stay Kafka's. */
       readonly guess?: readonly string[]
-      /** The tool whose short forms precede its help. */
-      readonly shortFormsOf?: string
     } & Pick<Preparation, 'translate'>)
 
 export async function findRoute(machine: Machine): Promise<Route> {
   const [typedName = '', ...words] = machine.argv
   const name = resolveToolAlias(typedName, words)
-  const isProgram =
-    findShorthand(name) === undefined ? findTool(name) === undefined : asksForHelp(words)
+  const isProgram = findShorthand(name) === undefined && findTool(name) === undefined
   if (isProgram) return { kind: 'program', argv: machine.argv }
   const called = machine.env.JACKDAW_COMMAND ?? `jackdaw ${name}`
   const guess = words.some(isHelp) ? {} : { guess: [name, ...words] }
+  const toHelp = (verb: string | undefined): Route => ({
+    kind: 'tool help',
+    tool: name,
+    verb,
+    called,
+    isBrief: !words.includes('--help'),
+  })
 
   /** `command` differs from `name` if a short form has selected it. */
   async function routeTo(command: string, form: ShortForm): Promise<Route> {
@@ -52,13 +62,16 @@ export async function findRoute(machine: Machine): Promise<Route> {
     const given = { ...machine, argv: form.words, commands }
     const own = { ...given, verb: name }
     if (shorthand !== undefined) {
+      const help = findHelpOption(form.words, listAliases(shorthand), declaration.options)
+      if (help !== undefined)
+        return command === name ? { kind: 'program', argv: [name, help] } : toHelp(form.action)
       const translate = () => translateShorthand(shorthand, declaration, given)
       return { kind: 'tool', tool, machine: own, translate, ...guess }
     }
     const translate = () => translateWords(declaration, form)
     if (form.flag !== undefined) {
+      if (form.words.some(isHelp)) return toHelp(form.action)
       const title = `${called} ${form.action ?? 'list'}`
-      if (form.words.some(isHelp)) return { kind: 'short form help', title, form, declaration }
       const named = { ...own, commands: { ...commands, own: title } }
       return { kind: 'tool', tool, machine: named, translate, ...guess }
     }
@@ -68,13 +81,15 @@ export async function findRoute(machine: Machine): Promise<Route> {
       return { kind: 'program', argv: [name, short.nested, ...short.words] }
     }
     if (short !== null) return routeTo(short.command ?? command, short)
-    const listsShortForms = words.length === 1 && isHelp(words[0]) && listActions(name).length > 0
+    // A script that `jackdaw shims --short` wrote stands in for Kafka's, unless a person runs it.
+    const isOwnName = called.startsWith('jackdaw ') || isForPerson(machine)
+    if (isOwnName && listActions(name).length > 0 && onlyAsksForHelp(declaration, words))
+      return toHelp(undefined)
     return {
       kind: 'tool',
       tool,
       machine: given,
       translate,
-      ...(listsShortForms && { shortFormsOf: name }),
       ...(!mayBeKafkaScript(declaration, machine) && guess),
     }
   }
@@ -91,7 +106,3 @@ function mayBeKafkaScript({ options, commands = [] }: ToolDeclaration, machine: 
 }
 
 const isHelp = (word: string | undefined): boolean => word === '--help' || word === '-h'
-
-/** Only before other options, because after one the word could be its value. */
-const asksForHelp = (words: readonly string[]): boolean =>
-  isHelp(words[0]) || (words.length === 2 && !words[0]!.startsWith('-') && isHelp(words[1]))

@@ -1,28 +1,42 @@
-/** `jackdaw help TOOL`: a Kafka tool's help in the layout of Jackdaw's own commands. */
-import type { Declarations, OptionDeclaration, ToolDeclaration } from '../options/declare.ts'
+/** Describes a Kafka tool in the layout of Jackdaw's own commands, for `jackdaw help TOOL`. */
+import type { Declarations, ToolDeclaration } from '../options/declare.ts'
 import { nameExamples } from '../options/examples.ts'
-import { type CommandHelp, describeToolOption, formatToolFlags } from './command-help.ts'
+import type { CommandHelp } from './command-help.ts'
 import { findToolCommands } from './commands.ts'
 import type { Row } from './layout.ts'
+import { describeCurrent, describeToolOption, type Section } from './option-help.ts'
+import { connectionOptions, describeShortForm } from './short-form-help.ts'
 import { listActions } from './short-forms.ts'
 import { toolGroups } from './tool-summaries.ts'
 
-export function describeTool(tool: ToolDeclaration): CommandHelp {
-  const { name, options, commands = [], operands } = tool
+export async function describeTool(tool: ToolDeclaration): Promise<CommandHelp> {
+  const { name, commands = [], operands } = tool
   const title = `jackdaw ${name}`
   const summary = Object.values(toolGroups).find((group) => Object.hasOwn(group, name))![name]
-  const actions = listActions(name)
+  const verbs = listActions(name)
   const own = findToolCommands(name)?.subcommands ?? []
+  const usage = [title, verbs.length > 0 ? '<command> [options]' : '[options]']
+  if (commands.length > 0) usage.push('<command> [options]')
+  if (operands !== undefined) usage.push(`[${operands}...]`)
+  const sections = verbs.length > 0 ? await listSectionsByVerb(tool) : listSections(tool)
+  return {
+    title,
+    paragraphs: [`${summary}.`, describeOrigin(tool)],
+    usage: usage.join(' '),
+    commands: [...verbs, ...commands, ...own].map(({ name, summary }): Row => [name, summary]),
+    examples: [
+      ...verbs.map(({ example }) => example),
+      ...nameExamples(tool, (called) => `jackdaw ${called}`),
+    ],
+    main: [],
+    sections: sections.filter(({ rows }) => rows.length > 0),
+    lists: [],
+  }
+}
+
+function listSections({ options, commands = [] }: ToolDeclaration): Section[] {
   const current = options.filter(({ deprecated }) => deprecated === undefined)
-  const sections = [
-    {
-      heading: 'Short forms',
-      rows: actions.map(({ form, meaning }): Row => [form, `Same as "${meaning}"`]),
-    },
-    {
-      heading: 'Commands',
-      rows: [...commands, ...own].map(({ name, summary }): Row => [name, summary]),
-    },
+  return [
     ...commands.map(({ name, options }) => ({
       heading: `Options of ${name}`,
       rows: toRows(options),
@@ -34,20 +48,36 @@ export function describeTool(tool: ToolDeclaration): CommandHelp {
       rows: toRows(options.filter((option) => !current.includes(option))),
     },
   ]
-  const usage = [title, '[options]']
-  if (commands.length > 0) usage.push('<command> [options]')
-  if (operands !== undefined) usage.push(`[${operands}...]`)
-  return {
-    title,
-    paragraphs: [`${summary}.`, describeOrigin(tool)],
-    usage: usage.join(' '),
-    examples: [
-      ...actions.map(({ example }) => example),
-      ...nameExamples(tool, (called) => `jackdaw ${called}`),
-    ],
-    sections: sections.filter(({ rows }) => rows.length > 0),
-    lists: [],
+}
+
+/** Each verb's options in its own words, then the connection, then what only Kafka's form has. */
+async function listSectionsByVerb({ name, options }: ToolDeclaration): Promise<Section[]> {
+  const isConnection = (flag: string) => connectionOptions.includes(flag)
+  const sections: Section[] = []
+  for (const verb of listActions(name)) {
+    const help = await describeShortForm(name, verb.name)
+    const rows = help.sections
+      .flatMap(({ rows, tool, heading }) => (tool || heading === 'Connection' ? [] : rows))
+      .filter(([term]) => !term.includes('--help'))
+    sections.push({ heading: `Options of ${verb.name}`, rows })
   }
+  const described = sections.flatMap(({ rows }) => rows.flatMap(([term]) => term.split(/,? /)))
+  const rest = options.filter(({ name }) => !described.includes(`--${name}`))
+  return [
+    ...sections,
+    {
+      heading: 'Connection',
+      rows: rest
+        .filter(({ name }) => isConnection(`--${name}`))
+        .map((option) =>
+          describeToolOption(option, option.name === 'bootstrap-server' ? ['-b'] : []),
+        ),
+    },
+    {
+      heading: "Instead of a command, as in Kafka's tool",
+      rows: toRows(rest.filter(({ name }) => !isConnection(`--${name}`))),
+    },
+  ]
 }
 
 function describeOrigin(tool: ToolDeclaration): string {
@@ -58,11 +88,7 @@ function describeOrigin(tool: ToolDeclaration): string {
 export const formatScriptName = ({ kafkaName, isConfluents }: ToolDeclaration): string =>
   isConfluents ? kafkaName : `${kafkaName}.sh`
 
-const toRows = (options: Declarations): Row[] => options.map(toRow)
-
-function toRow(option: OptionDeclaration): Row {
-  if (typeof option.deprecated === 'string') {
-    return [formatToolFlags(option), `Use --${option.deprecated} instead.`]
-  }
-  return describeToolOption(option, option.short === undefined ? [] : [`-${option.short}`])
-}
+const toRows = (options: Declarations): Row[] =>
+  options.map((option) =>
+    describeCurrent(option, option.short === undefined ? [] : [`-${option.short}`]),
+  )

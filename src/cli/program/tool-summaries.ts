@@ -1,7 +1,7 @@
 /** A one-line summary of each Kafka tool, for `jackdaw help --all` and for completion. */
 export const toolGroups: { readonly [heading: string]: { readonly [tool: string]: string } } = {
   'Topics and records': {
-    topics: 'Create, list, describe and delete topics',
+    topics: 'Create, list, describe, alter and delete topics',
     'console-producer': 'Write lines from stdin to a topic',
     'console-consumer': 'Print the records of a topic',
     'console-share-consumer': 'Consume records as a member of a share group',

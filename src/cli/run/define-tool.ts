@@ -25,12 +25,15 @@ export function defineTool<Declaration extends ToolDeclaration, Plan = void>(
   {
     parser = joptSimple(),
     plan: makePlan,
+    joinsGroup = () => false,
     run,
     ...traits
   }: Omit<Tool, 'declaration' | 'run' | 'check'> & {
     parser?: Parser
     /** The checks that need no cluster, in the order of Kafka's tool. It must change nothing. */
     plan?: (invocation: LazyInvocation<Declared<Declaration>>) => Promise<Plan>
+    /** Whether the tool would read as a member of a group, and so move its offsets. */
+    joinsGroup?: (plan: Plan) => boolean
     /** Returns the exit code. */
     run: (invocation: LazyInvocation<Declared<Declaration>>, plan: Plan) => Promise<number>
   },
@@ -53,7 +56,8 @@ export function defineTool<Declaration extends ToolDeclaration, Plan = void>(
     ...traits,
     declaration,
     async check(machine) {
-      await prepare(machine, { server: { kind: 'local' }, options: {} })
+      const prepared = await prepare(machine, { server: { kind: 'local' }, options: {} })
+      return { joinsGroup: typeof prepared !== 'number' && joinsGroup(prepared.plan) }
     },
     async run(machine) {
       const prepared = await prepare(machine)

@@ -12,7 +12,7 @@ export interface Tool {
   /** Throws for words that the parser would misread or ignore. It precedes all other checks. */
   checkWords?(machine: Machine): Promise<void>
   /** Throws if `run` would refuse the command line before it contacts a cluster. */
-  check(machine: Machine): Promise<void>
+  check(machine: Machine): Promise<{ readonly joinsGroup: boolean }>
   run(machine: Machine): Promise<number>
   /**
    * Formats an error as Kafka's tool prints it. By default, it's printed like an uncaught Java

@@ -4,7 +4,7 @@ import { refuseMisplaced } from '../../../src/cli/options/checks.ts'
 import { defineCommand } from '../../../src/cli/options/command.ts'
 import { parse } from '../../../src/cli/options/parse.ts'
 import { parseCommand } from '../../../src/cli/program/parse-command.ts'
-import { formatShortFormHelp } from '../../../src/cli/program/short-form-help.ts'
+import { listVerbOptions } from '../../../src/cli/program/short-form-help.ts'
 import { findAction } from '../../../src/cli/program/short-forms.ts'
 import { defineTool } from '../../../src/cli/run/define-tool.ts'
 import { topicsDeclaration } from '../../../src/cli/tools/topics/declaration.ts'
@@ -49,7 +49,7 @@ test("a new option of topics gets its conflicts and its short form's help from t
   const check = (action: 'create' | 'list', ...argv: string[]) =>
     refuseMisplaced(parse([`--${action}`, '--rack', ...argv], tool.options), tool.options, action)
   const help = (action: string) =>
-    formatShortFormHelp('', { ...findAction('topics', action), words: [] }, tool)
+    listVerbOptions(findAction('topics', action)!, tool).map(({ name }) => `--${name}`)
   expect(() => check('create')).not.toThrow()
   expect(() => check('list')).toThrow('--rack and --list cannot be used together')
   expect(() => check('create', '--config', 'a=b')).toThrow('--rack and --config')

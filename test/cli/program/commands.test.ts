@@ -19,6 +19,7 @@ import { runProgram } from '../../../src/cli/program/program.ts'
 import { translateShorthand } from '../../../src/cli/program/shorthands.ts'
 import { toolNames } from '../../../src/cli/tools.ts'
 import { projectRoot } from '../../support/project.ts'
+import { splitCalls } from '../../support/split-calls.ts'
 import { scriptedMachine } from '../machine.ts'
 
 const listed = commands.filter(({ group }) => group !== undefined)
@@ -65,7 +66,7 @@ describe.each(all)('jackdaw $path', ({ path, command }) => {
     const { code, out } = await run(`help ${path}`)
     expect(code).toBe(0)
     expect(findWideLines(out)).toEqual([])
-    expect(out).toMatch(/\nExamples:\n {2}# .+\n[\s\S]*ptions:\n/)
+    expect(out).toMatch(/\nExamples:\n {2}# .+\n[\s\S]*\n {2}-h, --help/)
     const names = isShorthand(command)
       ? (await command.load()).declaration.options.map(({ name }) => `--${name}`)
       : listOptions(command).flatMap((option) => [optionName(option), ...(option.aliases ?? [])])
@@ -146,7 +147,7 @@ test('the help of topics begins its examples with the short forms', async () => 
 })
 
 test('the help of lag describes its gates, and names no action of consumer-groups', async () => {
-  const [own = ''] = (await run('help lag')).out.split('More options')
+  const [own = ''] = (await run('help lag')).out.split('Other options')
   expect(own).toMatch(/--max-time-lag <duration> +Exit/)
   expect(own).toMatch(/--timeout <\w+> +How long/)
   expect(own).not.toMatch(/--(history|describe)/)
@@ -186,17 +187,6 @@ describe.each(tools)('jackdaw $name', (tool) => {
     }
   })
 })
-
-/** The words of each command in a pipeline, without quotes and redirections. */
-function splitCalls(line: string): string[][] {
-  const calls: string[][] = [[]]
-  for (const [word] of line.matchAll(/[<>] \S+|(?:'[^']*'|"[^"]*"|[^\s'"])+/g)) {
-    if (word === '|' || word === '&&') calls.push([])
-    else if (!/^[<>] /.test(word))
-      calls.at(-1)!.push(word.replaceAll(/'([^']*)'|"([^"]*)"/g, '$1$2'))
-  }
-  return calls
-}
 
 test.each([
   ['deliveries', 'missing argument <group>'],

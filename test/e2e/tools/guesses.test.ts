@@ -52,6 +52,7 @@ function prepare(command: string, index: number): string {
     .replace('start --port 2', `start --port ${address.split(':')[1]}`)
     .replace('TOTAL', String(10 + index))
     .replace(/(?<=create (--topic )?)(fresh|orders)|(?<=add )other/, `new${index}`)
+    .replace(/^jackdaw (delete-records --topic \w+|topics delete '.*|reset)$/, '$& --yes')
     // jq isn't installed everywhere.
     .replace(/ \| jq .*/, '')
   if (!/^jackdaw (console-)?consume(r| )(?!-groups)/.test(line) || line.includes('--to '))
@@ -102,7 +103,7 @@ test.each(suggested.filter(isEndless))('%s starts', async (command) => {
 test.each([
   ['topic delete orders', 1, 'Try: jackdaw topics delete orders\n'],
   ['group delete billing', 1, 'Try: jackdaw groups delete billing\n'],
-  ['topics purge orders --yes', 1, 'Try: jackdaw delete-records --topic orders --yes\n'],
+  ['topics purge orders --yes', 1, 'Try: jackdaw delete-records --topic orders\n'],
   ['groups seek billing --to start', 1, 'Try: jackdaw groups reset billing --to-earliest\n'],
   ['help docker', 1, 'Try: jackdaw start --help\n'],
   ['why --tmeline', 1, 'Try: jackdaw why --timeline\n'],

@@ -103,14 +103,24 @@ test.skipIf(!hasTerminals)('sizes that are denied are question marks', async () 
   await expectScreen(`jackdaw topics describe users -b ${brokers[0]!.address}`, /\n 0 1 1 ≤1 \?\n/)
 })
 
-test('--help begins with the short forms', async () => {
-  for (const tool of ['topics', 'groups']) {
-    const { stdout, stderr } = await session.sh(`jackdaw ${tool} --help`)
-    expect([stdout, stderr]).toEqual([
-      '',
-      expect.stringMatching(`^Everyday tasks:\n  jackdaw ${tool} `),
-    ])
-  }
+test("--help reaches a pipe, but the separate binary keeps Kafka's stream and exit code", async () => {
+  expect(await succeed('jackdaw topics --help > help.txt && grep -- --config help.txt')).toContain(
+    '-c',
+  )
+  expect(await session.sh('topics --help')).toMatchObject({ code: 1, stdout: '' })
+})
+
+test('groups list --state filters, and consume names the formatter of an internal topic', async () => {
+  await succeed(
+    'jackdaw topics create read && jackdaw groups reset idle --topic read --to-latest -y',
+  )
+  expect(await succeed('jackdaw groups list --state empty')).toMatch(/STATE\s[\s\S]*idle .* Empty/)
+  expect(await succeed('jackdaw groups list --state stable')).not.toContain('idle')
+  const { stderr } = await session.sh('jackdaw consume __consumer_offsets --to end')
+  const [formatter] = /--formatter \S+/.exec(stderr)!
+  expect(await succeed(`jackdaw consume __consumer_offsets --to end ${formatter}`)).toContain(
+    '"group":"idle"',
+  )
 })
 
 test("reset removes its cluster's files from the state directory, and no others", async () => {

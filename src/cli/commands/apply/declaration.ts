@@ -29,6 +29,11 @@ export const applyCommand = defineCommand({
     },
   ],
   shared: connectOptions,
+  main: {
+    '--plan': 'Only print the changes (also --dry-run)',
+    '--prune': 'Delete topics that the file no longer declares',
+    '--recreate': 'Recreate topics that have too many partitions',
+  },
   examples: [
     { does: 'Preview the changes', command: 'jackdaw apply topics.yaml --dry-run' },
     { does: 'Apply them', command: 'jackdaw apply topics.yaml' },

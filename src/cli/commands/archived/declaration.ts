@@ -41,6 +41,12 @@ export const archivedCommand = defineCommand({
     { flags: '--json', description: 'Print the records, or the result of an action, as JSON' },
   ],
   shared: connectOptions,
+  main: {
+    '--topic': 'Only records of this topic',
+    '--send-to': 'Write the records to this topic',
+    '--forget': 'Remove the records from the list',
+    '--json': 'Print JSON',
+  },
   examples: [
     { does: 'Print the archived records', command: 'jackdaw share-groups archived jobs' },
     {

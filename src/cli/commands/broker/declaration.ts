@@ -19,6 +19,11 @@ export const brokerCommand = defineCommand({
     },
   ],
   shared: localOptions,
+  main: {
+    '--config': "Config file, like Kafka's server.properties",
+    '--override': 'Override a broker config until it stops',
+    '--container': 'Listen on all interfaces, with the web UI',
+  },
   examples: [
     {
       does: 'Use an Apache Kafka config file',

@@ -8,7 +8,13 @@ export const checkpointCommand = defineCommand({
   details: [
     '"jackdaw revert" and "jackdaw rollback" go back to this state. A new checkpoint replaces the previous one.',
   ],
-  options: [{ flags: '--delete', description: 'Delete the checkpoint instead of saving one' }],
+  options: [
+    {
+      flags: '--delete',
+      changes: true,
+      description: 'Delete the checkpoint instead of saving one',
+    },
+  ],
   shared: localOptions,
   examples: [{ does: 'Save the current state', command: 'jackdaw checkpoint' }],
   run: async (context, values) => (await import('./checkpoint.ts')).checkpoint(context, values),

@@ -25,6 +25,9 @@ export const clientConfigCommand = defineCommand({
     },
   ],
   shared: localOptions,
+  main: {
+    '--for': 'Client, such as java, librdkafka, kafkajs or env',
+  },
   examples: [
     {
       does: 'Write a properties file for a Java client',

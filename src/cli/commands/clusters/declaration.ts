@@ -22,7 +22,7 @@ export const clustersCommand = defineCommand({
         { syntax: '<name>', description: 'Name to pass to --cluster' },
         {
           syntax: '[addresses]',
-          description: 'Brokers as HOST:PORT (default: bootstrap.servers from the settings)',
+          description: 'Brokers as HOST:PORT (default: from the settings)',
         },
       ],
       options: [
@@ -57,6 +57,20 @@ export const clustersCommand = defineCommand({
         { flags: '--replace', description: 'Replace an existing profile with this name' },
       ],
       shared: [debugOption],
+      main: {
+        '--config': 'Properties file with client settings',
+        '--property': 'A single client setting',
+        '--aws-profile': 'Log in to Amazon MSK with this AWS profile',
+        '--ssh': 'Connect through this host',
+        '--read-only': 'Refuse changes without --allow-writes',
+        '--replace': 'Replace an existing profile with this name',
+      },
+      sections: {
+        'Settings and login':
+          '--config --property --aws-profile --password-command --token-command',
+        Route: '--ssh --proxy --connect-to',
+        Profile: '--read-only --replace',
+      },
       examples: [
         {
           does: 'Add a profile with credentials',

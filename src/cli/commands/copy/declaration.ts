@@ -93,6 +93,24 @@ export const copyCommand = defineCommand({
     { flags: '--yes', description: "Don't ask for confirmation", aliases: ['-y'] },
   ],
   shared: [allowWritesOption, ...localOptions],
+  main: {
+    '--from-cluster': 'Profile of the source (default: local)',
+    '--to-cluster': 'Profile of the target (default: local)',
+    '--all': 'Copy all topics, offsets, ACLs and schemas',
+    '--last': 'Only the last 10m, or a count per partition',
+    '--as': 'Name of the topic in the target',
+    '--keep': 'Turn off retention in the target',
+    '--dry-run': 'Only print what would be copied',
+    '--verify': 'Compare the target with the source instead',
+    '--yes': "Don't ask for confirmation",
+  },
+  sections: {
+    'Source and target':
+      '--from-cluster --from-bootstrap-server --to-cluster --to-bootstrap-server --as',
+    'What to copy': '--all --last --from --to --again --groups --no-groups --no-acls --no-quotas',
+    Schemas: '--from-registry --to-registry --translate-ids --keep-ids --no-schemas',
+    'Checks and safety': '--dry-run --verify --keep --no-config-check --no-transactions --yes',
+  },
   examples: [
     {
       does: 'Copy the last 10 minutes of a topic into the local cluster',

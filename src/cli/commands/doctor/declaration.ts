@@ -8,7 +8,7 @@ export const doctorCommand = defineCommand({
   arguments: [
     {
       syntax: '[address]',
-      description: 'Broker to check, as HOST:PORT (default: the local cluster)',
+      description: 'HOST:PORT to check (default: the local cluster)',
     },
   ],
   options: [
@@ -31,6 +31,12 @@ export const doctorCommand = defineCommand({
     ...routeOptions,
   ],
   shared: localOptions,
+  main: {
+    '--cluster': 'Check a profile from "jackdaw clusters"',
+    '--command-config': 'Properties file with the credentials to test',
+    '--ssh': 'Connect through this host',
+    '--proxy': 'Connect through a SOCKS or HTTP proxy',
+  },
   examples: [
     { does: 'Check the local cluster', command: 'jackdaw doctor' },
     {

@@ -102,10 +102,29 @@ export const drillCommand = defineCommand({
     ...jsonOptions,
   ],
   shared: [debugOption],
+  main: {
+    '--reads': 'Input topic, and a file with its records',
+    '--writes': 'Output topic to check',
+    '--check': 'Shell command that prints the other results',
+    '--reset': "Shell command that clears the service's state",
+    '--exactly-once': 'Fail on duplicates too',
+    '--only': 'Run only these drills, such as kill,leader',
+    '--seed': 'Place the faults as in an earlier run',
+    '--save': "Only save the service's output as a snapshot",
+    '--compare': 'Only compare the output with a snapshot',
+    '--html': 'Write an HTML report',
+  },
+  sections: {
+    'Input and results': '--reads --vary --writes --check --reset --exactly-once',
+    Drills: '--only --seed --start-timeout --patience',
+    'Set-up': '--apply --env --template --override',
+    Snapshots: '--save --compare --ignore',
+    Reports: '--junit --html --json --output',
+  },
   examples: [
     {
       does: 'Test a service that reads orders and writes invoices',
-      command: 'jackdaw drill --reads orders=orders.jsonl --writes invoices -- python billing.py',
+      command: 'jackdaw drill --reads orders=orders.jsonl --writes invoices -- ./billing',
     },
     {
       does: 'Test a service that writes to a database',

@@ -18,6 +18,10 @@ export const exportCommand = defineCommand({
     { flags: '--json', description: 'Print JSON instead of YAML' },
   ],
   shared: connectOptions,
+  main: {
+    '--all': 'Also export other configs, quotas, ACLs and user names',
+    '--json': 'Print JSON instead of YAML',
+  },
   examples: [
     {
       does: 'Save the topics, their configs and their schemas',

@@ -78,6 +78,22 @@ export const failCommand = defineCommand({
     { flags: '--end', description: 'Remove all faults', conflicts: ['--cut-off', '--slow', 'api'] },
   ],
   shared: localOptions,
+  main: {
+    '--times': 'Number of requests to fail on each broker',
+    '--delay': 'Delay the responses, for example by 2s',
+    '--drop-response': 'Process the request, but never respond',
+    '--topic': 'Only affect requests for this topic',
+    '--client': 'Only affect requests with this client.id',
+    '--cut-off': 'Disconnect this broker from the network',
+    '--slow': 'Delay everything that the brokers send',
+    '--for': 'How long --cut-off or --slow lasts',
+    '--end': 'Remove all faults',
+  },
+  sections: {
+    Requests: '--times --delay --hold --drop-response --topic --client',
+    Network: '--disconnect --cut-off --from --slow --broker',
+    Duration: '--for --end',
+  },
   examples: [
     {
       does: 'Fail the next three produce requests',

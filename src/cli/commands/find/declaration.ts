@@ -18,7 +18,7 @@ export const findCommand = defineCommand({
   errorExitCode: (error) => ((error as Error).name === 'ClusterError' ? 2 : 1),
   arguments: [
     { syntax: '<topic>', description: 'Topic to search', completes: 'topic' },
-    { syntax: '[text]', description: 'A string to look for, or a condition like those of --where' },
+    { syntax: '[text]', description: 'A string to look for, or a condition as for --where' },
   ],
   options: [
     { flags: '-k, --key <key>', description: 'Only records with exactly this key' },
@@ -50,9 +50,23 @@ export const findCommand = defineCommand({
     decodingRegistryOption,
   ],
   shared: connectOptions,
+  main: {
+    '--key': 'Only records with exactly this key',
+    '--where': 'Only records that meet this condition',
+    '--from': 'From this time, such as 15m (ago) or 2026-11-25',
+    '--to': 'Only records before this time',
+    '--oldest': 'Start at the oldest record',
+    '--limit': 'Stop after this many matches',
+    '--json': 'Print JSON Lines',
+  },
+  sections: {
+    'What to find': '--key --all-partitions --where --from --to --oldest --limit',
+    Output: '--output --json',
+    Decoding: '--key-format --value-format --message --key-message --registry',
+  },
   examples: [
     {
-      does: 'Search keys, values and headers for a string',
+      does: 'Search keys, values and headers',
       command: 'jackdaw find orders order-17',
     },
     { does: 'Search by a JSON field', command: "jackdaw find orders '$.total >= 100'" },

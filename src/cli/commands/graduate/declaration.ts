@@ -37,6 +37,14 @@ export const graduateCommand = defineCommand({
     },
   ],
   shared: localOptions,
+  main: {
+    '--to': 'Properties file of each new node',
+    '--from': 'Migrate a cluster back to this machine',
+    '--back': 'Undo an unfinished migration',
+    '--host': 'Address at which other machines reach this one',
+    '--throttle': 'Limit replication, such as to 50MB a second',
+    '--yes': "Don't ask before the last step",
+  },
   examples: [
     {
       does: 'Migrate to one node on this machine',

@@ -48,6 +48,20 @@ export const redriveCommand = defineCommand({
     ...jsonOptions,
   ],
   shared: connectOptions,
+  main: {
+    '--execute': 'Send the records, instead of previewing them',
+    '--reason': 'Only records whose error contains this text',
+    '--where': 'Only records that meet this condition',
+    '--from': 'From this time, such as 15m (ago) or 2026-11-25',
+    '--to': 'Only records before this time',
+    '--send-to': 'Send all records to this topic',
+    '--rate': 'Send at most this many records per second',
+  },
+  sections: {
+    Filters: '--reason --where --from --to --max-attempts --registry',
+    Sending: '--execute --send-to --topic-header --rate --no-transactions',
+    Output: '--json --output',
+  },
   examples: [
     { does: 'See why records failed', command: 'jackdaw redrive orders-dlt' },
     {

@@ -34,6 +34,14 @@ export const runCommand = defineCommand({
     { flags: '--no-registry', description: 'Disable the schema registry' },
   ],
   shared: [debugOption],
+  main: {
+    '--brokers': 'Number of brokers',
+    '--apply': 'Create the topics in this file first',
+    '--env': 'Another environment variable for the address',
+    '--override': 'Override a broker config',
+    '--secure': 'Require TLS and SASL',
+    '--no-registry': 'Disable the schema registry',
+  },
   examples: [
     { does: 'Run your tests', command: 'jackdaw run -- npm test' },
     {

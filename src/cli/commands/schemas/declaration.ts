@@ -66,6 +66,10 @@ export const schemasCommand = defineCommand({
       ],
       options: [...fileOptions],
       shared: registryOptions,
+      main: {
+        '--subject': 'Subject, such as orders-value',
+        '--reference': 'A schema that the file refers to',
+      },
       examples: [
         {
           does: 'Check a change before you merge it',
@@ -86,6 +90,11 @@ export const schemasCommand = defineCommand({
         { flags: '--dry-run', description: 'Only check the schema, like "jackdaw schemas check"' },
       ],
       shared: registryOptions,
+      main: {
+        '--subject': 'Subject, such as orders-value',
+        '--dry-run': 'Only check the schema',
+        '--reference': 'A schema that the file refers to',
+      },
       examples: [
         {
           does: 'Add a version',

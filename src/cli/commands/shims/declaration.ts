@@ -19,6 +19,10 @@ export const shimsCommand = defineCommand({
     },
   ],
   shared: [debugOption],
+  main: {
+    '--short': "Use names such as topics, instead of Kafka's",
+    '--kafka-home': 'Create what looks like a Kafka installation',
+  },
   examples: [
     { does: 'Create kafka-topics, kafka-topics.sh and so on', command: 'jackdaw shims ~/bin' },
     {

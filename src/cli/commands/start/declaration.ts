@@ -69,6 +69,19 @@ export const startCommand = defineCommand({
     },
   ],
   shared: localOptions,
+  main: {
+    '--brokers': 'Number of brokers in a new cluster',
+    '--port': 'Port of the first broker',
+    '--secure': 'Add a listener with TLS and SASL',
+    '--no-registry': 'Disable the schema registry',
+    '--override': 'Override a broker config until it stops',
+    '--apply': 'Create the topics in this file',
+    '--foreground': 'Print the logs, and run until Ctrl-C',
+  },
+  sections: {
+    Cluster: '--brokers --port --secure --registry --no-registry --override --apply',
+    Running: '--foreground --restart --force-quorum --attached --existing',
+  },
   examples: [
     { does: 'Start a three-broker cluster', command: 'jackdaw start --brokers 3' },
     { does: 'Restart a broker that you stopped', command: 'jackdaw start 2' },

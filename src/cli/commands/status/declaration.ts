@@ -8,7 +8,11 @@ export const statusCommand = defineCommand({
   endsWithReader: true,
   options: [
     { flags: '--watch', description: 'Refresh every second until you press Ctrl-C' },
-    { flags: '--dismiss-losses', description: 'Stop reporting the data losses found so far' },
+    {
+      flags: '--dismiss-losses',
+      changes: true,
+      description: 'Stop reporting the data losses found so far',
+    },
     ...jsonOptions,
   ],
   shared: localOptions,

@@ -10,6 +10,11 @@ export const topCommand = defineCommand({
     { flags: '--registry <url>', description: 'Schema registry to decode records with' },
   ],
   shared: connectOptions,
+  main: {
+    '--key-format': 'Decode keys as long, hex and so on, or by a schema',
+    '--value-format': 'The same for values',
+    '--registry': 'Schema registry to decode records with',
+  },
   examples: [
     { does: 'Monitor the local cluster', command: 'jackdaw top' },
     { does: 'Monitor another cluster', command: 'jackdaw top --cluster staging' },

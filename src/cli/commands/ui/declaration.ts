@@ -18,6 +18,17 @@ export const uiCommand = defineCommand({
     { flags: '--registry <url>', description: 'Schema registry to decode records with' },
   ],
   shared: connectOptions,
+  main: {
+    '--port': 'Port to listen on',
+    '--host': 'Address to listen on',
+    '--read-only': 'Reject all changes to the cluster',
+    '--no-open': 'Print the URL without opening a browser',
+    '--registry': 'Schema registry to decode records with',
+  },
+  sections: {
+    Server: '--port --host --read-only --no-open',
+    Decoding: '--key-format --value-format --message --key-message --registry',
+  },
   examples: [
     { does: 'Open the local cluster in your browser', command: 'jackdaw ui' },
     {

@@ -26,6 +26,10 @@ export const whyCommand = defineCommand({
     ...jsonOptions,
   ],
   shared: connectOptions,
+  main: {
+    '--timeline': "Print what each of the group's members did",
+    '--json': 'Print JSON',
+  },
   examples: [
     { does: 'Check a topic and the groups that consume it', command: 'jackdaw why orders' },
     { does: 'Show what the members of a group did', command: 'jackdaw why billing --timeline' },

@@ -3,6 +3,7 @@ import { expandConfigDurations } from '../../../base/duration.ts'
 import { plainWord } from '../../../base/shell-word.ts'
 import { topicConfigs } from '../../../protocol/configs/topic.ts'
 import { bracketList } from '../../tools/configs/changes.ts'
+import { commonVerbs } from './phrases.ts'
 import { fill, listPlaceholders, matchForm } from './placeholders.ts'
 import { type GivenOption, isReplaced, type Respelled } from './respell-flags.ts'
 
@@ -28,13 +29,21 @@ export function buildCommand(template: string, given: Respelled): Built | null {
   const options = [...given.options]
   const words: string[] = []
   let blanks = 0
+  let hasRoom = true
 
   /** Binds a placeholder, and returns all of its values. */
   const bind = (name: keyof typeof bindings, isList: boolean, mayUseOption: boolean): string[] => {
     if (bindings[name] !== undefined) return [bindings[name]]
-    const index = options.findIndex((option) => option.name === `--${name.toLowerCase()}`)
-    if (mayUseOption && index >= 0) return [options.splice(index, 1)[0]!.value ?? name]
-    const fitting = operands.filter((word) => matchForm(name, word) !== null)
+    const named = options.filter((option) => option.name === `--${name.toLowerCase()}`)
+    if (mayUseOption && named.length > 0) {
+      if (!isList && new Set(named.map(({ value }) => value)).size > 1) hasRoom = false
+      for (const option of named) options.splice(options.indexOf(option), 1)
+      return [...new Set(named.map(({ value = name }) => value))]
+    }
+    // A verb never becomes a name. It stays behind, so the template has no room for it.
+    const isVerb = (word: string) =>
+      ['TOPIC', 'GROUP', 'NAME'].includes(name) && commonVerbs.has(word)
+    const fitting = operands.filter((word) => matchForm(name, word) !== null && !isVerb(word))
     const taken = isList ? fitting : fitting.slice(0, 1)
     for (const word of taken) operands.splice(operands.indexOf(word), 1)
     return taken
@@ -60,7 +69,7 @@ export function buildCommand(template: string, given: Respelled): Built | null {
     if (value === undefined) blanks++
     else bindings[name] = value
   }
-  if (operands.length > 0) return null
+  if (operands.length > 0 || !hasRoom) return null
   const { command, argv } = formatLine(words, { options, tail: given.tail })
   const other = fill(piped, bindings)
   if (operator === '<<') return { command: `echo ${plainWord(other)} | ${command}`, argv, blanks }
@@ -83,7 +92,7 @@ export function formatLine(
   const distinct = new Map(options.map((option) => [option.words.join('\0'), option.words]))
   const end = words.includes('--') ? words.indexOf('--') : words.length
   const all = mergeRepeats(
-    attachPartition(words.toSpliced(end, 0, ...[...distinct.values()].flat())),
+    attachPartitions(words.toSpliced(end, 0, ...[...distinct.values()].flat())),
   )
   const [operator, ...others] = tail
   const redirect = operator === undefined ? [] : [operator, ...others.map(plainWord)]
@@ -107,18 +116,29 @@ function mergeRepeats(words: readonly string[]): string[] {
     const at = merged.indexOf(word) + 1
     if (at === 0) merged.push(word, value)
     else if (word !== '--key-separator') merged[at] += `,${value}`
-    else if (value !== ':') merged[at] = value
+    // `--parse-key` stands for a colon, unless the line names a separator.
+    else if (merged[at] === ':') merged[at] = value
+    else if (value !== ':') merged.push(word, value)
   }
   return merged
 }
 
-/** A partition goes with its topic: `--topic a --topic :1` becomes `--topic a:1`. */
-function attachPartition(words: readonly string[]): readonly string[] {
-  const index = words.findIndex((word, at) => words[at - 1] === '--topic' && /^:\d+$/.test(word))
-  if (index < 0) return words
-  const others = words.toSpliced(index - 1, 2)
-  if (!others.includes('--topic')) return words.with(index, `TOPIC${words[index]}`)
-  return others.map((word, at) => (others[at - 1] === '--topic' ? word + words[index] : word))
+/** Partitions go with each topic: `--topic a --topic :1 --topic :2` becomes `--topic a:1,2`. */
+function attachPartitions(words: readonly string[]): readonly string[] {
+  const isPartition = (at: number) => words[at - 1] === '--topic' && /^:\d+$/.test(words[at] ?? '')
+  const partitions = words.filter((_, at) => isPartition(at)).map((word) => word.slice(1))
+  if (partitions.length === 0) return words
+  const others = words
+    .filter((_, at) => !isPartition(at) && !isPartition(at + 1))
+    .flatMap((word) =>
+      word.startsWith('--topic=') ? ['--topic', word.slice('--topic='.length)] : word,
+    )
+  if (!others.includes('--topic')) others.push('--topic', 'TOPIC')
+  return others.map((word, at) =>
+    others[at - 1] === '--topic'
+      ? `${word}${word.includes(':') ? ',' : ':'}${partitions.join(',')}`
+      : word,
+  )
 }
 
 /** `configs` needs brackets around a value with commas, and in a script it takes no durations. */

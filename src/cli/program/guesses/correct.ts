@@ -7,15 +7,15 @@ import { terminalText } from '../../../base/terminal-text.ts'
 import type { Machine } from '../../run/machine.ts'
 import { toolNames } from '../../tools.ts'
 import { commands, findNestedName } from '../commands.ts'
-import { formatShortForms, listActions } from '../short-forms.ts'
+import { formatShortForms, listActions, toolAliases } from '../short-forms.ts'
 import { buildCommand, formatLine } from './build-command.ts'
+import { carryOptions } from './carry-options.ts'
 import { flags } from './flags.ts'
 import { isInTable, type Match, matchPhrases } from './match-phrase.ts'
-import { verbs } from './phrases.ts'
 import { fill, fillBlank } from './placeholders.ts'
-import { findRefusal } from './refusal.ts'
 import { type Respelled, respellFlags } from './respell-flags.ts'
 import { findSyntax, type Syntax } from './syntax.ts'
+import { tryCommand } from './try-command.ts'
 
 export interface Correction {
   /** The command that reports the problem, such as `jackdaw topics`. */
@@ -29,8 +29,10 @@ export interface Correction {
 interface Suggestion extends Pick<Correction, 'command' | 'notes'> {
   /** The words of the command. Absent if it only prints help. */
   readonly argv?: readonly string[]
-  /** Whether the notes say why there is no command, which the line's own error wouldn't. */
+  /** Whether the notes explain why there is no command. They then replace the line's own error. */
   readonly isExplained?: true
+  /** Whether the user's verb gives no leave to read as a member of a group. */
+  readonly onlyLooks?: boolean
 }
 
 /** These can delete data or break a running cluster, so a typo never leads to one. */
@@ -46,11 +48,15 @@ export async function correct(
 ): Promise<Correction | null> {
   const found = await findCorrection(typed)
   if (found === null) return null
-  const { title, problem, command, notes, argv } = found
-  const refusal = argv === undefined ? null : await findRefusal(argv.map(fillBlank), machine)
-  if (refusal === null) return { title, problem, command, notes }
-  const { path } = (await findSyntax(argv!))!
-  const note = `The command for that is "jackdaw ${path.join(' ')}", but it would report: ${refusal}`
+  const { title, problem, command, notes, argv, onlyLooks } = found
+  if (argv === undefined) return { title, problem, command, notes }
+  const { refusal, joinsGroup } = await tryCommand(argv.map(fillBlank), machine)
+  if (refusal === null && !(onlyLooks && joinsGroup)) return { title, problem, command, notes }
+  const name = `"jackdaw ${(await findSyntax(argv))!.path.join(' ')}"`
+  const note =
+    refusal === null
+      ? `The command for that is ${name}, but with a group it commits offsets. Leave out the group, or see what it has yet to read with "jackdaw lag".`
+      : `The command for that is ${name}, but it would report: ${refusal}`
   return { title, problem, command: null, notes: [note] }
 }
 
@@ -83,7 +89,7 @@ async function findCorrection(typed: readonly string[]): Promise<(Correction & S
   const matches = matchPhrases(words).filter(({ hasFlag }) => hasFlag || isPhrase)
   const isRespelled = own.isComplete && stray === undefined
   const found =
-    (await suggestFromTable(matches)) ??
+    (await suggestFromTable(matches, words)) ??
     (isRespelled
       ? { ...formatLine([...path, ...own.operands], own), notes: own.notes }
       : explain(own.differences))
@@ -119,7 +125,7 @@ async function suggestForWord(
   const matches = matchPhrases(words)
   const isKnown = word.split('-').every(isInTable)
   const meant = isKnown ? null : nearest(word, names)
-  if (meant === null) return suggestFromTable(matches)
+  if (meant === null) return suggestFromTable(matches, words)
   if ([...destructiveCommands, 'delete'].includes(meant)) return null
   const command = index === 0 ? commands.find(({ name }) => name === meant) : undefined
   const fixed = words.toSpliced(
@@ -132,25 +138,29 @@ async function suggestForWord(
 }
 
 /** Among the most specific rows that have room for the arguments, takes the most complete one. */
-async function suggestFromTable(matches: readonly Match[]): Promise<Suggestion | null> {
-  let best: (Suggestion & { blanks: number; match: Match }) | null = null
+async function suggestFromTable(
+  matches: readonly Match[],
+  words: readonly string[],
+): Promise<Suggestion | null> {
+  let best: (Suggestion & { blanks: number; match: Match; hasOperand: boolean }) | null = null
   for (const [index, match] of matches.entries()) {
     const [, template, note] = match.phrase
     if (best?.blanks === 0) break
     // A shorter pattern takes a word of the longer one for a name, as in `topic delete messages`.
-    const lacksName = /\b(TOPIC|GROUP)\b/.test(best?.command ?? '')
-    const takesVerb = match.rest.some((word) => verbs.has(word) && !matches[0]!.rest.includes(word))
-    const mayShorten =
-      lacksName && !takesVerb && (match.size > 1 || match.phrase === best?.match.phrase)
+    const lacksName = !best?.hasOperand && /\b(TOPIC|GROUP)\b/.test(best?.command ?? '')
+    const mayShorten = lacksName && (match.size > 1 || match.phrase === best?.match.phrase)
     if (match.size < matches[0]!.size && !mayShorten) continue
     if (template === null) return best ?? explain([note!])
     const syntax = await findSyntax(template.split(' '))
     if (syntax === null || template.endsWith(' --help'))
       return best ?? { command: `jackdaw ${template}`, notes: note === undefined ? [] : [note] }
-    const given = respellFlags(match.rest, { template, syntax })
+    const respelled = respellFlags(match.rest, { template, syntax })
+    const given = keepsVerb(words, syntax) ? respelled : carryOptions(respelled, template, syntax)
     if (!given.isComplete) {
-      const help = `For the options of that task, run "jackdaw ${syntax.path.join(' ')} --help".`
-      if (matches[index + 1]?.size === match.size) continue
+      const help = `For the options of that task, run "jackdaw ${syntax.path.join(' ')} -h".`
+      // Without a verb, as in `config orders`, an option alone doesn't turn a look into a change.
+      const next = matches[index + 1]
+      if (next?.size === match.size && (next.verbs.length > 0 || next.hasFlag)) continue
       return best ?? explain(given.differences) ?? { command: null, notes: [help] }
     }
     const built = buildCommand(template, given)
@@ -160,10 +170,29 @@ async function suggestFromTable(matches: readonly Match[]): Promise<Suggestion |
       ...(note === undefined || isApplied ? [] : [fill(note, given.bindings)]),
       ...given.notes,
     ]
-    best = { ...built, notes: [...new Set(notes)], match }
+    const onlyLooks = !asksToConsume(words, match)
+    best = {
+      ...built,
+      notes: [...new Set(notes)],
+      onlyLooks,
+      match,
+      hasOperand: given.operands.length > 0,
+    }
   }
   return best
 }
+
+/** Whether the words already name the command, apart from `topic` for `topics`. */
+function keepsVerb([first = '', ...rest]: readonly string[], { path }: Syntax): boolean {
+  const typed = [Object.hasOwn(toolAliases, first) ? toolAliases[first] : first, ...rest]
+  return path.length > 1 && path.every((word, index) => word === typed[index])
+}
+
+/** kcat's `-G` is its verb for that. `cat` and `dump` lead to `consume` too, but only look. */
+const asksToConsume = (words: readonly string[], { verbs, hasFlag }: Match): boolean =>
+  verbs.length === 0
+    ? words.includes('-G') && !words.some((word) => /^--(count|size)$/.test(word))
+    : !hasFlag && verbs.some((verb) => /(^|-)(consumer?|subscribe)$/.test(verb))
 
 /** The rows of `flags.ts` go by one name for each command. */
 function nameRows(path: readonly string[], words: readonly string[]): string {

@@ -133,11 +133,7 @@ const produce: readonly Flag[] = [
   ['-f|--format %v\\n', '--input plain'],
   ['-v|--msg|--data|--body|--payload TEXT', '--value TEXT'],
   ['-S|--separator|--key-delimiter TEXT', '--key-separator TEXT'],
-  [
-    '!--delimiter TEXT',
-    '--key-separator TEXT',
-    'That is -K. --delimiter requires --input csv or tsv.',
-  ],
+  ['!--delimiter TEXT', '--key-separator TEXT'],
   ['--parse-key', '--key-separator :'],
   ['--null-value|--null|--tombstone', '--no-value'],
   ['!-H|--header HEADER:VALUE', '--header HEADER=VALUE'],
@@ -284,7 +280,6 @@ export const flags: { readonly [command: string]: readonly Flag[] } = {
   'delete-records --offset-json-file /dev/stdin': [
     ['--offset|-o|--before|--before-offset PARTITION=N|N', ''],
     ['-p|--partition|--partitions PARTITION', ''],
-    ['--no-confirm|-y|--yes', ''],
   ],
   'delete-records': [['--all', '']],
   'get-offsets': [

@@ -1,5 +1,5 @@
 /** Finds the rows of `phrases.ts` that fit a command line. */
-import { fillers, type Phrase, phrases, synonyms } from './phrases.ts'
+import { fillers, isNoun, type Phrase, phrases, synonyms } from './phrases.ts'
 
 export interface Match {
   readonly phrase: Phrase
@@ -8,6 +8,8 @@ export interface Match {
   /** How many words the pattern has. */
   readonly size: number
   readonly hasFlag: boolean
+  /** The typed words that stand for the pattern's verbs, as opposed to its nouns and options. */
+  readonly verbs: readonly string[]
 }
 
 const isFlagSlot = (slot: string): boolean => /^\+?-/.test(slot)
@@ -32,7 +34,7 @@ export function matchPhrases(words: readonly string[]): Match[] {
     .slice(0, end < 0 ? words.length : end)
     .filter((word, index) => !(word === 'consumer' && /^groups?$/.test(words[index + 1] ?? '')))
   const options = end < 0 ? [] : words.slice(end)
-  return phrases
+  const matches = phrases
     .flatMap((phrase) =>
       listPatterns(phrase).flatMap((slots) => {
         const spoken = matchWords(
@@ -47,31 +49,41 @@ export function matchPhrases(words: readonly string[]): Match[] {
           rest,
           size: slots.length,
           hasFlag: slots.some(isFlagSlot),
+          verbs: spoken.verbs,
           last: spoken.last,
         }
       }),
     )
     .sort((a, b) => b.size - a.size || a.last - b.last)
+  const keywords = lead.filter((word) => matches.some(({ rest }) => !rest.includes(word)))
+  // In `topics peek --size`, a pattern without a verb would take `peek` for a name.
+  return matches.filter(
+    ({ verbs, rest }) => verbs.length > 0 || !rest.some((word) => keywords.includes(word)),
+  )
 }
 
 /** `last` is the index of the last word that fills a slot. */
 function matchWords(
   slots: readonly string[],
   words: readonly string[],
-): { rest: string[]; last: number } | null {
+): { rest: string[]; verbs: string[]; last: number } | null {
   let free = slots
   let last = -1
   const rest: string[] = []
+  const verbs: string[] = []
   for (const [index, word] of words.entries()) {
     const parts = word.toLowerCase().replace('consumer-group', 'group').split('-')
     const left = fillSlots(free, parts)
-    if (left !== null && left.length < free.length) [free, last] = [left, index]
-    else if (fillers.includes(word)) continue
+    if (left !== null && left.length < free.length) {
+      if (free.some((slot) => !left.includes(slot) && !isNoun(slot))) verbs.push(word)
+      free = left
+      last = index
+    } else if (fillers.includes(word)) continue
     // An unknown first word could mean anything.
     else if (last < 0) return null
     else rest.push(word)
   }
-  return free.length === 0 ? { rest, last } : null
+  return free.length === 0 ? { rest, verbs, last } : null
 }
 
 /** The slots that stay free. Null if one of the parts fits none. */

@@ -38,7 +38,11 @@ export const synonyms: ReadonlyMap<string, readonly string[]> = new Map(
   [...nouns, ...verbLists].map((list) => [list.split(' ')[0]!, list.split(' ')]),
 )
 
-export const verbs: ReadonlySet<string> = new Set(verbLists.flatMap((list) => list.split(' ')))
+export const isNoun = (word: string): boolean => nouns.some((list) => list.startsWith(`${word} `))
+
+export const commonVerbs: ReadonlySet<string> = new Set(
+  verbLists.flatMap((list) => list.split(' ')),
+)
 
 /** Words that add nothing to a phrase, unless its pattern has them. */
 export const fillers: readonly string[] =
@@ -50,8 +54,8 @@ export const fillers: readonly string[] =
  *
  * In `ours`, words in capitals take the user's arguments, and parts in brackets are optional. What
  * follows `<<` is piped into the command, and `<` and `|` are the shell's.
- * No row adds `--yes` or `--execute`. If no command means the same, `ours` is null, and the note
- * says how Jackdaw differs.
+ * If no command means the same, `ours` is null, and the note says how Jackdaw differs.
+ * `carry-options.ts` decides which of the user's options join it.
  */
 export type Phrase = readonly [typed: string, ours: string | null, note?: string]
 
@@ -71,7 +75,7 @@ const setsConfig = [
   ...configFlags.map(([flags]) => flags.split(' ')[0]),
 ].join('|')
 const removesConfig = '+--delete|-d|--delete-config|--unset'
-const preview = 'That previews the reset. Add --execute to apply it.'
+export const addExecute = 'That is a preview. Add --execute to apply it.'
 const figures = 'In a terminal, that shows the records and the size.'
 const copying =
   'Create the new topic with the partitions and configs that "jackdaw topics describe" shows, because a pipe ' +
@@ -113,7 +117,7 @@ const topics: readonly Phrase[] = [
   ['delete all topic, topic delete --all', 'topics delete .*'],
   [
     'grow partition, topic grow partition, topic grow, repartition, topic repartition, ' +
-      'topic alter, alter, topic --alter, create partition, topic partition',
+      'topic alter, alter, topic --alter, create partition',
     'topics alter TOPIC --partitions N',
     'The number is the new total of partitions.',
   ],
@@ -235,13 +239,12 @@ const groups: readonly Phrase[] = [
   ['group watch, watch lag', 'lag [GROUP] --watch'],
   ['wait, group wait', 'lag GROUP --until-lag 0'],
   [
-    'group seek, seek offset, group seek offset, seek, group --reset-offsets|--reset, ' +
-      'lag --reset-offsets|--reset',
+    'group seek, seek offset, group seek offset, seek, group --reset-offsets|--reset',
     'groups reset GROUP [--topic TOPIC] --to-offset N',
-    preview,
+    addExecute,
   ],
-  ['rewind, group rewind|replay', 'groups reset GROUP --to-earliest', preview],
-  ['group delete, group --delete, lag --delete', 'groups delete GROUP...'],
+  ['rewind, group rewind|replay', 'groups reset GROUP --to-earliest', addExecute],
+  ['group delete, group --delete', 'groups delete GROUP...'],
   [
     'offset delete, group offset delete, group --delete-offsets',
     'consumer-groups --delete-offsets --group GROUP --topic TOPIC',

@@ -78,7 +78,7 @@ const replacements: { readonly [flag: string]: RegExp } = {
   '--input': /^--(file|value|no-value|schema)$/,
 }
 
-/** Whether one of the user's options replaces this one, which a row would add. */
+/** A row's default `flag` is left out if one of the user's options takes its place. */
 export const isReplaced = (flag: string, options: readonly GivenOption[]): boolean =>
   options.some(({ name }) => name === flag || replacements[flag]?.test(name))
 
@@ -112,10 +112,10 @@ function applyRow(
   const [flag = '', joined] = splitAlias(rest[0]!)
   const own = syntax.options.get(flag)
   const value = joined ?? rest[1]
-  // Whether `produce` rejects this option depends on its format, and not on the value.
-  const words = [...rest, ...result.options.map((option) => option.value ?? '')]
-  if (flag === '--delimiter' && own && words.some((word) => /^(--.*=|--)?[ct]sv$/.test(word)))
-    return false
+  // Only with Confluent's `--parse-key` is a delimiter certain to be the one after the key.
+  const parsesKey =
+    rest.includes('--parse-key') || result.options.some(({ name }) => name === '--key-separator')
+  if (flag === '--delimiter' && own && !parsesKey) return false
   for (const [typed, ours, note] of rows) {
     const [names = '', forms] = typed.replace(/^!/, '').split(' ')
     if (!names.split('|').includes(flag)) continue
@@ -148,13 +148,27 @@ function applyRow(
     )
     while (filled.length > 0)
       if (!takeOption(filled, syntax, result)) result.operands.push(filled.shift()!)
+    if (end >= 0 && result.tail.length > 0) rejectRepeat(flag, result)
     if (end >= 0) result.tail.push(...tokens.slice(end).map((token) => fill(token, bindings)))
     // A row without a replacement hands its value to the command's template.
-    if (ours === '') Object.assign(result.bindings, bindings)
+    if (ours === '') bindOnce(flag, bindings, result)
     if (note !== undefined) result.notes.push(note)
     return true
   }
   return false
+}
+
+/** A template has room for one value of each placeholder. */
+function bindOnce(flag: string, bindings: Bindings, result: Respelled): void {
+  const earlier: Record<string, string> = result.bindings
+  if (Object.entries(bindings).some(([name, value]) => (earlier[name] ?? value) !== value))
+    rejectRepeat(flag, result)
+  Object.assign(result.bindings, bindings)
+}
+
+function rejectRepeat(flag: string, result: Respelled): void {
+  result.isComplete = false
+  result.differences.push(`Run the command once for each ${flag}.`)
 }
 
 function matchValue(forms: string, value: string | undefined): Bindings | null {

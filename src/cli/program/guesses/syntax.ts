@@ -1,7 +1,7 @@
 /** What a command accepts, read from its declaration, whichever parser it has. */
 import { loadDeclaration } from '../../declarations.ts'
 import { type Command, isShorthand, optionName } from '../../options/command.ts'
-import { type Declarations, isUsedBy } from '../../options/declare.ts'
+import { type Declarations, isUsedBy, type ToolDeclaration } from '../../options/declare.ts'
 import { toolNames } from '../../tools.ts'
 import { commands, findToolCommands } from '../commands.ts'
 import { listOptions } from '../parse-command.ts'
@@ -20,6 +20,8 @@ export interface Syntax {
   /** By every spelling that the command accepts. */
   readonly options: ReadonlyMap<string, OptionSyntax>
   readonly operandsMax: number
+  /** The options that select an action, or make a command change what it otherwise shows. */
+  readonly changing: readonly string[]
   /** Whether options after the first argument belong to another program. */
   readonly passesThrough?: boolean
 }
@@ -38,15 +40,16 @@ export async function findSyntax([
   if (command !== undefined && !isShorthand(command)) return describeOwn(command, next)
   if (command !== undefined) {
     const { tool, inapplicable = [], subject, takesSeveral } = command
-    const { options } = await loadDeclaration(tool)
-    const usable = options.filter((option) => !inapplicable.includes(option.name))
+    const declaration = await loadDeclaration(tool)
+    const usable = declaration.options.filter((option) => !inapplicable.includes(option.name))
     // `produce` takes a value after its topic.
     const operandsMax = takesSeveral
       ? Infinity
       : subject === 'topic' && command.usage.includes('[value]')
         ? 2
         : 1
-    return { path, options: indexOptions(usable, listAliases(command)), operandsMax }
+    const changing = listActionOptions(declaration)
+    return { path, options: indexOptions(usable, listAliases(command)), operandsMax, changing }
   }
   if (!toolNames.includes(called)) return null
   const tool = await loadDeclaration(called)
@@ -63,8 +66,12 @@ export async function findSyntax([
     path: subcommand === undefined ? path : [name, next],
     options: indexOptions(usable, { ...commonAliases, ...action?.aliases }),
     operandsMax: takesAny ? Infinity : action?.subject === undefined ? 0 : 1,
+    changing: listActionOptions(tool).filter((name) => name !== action?.flag),
   }
 }
+
+const listActionOptions = ({ actions = [] }: ToolDeclaration): string[] =>
+  actions.map((name) => `--${name}`)
 
 function indexOptions(
   declarations: Declarations,
@@ -100,6 +107,9 @@ function describeOwn(parent: Command, next: string): Syntax {
     path: subcommand === undefined ? [parent.name] : [parent.name, next],
     options,
     passesThrough: command.passesThrough === true,
+    changing: listOptions(command)
+      .filter(({ changes }) => changes)
+      .map(optionName),
     operandsMax: args.some(({ syntax }) => syntax.includes('...')) ? Infinity : args.length,
   }
 }

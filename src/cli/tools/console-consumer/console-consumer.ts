@@ -23,6 +23,7 @@ export function consumerWith(declaration: ToolDeclaration): Tool {
   return defineTool(declaration as typeof consoleConsumerDeclaration, {
     parser: joptSimple(withHelp),
     plan: (invocation) => asUncaught(() => makePlan(invocation)),
+    joinsGroup: ({ plan }) => plan.group !== undefined && !plan.isReadOnly,
     run: (_, { plan, guard, invocation }) => consume(plan, guard, invocation),
     failure: reports.failure,
     endsWithReader: true,

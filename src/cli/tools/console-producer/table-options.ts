@@ -1,6 +1,6 @@
 /** `--delimiter`, `--columns` and `--skip-lines`. */
 import { plainWord } from '../../../base/shell-word.ts'
-import { refused } from '../../../compat/tool-error.ts'
+import { refused, ToolError } from '../../../compat/tool-error.ts'
 import {
   expandEscapes,
   type InputFormat,
@@ -17,8 +17,11 @@ export function parseTableOptions(
   const [delimiter, columns, skipLines] = names.map((name) => options.text(name))
   const given = names.find((name) => options.has(name))
   if (given !== undefined && format !== 'csv' && format !== 'tsv') {
-    const keys = `; to split each line into a key and a value, use -K ${plainWord(delimiter ?? '')} (--key-separator)`
-    throw refused(`--${given} requires --input csv or tsv${given === 'delimiter' ? keys : ''}`)
+    const message = `--${given} requires --input csv or tsv`
+    if (given !== 'delimiter') throw refused(message)
+    throw new ToolError(message, {
+      hint: `--delimiter separates columns. To split each line into a key and a value, use -K ${plainWord(delimiter!)}. Records are always separated by line breaks, unless --file writes a file as one record.`,
+    })
   }
   if (skipLines !== undefined && !/^\d{1,9}$/.test(skipLines))
     throw refused(`--skip-lines must be a number of lines, not "${skipLines}"`)

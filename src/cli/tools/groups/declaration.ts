@@ -26,6 +26,12 @@ export const groupsDeclaration = {
     { name: 'consumer', description: 'List only consumer groups, with either group protocol.' },
     { name: 'share', description: 'List only share groups.' },
     { name: 'streams', description: 'List only streams groups.' },
+    {
+      name: 'state',
+      description: 'Add a state column, or filter by a comma-separated list of states.',
+      argument: { type: 'String', isList: true, optional: true },
+      ours: true,
+    },
     ...usualOptions,
   ],
   examples: [

@@ -5,6 +5,7 @@ import { exceptionOf, executionError, illegalArgument } from '../../../compat/ex
 import { groupsInOrder } from '../../../compat/java/group-order.ts'
 import { left } from '../../../compat/java/text.ts'
 import { type ToolError, usageError } from '../../../compat/tool-error.ts'
+import { groupStates, parseNames } from '../../groups/list.ts'
 import { refuseTogether } from '../../options/checks.ts'
 import type { Options } from '../../options/options.ts'
 import { isScreen } from '../../output/form.ts'
@@ -22,16 +23,26 @@ export const tool = adminTool(groupsDeclaration, {
     if (!options.has('list')) {
       throw usageError('Command must include exactly one action: --list.')
     }
-    return filterOf(options)
+    const isOfKind = filterOf(options)
+    const stateText = options.text('state') ?? ''
+    const states = parseNames(
+      stateText,
+      allStates,
+      `Invalid state list '${stateText}'. Valid states are: `,
+    )
+    const isInState = ({ state }: GroupListing) => states.length === 0 || states.includes(state!)
+    const filter: Filter = (group) => isOfKind(group) && isInState(group)
+    return { filter, showsState: options.has('state') }
   },
-  async act({ cluster, wanted, form, machine, gaps }) {
-    const found = await listMatching(cluster, wanted, gaps)
-    if (found.length === 0 || !isScreen(form, machine)) return show(shown(found), { form, machine })
+  async act({ cluster, wanted: { filter, showsState }, form, machine, gaps }) {
+    const found = await listMatching(cluster, filter, gaps)
+    if (found.length === 0 || !isScreen(form, machine))
+      return show(shown(found, showsState), { form, machine })
     const [{ formatGroupList }, { listed }] = await Promise.all([
       import('../../groups/list-table.ts'),
       import('../../groups/requests.ts'),
     ])
-    const how = { cluster, isFolded: true }
+    const how = { cluster, isFolded: !showsState }
     machine.stdout.write(await formatGroupList(found.map(listed), how, machine))
   },
   failure,
@@ -50,6 +61,8 @@ function failure(error: unknown, { clock }: Machine): ToolError {
 
 type Filter = (group: GroupListing) => boolean
 
+/** Streams groups add a state to those of consumer groups. */
+const allStates = [...groupStates, 'NotReady']
 const types = ['classic', 'consumer', 'share', 'streams']
 const typeOf = ({ type }: GroupListing) => (type ?? 'classic').toLowerCase()
 
@@ -87,17 +100,22 @@ async function listMatching(cluster: Cluster, filter: Filter, gaps: Gaps): Promi
 
 const widthMin = 20
 
-function shown(found: readonly GroupListing[]): Shown {
-  const rows = found.map((each) => [each.groupId, typeText(each), each.protocolType])
-  const head = ['GROUP', 'TYPE', 'PROTOCOL']
+function shown(found: readonly GroupListing[], showsState: boolean): Shown {
+  const head = ['GROUP', 'TYPE', 'PROTOCOL', ...(showsState ? ['STATE'] : [])]
+  const rows = found.map((group) =>
+    [group.groupId, typeText(group), group.protocolType, group.state ?? 'Unknown'].slice(
+      0,
+      head.length,
+    ),
+  )
   return {
-    json: () => rows.map(([group, type, protocol]) => ({ group, type, protocol })),
+    json: () => rows.map(([group, type, protocol, state]) => ({ group, type, protocol, state })),
     plain: () => {
       const width = widestOf(rows.flat(), widthMin)
       const line = (cells: readonly string[]) => cells.map((cell) => left(cell, width)).join(' ')
       return [`${line(head)}\n`, ...rows.map((row) => `${line(row)} \n`)].join('')
     },
     none: 'No matching groups.\n',
-    table: () => ({ head, rows, shapes: ['left', 'left', 'left'] }),
+    table: () => ({ head, rows, shapes: head.map(() => 'left' as const) }),
   }
 }

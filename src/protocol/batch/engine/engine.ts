@@ -144,7 +144,7 @@ export class FieldPath {
 const fieldSearches = ['unusual', 'absent', 'found'] as const
 export type FieldSearch = (typeof fieldSearches)[number]
 
-/** `batch` is the cursor's, and stands for bytes that don't change while its records are read. */
+/** Where a record's value lies. Records with the same `batch` share bytes that don't change. */
 type ValueOfRecord = {
   readonly bytes: Uint8Array
   readonly valueStart: number

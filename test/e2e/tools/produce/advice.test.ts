@@ -495,8 +495,8 @@ test.each([
 
 test.each([
   ['--input csv --key-field id', csv, 'Wrote 2 records to T (CSV rows as JSON, keys from id).\n'],
-  ['-K :', 'a:1\n', 'Wrote 1 record to T (one per line, keys before ":").\n'],
-  ['hello', '', 'Wrote 1 record to T.\n'],
+  ['-K :', 'a:1\n', 'Wrote 1 record to T-0 at offset 0 (one per line, keys before ":").\n'],
+  ['hello', '', 'Wrote 1 record to T-0 at offset 0.\n'],
   ['', '', 'Wrote 0 records to T (the input has none).\n'],
   [
     '',

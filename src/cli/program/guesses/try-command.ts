@@ -8,11 +8,14 @@ import { findOwnCommand } from '../commands.ts'
 import { parseCommand } from '../parse-command.ts'
 import { findRoute } from '../route.ts'
 
-/** The error that `jackdaw` would print for these words. Null if it accepts them. */
-export async function findRefusal(
-  argv: readonly string[],
-  machine: Machine,
-): Promise<string | null> {
+export interface Trial {
+  /** The error that `jackdaw` would print. Null if it accepts the words. */
+  readonly refusal: string | null
+  /** By the tool's own plan, which includes the settings in files. */
+  readonly joinsGroup: boolean
+}
+
+export async function tryCommand(argv: readonly string[], machine: Machine): Promise<Trial> {
   const stdout = { ...machine.stdout, write() {} }
   const route = await findRoute({ ...silent(machine), stdout, argv })
   let spellings: Machine['spellings']
@@ -23,10 +26,11 @@ export async function findRefusal(
     } else if (route.kind === 'tool') {
       const translated = { ...route.machine, ...route.translate?.() }
       spellings = translated.spellings
-      await route.tool.check(await prepareWords(route.tool, translated))
+      const { joinsGroup } = await route.tool.check(await prepareWords(route.tool, translated))
+      return { refusal: null, joinsGroup }
     }
-    return null
+    return { refusal: null, joinsGroup: false }
   } catch (error) {
-    return respell(describeError(error), spellings)
+    return { refusal: respell(describeError(error), spellings), joinsGroup: false }
   }
 }

@@ -1,0 +1,29 @@
+/** Loads and prints the help of one command. */
+
+import type { Output } from '../../host/stdio.ts'
+import { loadDeclaration } from '../declarations.ts'
+import type { Command, Shorthand } from '../options/command.ts'
+import { describeCommand } from './command-help.ts'
+import { printHelp } from './format-help.ts'
+import type { ToolHelpRequest } from './route.ts'
+import { describeShortForm } from './short-form-help.ts'
+import { describeTool } from './tool-help.ts'
+
+export async function printCommandHelp(
+  command: Command | Shorthand,
+  { title, isBrief }: { title: string; isBrief: boolean },
+  output: Output,
+): Promise<void> {
+  printHelp(await describeCommand(command, title), isBrief, output)
+}
+
+export async function printToolHelp(
+  { tool, verb, called, isBrief }: ToolHelpRequest,
+  output: Output,
+): Promise<void> {
+  const help =
+    verb === undefined
+      ? await describeTool(await loadDeclaration(tool))
+      : await describeShortForm(tool, verb, called)
+  printHelp(help, isBrief, output)
+}
