@@ -232,7 +232,8 @@ export function attach(
   const events = accept(socket)
   raw.on('data', (chunk) => events.data(chunk))
   raw.on('drain', () => events.drain())
-  raw.on('end', () => (events.ended === undefined ? raw.end() : events.ended()))
+  // After an error, such as a TLS alert, only `close` reports the end, because it has the cause.
+  raw.on('end', () => (events.ended === undefined || cause ? raw.end() : events.ended()))
   raw.on('error', (error) => {
     cause = error
   })
