@@ -1,6 +1,7 @@
 /** Lays out help text. */
 
 import type { Output } from '../../host/stdio.ts'
+import { getWidth } from '../output/prose.ts'
 
 /** For a pipe, and for text that must fit any terminal. */
 export const standardWidth = 80
@@ -13,8 +14,10 @@ const termWidthMax = 28
 
 export type Row = readonly [term: string, description: string]
 
-export const findHelpWidth = (output: Output): number =>
-  output.isTerminal ? Math.max(widthMin, Math.min(widthMax, output.columns())) : standardWidth
+export function findHelpWidth(output: Output): number {
+  const columns = getWidth(output)
+  return Number.isFinite(columns) ? Math.max(widthMin, Math.min(widthMax, columns)) : standardWidth
+}
 
 export const joinLines = (lines: readonly string[]): string =>
   lines.map((line) => `${line.trimEnd()}\n`).join('')

@@ -18,12 +18,12 @@ export async function printCommandHelp(
 }
 
 export async function printToolHelp(
-  { tool, verb, called, isBrief }: ToolHelpRequest,
+  { tool, action, called, isBrief }: ToolHelpRequest,
   output: Output,
 ): Promise<void> {
   const help =
-    verb === undefined
+    action === undefined
       ? await describeTool(await loadDeclaration(tool))
-      : await describeShortForm(tool, verb, called)
+      : await describeShortForm(tool, action, called)
   printHelp(help, isBrief, output)
 }

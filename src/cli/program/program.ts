@@ -59,9 +59,9 @@ async function dispatch(machine: Machine): Promise<number> {
     stdout.write(formatOverview())
   else if (asksForToolHelp([tool, ...words.slice(1)])) {
     const { printToolHelp } = await import('./print-help.ts')
-    const verb = findAction(tool, words[1] ?? '') && words[1]
+    const action = findAction(tool, words[1] ?? '') && words[1]
     const isBrief = name === '-h' && listActions(tool).length > 0
-    await printToolHelp({ tool, verb, isBrief }, stdout)
+    await printToolHelp({ tool, action, isBrief }, stdout)
   } else return dispatch({ ...machine, argv: [...words, name === '-h' ? name : '--help'] })
   return 0
 }

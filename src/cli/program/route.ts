@@ -19,7 +19,8 @@ import { findShorthand, listAliases, translateShorthand } from './shorthands.ts'
 
 export interface ToolHelpRequest {
   readonly tool: string
-  readonly verb: string | undefined
+  /** The verb of a short form, such as `create`. */
+  readonly action: string | undefined
   /** The tool as the user has called it, if that isn't `jackdaw TOOL`. */
   readonly called?: string
   readonly isBrief: boolean
@@ -45,10 +46,10 @@ export async function findRoute(machine: Machine): Promise<Route> {
   if (isProgram) return { kind: 'program', argv: machine.argv }
   const called = machine.env.JACKDAW_COMMAND ?? `jackdaw ${name}`
   const guess = words.some(isHelp) ? {} : { guess: [name, ...words] }
-  const toHelp = (verb: string | undefined): Route => ({
+  const toHelp = (action: string | undefined): Route => ({
     kind: 'tool help',
     tool: name,
-    verb,
+    action,
     called,
     isBrief: !words.includes('--help'),
   })

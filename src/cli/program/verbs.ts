@@ -1,4 +1,4 @@
-/** The verbs of the Kafka tools' short forms, such as `create` in `jackdaw topics create orders`. */
+/** The verbs of the short forms, such as `create` in `jackdaw topics create orders`. */
 import type { HelpLayout } from '../options/command.ts'
 import { hasOption } from '../options/words.ts'
 
