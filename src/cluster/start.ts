@@ -172,7 +172,8 @@ export function startBrokers(
         startBroker(host, usable, { ...common, id, overrides: overridesOf(id) })
       const mayLackQuorum = all.length > 1 && planned.length > 0
       const quorum = mayLackQuorum ? await import('./quorum-recovery.ts') : null
-      await quorum?.checkVoters(host, home, all)
+      // The brokers that stay stopped count too: they may be part of a commit's majority.
+      await quorum?.checkVoters(host, home, [...new Set([...all, ...planned])])
       starts = ids.map(startOne)
       const first = Promise.all(starts)
       const stuck = await unlessInterrupted(

@@ -90,6 +90,14 @@ test('start --attached starts and stops all brokers of an existing home', async 
   )
 })
 
+test("a voter that merely lags isn't taken for an old copy when only a majority starts", async () => {
+  const { sh } = session
+  await sh('jackdaw start --brokers 3 && jackdaw stop 2 && jackdaw topics create a && jackdaw stop')
+  const { stdout, stderr } = await sh('jackdaw start --attached --home home --brokers 2')
+  expect(stderr).toBe('')
+  expect(JSON.parse(stdout).brokers).toHaveLength(2)
+})
+
 test('a start names the broker that failed, and says how to stop the others', async () => {
   const { sh, home } = session
   await sh('jackdaw start --brokers 3 && jackdaw stop')
