@@ -1,7 +1,7 @@
 /**
  * The transcripts were recorded with Kafka 4.3.1. Jackdaw prints the same, except that its lists of
- * versions, levels and configs have the entries of Kafka 4.4, and one error has its text. This
- * updates a transcript.
+ * versions, levels and configs have the entries of Kafka 4.4, as do one error and the epochs of an
+ * empty group. This updates a transcript.
  */
 import type { Scenario } from './scenarios.ts'
 
@@ -66,6 +66,7 @@ function updateLevels(line: string, { hasNewTools, hasNewBroker }: Sides): strin
     )
     .replace(/^(Feature: share\.version .*SupportedMaxVersion: )1/, '$12')
     .replace('only supports versions 7-30', 'only supports versions 7-33')
+    .replace(/(uniform +Empty +)(\d)( +)\d( +0)$/, '$1$2$3$2$4')
     .replace(
       'greater than or equal to group.consumer.min.session.timeout.ms',
       'in the range 45000 to 60000 inclusive.',

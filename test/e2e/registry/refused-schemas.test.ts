@@ -71,7 +71,9 @@ test('copy warns about a topic whose records have no schema IDs, and copies it',
 
 test('copy refuses if the registry hides the subjects of a topic from its user', async () => {
   await owner.sh('jackdaw produce payroll 7 --schema n.avsc')
-  const words = `payroll --from-registry ${registryUrl} --to-bootstrap-server ${(await user.status()).brokers[0]!.address}`
+  // With a login, the owner is an ordinary caller.
+  const url = registryUrl.replace('//', '//ann:pw@')
+  const words = `payroll --from-registry ${url} --to-bootstrap-server ${(await user.status()).brokers[0]!.address}`
   expect(await owner.sh(`jackdaw copy ${words} --no-acls --yes`)).toMatchObject({
     code: 1,
     stderr: expect.stringContaining('hides the schemas of payroll'),
