@@ -35,7 +35,6 @@ const thorough = [
   'test/package/notices.test.ts',
   'test/protocol/batch/engine-source.test.ts',
   'test/protocol/fuzz.test.ts',
-  'test/readme.test.ts',
   'test/schemas/**/bad-input.test.ts',
   'test/schemas/round-trip.test.ts',
   'test/registry/client/round-trip.test.ts',

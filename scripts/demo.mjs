@@ -7,10 +7,11 @@ import { delimiter, dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import './ts.mjs'
 
-const { readmeSession, sessionFile } = await import('./readme-session.ts')
+const { findCommands } = await import('./page-commands.ts')
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..')
 const folder = mkdtempSync(join(tmpdir(), 'jackdaw-demo-'))
+const sessionFile = 'examples/orders.csv'
 const isWindows = process.platform === 'win32'
 // Windows spells it "Path", and a second spelling would be ignored.
 const pathName = Object.keys(process.env).find((name) => name.toUpperCase() === 'PATH') ?? 'PATH'
@@ -26,8 +27,8 @@ cpSync(join(root, sessionFile), join(folder, sessionFile))
 let failed = 0
 try {
   const readme = readFileSync(join(root, 'README.md'), 'utf8')
-  for (const { command } of readmeSession(readme))
-    play(isWindows ? command.replace('/dev/null', 'nul') : command)
+  const session = findCommands(readme).filter(({ output }) => output !== null)
+  for (const { line } of session) play(isWindows ? line.replace('/dev/null', 'nul') : line)
   sendRealLines()
 } finally {
   play('jackdaw stop')

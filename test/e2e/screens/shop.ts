@@ -84,7 +84,22 @@ const live: Record<string, { members: number; lags: Lags }> = {
   notifications: { members: 1, lags: { emails: none, sms: none, alerts: none } },
 }
 
-export async function openShop(session: Session) {
+interface ShopOptions {
+  /** Only these groups and their topics exist. */
+  readonly groups?: readonly string[]
+  /** How old a topic's records are. */
+  readonly agesMs?: Readonly<Record<string, number>>
+}
+
+export async function openShop(session: Session, { groups, agesMs = {} }: ShopOptions = {}) {
+  const select = <T>(all: Record<string, T>) =>
+    Object.entries(all).filter(([group]) => groups?.includes(group) ?? true)
+  const [abandonedGroups, liveGroups] = [select(abandoned), select(live)]
+  const consumed = [
+    ...abandonedGroups.flatMap(([, lags]) => Object.keys(lags)),
+    ...liveGroups.flatMap(([, { lags }]) => Object.keys(lags)),
+  ]
+  const selectedTopics = [...topics].filter(([name]) => !groups || consumed.includes(name))
   await session.sh('jackdaw start --brokers 3')
   const addresses = (await session.status()).brokers.map(({ address }) => address)
   const bootstrap = parseBootstrap(addresses.join(','))
@@ -114,14 +129,20 @@ export async function openShop(session: Session) {
     consumer.cluster.close()
   }
 
-  await fillTopics(admin)
-  for (const [group, lags] of Object.entries(abandoned)) await commit(group, lags)
+  await fillTopics(admin, selectedTopics, agesMs)
+  for (const [group, lags] of abandonedGroups) await commit(group, lags)
   return {
     async startMembers() {
-      for (const [group, { members: size, lags }] of Object.entries(live)) {
+      for (const [group, { members: size, lags }] of liveGroups) {
         await commit(group, lags)
         for (const index of count(size))
           members.push(runMember(group, `${group}-${index + 1}`, Object.keys(lags)))
+      }
+      for (const [group, { members: size }] of liveGroups) {
+        await session.until(
+          `jackdaw lag ${group} --state --json`,
+          (json) => json.includes('"state":"Stable"') && json.includes(`"memberCount":${size}`),
+        )
       }
     },
     async close() {
@@ -134,8 +155,12 @@ export async function openShop(session: Session) {
 
 const count = (length: number): number[] => Array.from({ length }, (_, index) => index)
 
-async function fillTopics(admin: Cluster): Promise<void> {
-  const wanted = [...topics].map(([name, { partitions, replicas, configs = {} }]) => ({
+async function fillTopics(
+  admin: Cluster,
+  selected: readonly (readonly [string, Topic])[],
+  agesMs: Readonly<Record<string, number>>,
+): Promise<void> {
+  const wanted = selected.map(([name, { partitions, replicas, configs = {} }]) => ({
     name,
     configs,
     assignments: count(partitions).map((partition) =>
@@ -143,12 +168,12 @@ async function fillTopics(admin: Cluster): Promise<void> {
     ),
   }))
   for (const result of (await createTopics(admin, wanted)).values()) orThrow(result)
-  const timestamp = Date.now() - ageMs
-  const contents = [...topics].map(([topic, { partitions, records = 0 }]) => ({
+  const now = Date.now()
+  const contents = selected.map(([topic, { partitions, records = 0 }]) => ({
     topic,
     records: count(partitions * records).map((id) => ({
       partition: id % partitions,
-      timestamp,
+      timestamp: now - (agesMs[topic] ?? ageMs),
       key: Buffer.from(String(id)),
       value: Buffer.from(
         JSON.stringify({ id, customer: `c${id % 97}`, total: id % 311, status: 'paid' }),
