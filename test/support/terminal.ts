@@ -90,11 +90,9 @@ export async function atTerminal(
   return { text: onScreen(stdout), raw: stdout.toString(), code }
 }
 
-/** What is left on the screen: spinners and progress clear their line. */
+/** What is left on the screen, with its colours: spinners and progress clear their line. */
+export const withoutProgress = (raw: string): string =>
+  raw.replaceAll('\r\n', '\n').replaceAll(/[^\n]*\x1b\[0?K/g, '')
+
 export const onScreen = (stdout: Buffer): string =>
-  stripVTControlCharacters(
-    stdout
-      .toString()
-      .replaceAll('\r\n', '\n')
-      .replaceAll(/[^\n]*\x1b\[0?K/g, ''),
-  )
+  stripVTControlCharacters(withoutProgress(stdout.toString()))
