@@ -8,6 +8,10 @@ import { spawn } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { deleteTopics } from '../src/client/admin/topics.ts'
+import { parseBootstrap } from '../src/client/bootstrap.ts'
+import { Cluster } from '../src/client/cluster.ts'
+import { writeTopic } from '../src/library/write.ts'
 import { type ApacheCluster, startApacheKafka } from '../test/support/apache-cluster.ts'
 import { jackdawCommand, startJackdaw } from '../test/support/jackdaw-cluster.ts'
 import { freePorts } from '../test/support/ports.ts'
@@ -22,14 +26,19 @@ import {
 } from './support/measure.ts'
 import { each, print, row } from './support/table.ts'
 
+interface StartSeconds {
+  readonly answer: number
+  readonly record: number
+}
+
 const rounds = Number(process.env.ROUNDS ?? 2)
 
 const folder = mkdtempSync(join(tmpdir(), 'bench-'))
 const jackdaw = await startJackdaw()
 const kafka = kinds.includes('apache') ? await startApacheKafka({ java: stockBroker }) : null
 try {
-  await startUp()
   await memoryOf('idle broker, MB')
+  await startUp()
   await listing()
 } finally {
   await jackdaw.stop()
@@ -38,15 +47,29 @@ try {
 }
 print([`medians of ${rounds} rounds; a ratio above 1: ours is better`])
 
-/** From the launch of a broker without topics to its first response. */
+/** From the launch of a broker without topics to its first response, and to its first record. */
 async function startUp(): Promise<void> {
   const seconds = await sideBySide(kinds, rounds, (kind) =>
     kind === 'jackdaw' ? ownStartUp() : apacheStartUp(kafka!),
   )
-  row('broker, launch to first answer, s', seconds, 2)
+  const [toAnswer, toRecord] = [each(seconds, (s) => s.answer), each(seconds, (s) => s.record)]
+  row('broker, launch to first answer, s', toAnswer, 2)
+  row('broker, launch to first acknowledged record, s', toRecord, 2)
 }
 
-async function ownStartUp(): Promise<number> {
+/** The record's topic is created by the write, and deleted again for the next round. */
+async function measureLaunch(launch: () => void, port: number): Promise<StartSeconds> {
+  const bootstrap = parseBootstrap(`127.0.0.1:${port}`)
+  const began = performance.now()
+  const answer = await secondsToFirstAnswer(launch, port)
+  await writeTopic({ bootstrap }, 'first', ['first'])
+  const record = (performance.now() - began) / 1000
+  const admin = new Cluster({ bootstrap })
+  await deleteTopics(admin, ['first']).finally(() => admin.close())
+  return { answer, record }
+}
+
+async function ownStartUp(): Promise<StartSeconds> {
   const [port] = (await freePorts(1)) as [number]
   const home = mkdtempSync(join(folder, 'home-'))
   const { command, args, env } = jackdawCommand(
@@ -58,18 +81,18 @@ async function ownStartUp(): Promise<number> {
   const launch = () => {
     launched.push(spawn(command, args, { env: { ...process.env, ...env }, stdio: 'ignore' }))
   }
-  const seconds = await secondsToFirstAnswer(launch, port)
+  const seconds = await measureLaunch(launch, port)
   await ended(launched[0]!)
   return seconds
 }
 
-async function apacheStartUp(kafka: ApacheCluster): Promise<number> {
+async function apacheStartUp(kafka: ApacheCluster): Promise<StartSeconds> {
   await kafka.stopBroker(1)
   let started = Promise.resolve()
   const launch = () => {
     started = kafka.startBroker(1)
   }
-  const seconds = await secondsToFirstAnswer(launch, Number(kafka.bootstrap.split(':')[1]))
+  const seconds = await measureLaunch(launch, Number(kafka.bootstrap.split(':')[1]))
   await started
   return seconds
 }

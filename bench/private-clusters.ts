@@ -20,13 +20,11 @@ const rounds = Number(process.env.ROUNDS ?? 2)
 const runRounds = 21
 
 await compareRunWithNode()
-for (const brokers of [1, 3] as const) {
-  const firstRecord = await sideBySide(kinds, rounds, async (kind) =>
-    kind === 'jackdaw' ? ours(brokers) : theirs(brokers),
-  )
-  const what = `${brokers} ${brokers === 1 ? 'broker' : 'brokers'}, start to first record, s`
-  row(what, firstRecord, 3)
-}
+// The `brokers` benchmark measures this for one broker.
+const firstRecord = await sideBySide(kinds, rounds, (kind) =>
+  kind === 'jackdaw' ? ours(3) : theirs(3),
+)
+row('3 brokers, start to first record, s', firstRecord, 3)
 for (const brokers of [1, 3] as const) {
   const { revert, rollback, recreation } = await cleaningMs(brokers, rounds)
   const what = `${brokers} ${brokers === 1 ? 'broker' : 'brokers'}, 1,000 records in 10 topics`
