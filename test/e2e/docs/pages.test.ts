@@ -11,6 +11,10 @@ import { type Note, pages } from './pages.ts'
 
 const hasTools = hasTerminals && which('bash') !== null && which('jq') !== null
 
+/** These commands omit a figure that misses its deadline, so they're drawn until they have it. */
+const hasLateFigures = /^jackdaw (groups|consumer-groups)\b/
+const settleMs = 60_000
+
 describe.skipIf(!hasTools)('the commands run (needs bash, jq and `script` of util-linux)', () => {
   test.concurrent.for(pages)('in $path', async (page, { expect, onTestFinished }) => {
     const commands = findCommands(readFileSync(join(projectRoot, page.path), 'utf8'))
@@ -21,6 +25,8 @@ describe.skipIf(!hasTools)('the commands run (needs bash, jq and `script` of uti
     onTestFinished(() => session.end())
     // `script` runs this shell, whose `pipefail` reports a failure anywhere in a pipe.
     session.env.SHELL = which('bash')!
+    // It's about noon there, because a record from before midnight is shown with its date.
+    session.env.TZ = `UTC${new Date().getUTCHours() - 12}`
     for (const [name, content] of Object.entries(page.files ?? {})) {
       const path = join(session.folder, name)
       mkdirSync(dirname(path), { recursive: true })
@@ -35,16 +41,28 @@ describe.skipIf(!hasTools)('the commands run (needs bash, jq and `script` of uti
     for (const { line, output } of commands) {
       const note: Note = Object.entries(page.notes).find(([part]) => line.includes(part))?.[1] ?? {}
       if (note.skip !== undefined) continue
-      if (note.given !== undefined) expect(await session.sh(note.given)).toMatchObject({ code: 0 })
-      const command = `set -o pipefail; ${await useOwnRegistry(line, session)}`
-      const typed = note.typed === undefined ? [] : [note.typed]
-      const { code, text } = await atTerminal(session, command, typed, { columns: 80 })
+      const deadline = performance.now() + settleMs
+      const isUnsettled = (text: string) =>
+        output !== null && hasLateFigures.test(line) && mask(text, output) !== mask(output, output)
+      let screen = await runCommand(session, line, note)
+      while (isUnsettled(screen.text) && performance.now() < deadline)
+        screen = await runCommand(session, line, note)
+      const { code, text } = screen
       expect.soft(code, `$ ${line}\n${text}`).toBe(note.code ?? 0)
       if (output === null || note.isLive) continue
       expect.soft(mask(text, output), `$ ${line}`).toBe(mask(output, output))
     }
   })
 })
+
+async function runCommand(session: Session, line: string, { given, typed }: Note) {
+  if (given !== undefined) {
+    const { code, stderr } = await session.sh(given)
+    if (code !== 0) throw new Error(`${given}: ${stderr}`)
+  }
+  const command = `set -o pipefail; ${await useOwnRegistry(line, session)}`
+  return atTerminal(session, command, typed === undefined ? [] : [typed], { columns: 80 })
+}
 
 /** A default port may belong to someone else's cluster, so no command may keep an address. */
 async function useOwnRegistry(line: string, session: Session): Promise<string> {

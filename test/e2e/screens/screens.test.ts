@@ -81,7 +81,6 @@ describe.skipIf(!hasTerminals)('the screens (needs `script` of util-linux)', () 
 
   test('of its groups match groups.txt', async () => {
     await shop.startMembers()
-    await waitForMembers()
     await check('groups.txt', [
       'groups',
       'lag',
