@@ -76,7 +76,7 @@ test('the benchmarks in the README match docs/reference/benchmarks.md', () => {
   const durations = section.match(/[\d.]+ s\b/g) ?? []
   const rows = readPage('docs/reference/benchmarks.md')
     .split('\n')
-    .filter((row) => /^\| (broker, launch|plain |`produce --input csv|.*DuckDB)/.test(row))
+    .filter((row) => /^\| (broker, launch|plain )/.test(row))
     .join('\n')
   expect(durations.length).toBeGreaterThan(5)
   expect(durations.filter((duration) => !rows.includes(` ${duration}`))).toEqual([])
