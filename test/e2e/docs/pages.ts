@@ -37,7 +37,7 @@ const avroRecord = (name: string, fields: Record<string, string>): string =>
 
 const otherCluster: Note = { skip: 'It needs another cluster.' }
 const onlyName: Note = { skip: 'The text only names the command.' }
-const pressCtrlC = (prompt: string): Note['typed'] => ({ prompt, keys: '\x03' })
+const pressCtrlC = (prompt: string) => ({ prompt, keys: '\x03' })
 
 /** Commits these offsets of `orders` for the group `billing`. */
 const commitOffsets = (...offsets: number[]): string =>
