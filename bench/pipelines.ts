@@ -1,7 +1,7 @@
 /**
  * Everyday pipelines, each beside what you would run instead, on three partitions. A peer that
  * isn't installed is left out: they need kcat, jq, duckdb, and python3 with
- * `confluent-kafka[avro]`.
+ * `confluent-kafka[avro,json,protobuf]`.
  *
  *   npm run bench -- pipelines      ROUNDS=3 LINES=1000000 JOBS=REGEX as the environment
  */
@@ -18,12 +18,17 @@ import { type Content, contents, tunedKcat } from './support/pipe-jobs.ts'
 
 interface Job {
   readonly content: ContentName
-  /** The words after `jackdaw VERB TOPIC`. A read ends with the program that gets its output. */
+  /**
+   * The words after `jackdaw VERB TOPIC`. A read ends with the program that gets its output, and
+   * a write with `< FILE` unless its input is a pipe.
+   */
   readonly ours: string
   /** Shell commands. Those that take longer than `slowSeconds` run only once. */
   readonly peers: Record<string, string>
   /** The share of the usual number of lines. */
   readonly share?: number
+  /** Adds a row for the peak memory. The peer must replace its shell. */
+  readonly comparesMemory?: boolean
 }
 
 const rounds = Number(process.env.ROUNDS ?? 3)
@@ -34,7 +39,7 @@ const write = 'kcat -b "$BROKER" -t "$TOPIC" -P -X acks=all'
 const read = `kcat -b "$BROKER" -t "$TOPIC" -C -o beginning -e -q ${tunedKcat}`
 const readyJson = { 'kcat with ready JSON and no keys': `cat "$JSON" | ${write}` }
 const toJson = `COPY (FROM read_csv('$FILE', all_varchar = true)) TO '/dev/stdout' (FORMAT json)`
-const python = (verb: string) => `python3 "$AVRO_PIPE" ${verb} "$BROKER" "$REGISTRY" "$TOPIC"`
+const python = (verb: string) => `python3 "$SCHEMA_PIPE" ${verb} "$BROKER" "$REGISTRY" "$TOPIC"`
 const readInto = (reader: string, content: ContentName, options = ''): Job => ({
   content,
   ours: `consume --to end${options} | ${reader}`,
@@ -45,6 +50,12 @@ const printAs = (format: string): Job => ({
   content: 'keys, headers and accents',
   ours: `consume --to end -f '${format}' | wc -l`,
   peers: { 'kcat, same format': `${read} -f '${format}' | wc -l` },
+})
+const writeWith = (schema: string): Job => ({
+  content: 'typed orders',
+  share: 0.2,
+  ours: `produce --schema ${schema}`,
+  peers: { 'confluent-kafka in Python': `${python('produce')} ${schema} < "$FILE"` },
 })
 const keepLatest = `awk '{ latest[$1] = $0 } END { for (key in latest) print latest[key] }'`
 
@@ -63,6 +74,12 @@ const jobs: readonly Job[] = [
     },
   },
   { content: 'lines', ours: 'produce', peers: { kcat: `cat "$FILE" | ${write}` } },
+  {
+    content: 'lines',
+    ours: 'produce < FILE',
+    peers: { '`console-producer < FILE`': formatOurs('console-producer --topic < FILE') },
+    comparesMemory: true,
+  },
   { content: 'keyed lines', ours: 'produce -K:', peers: { kcat: `cat "$FILE" | ${write} -K:` } },
   readInto('md5sum', 'lines'),
   readInto('wc -l', 'lines'),
@@ -80,12 +97,9 @@ const jobs: readonly Job[] = [
     ours: "consume --to end --where '$.status>=350' | wc -l",
     peers: { 'kcat into jq': `${read} | jq -c 'select(.status >= 350)' | wc -l` },
   },
-  {
-    content: 'Avro',
-    share: 0.1,
-    ours: 'produce --schema "$SCHEMA"',
-    peers: { 'confluent-kafka in Python': `${python('produce')} "$SCHEMA" < "$FILE"` },
-  },
+  writeWith('order.avsc'),
+  writeWith('order.proto'),
+  writeWith('order.json'),
   {
     content: 'Avro',
     share: 0.1,
@@ -98,7 +112,7 @@ const probes = {
   kcat: 'kcat -V',
   jq: 'jq --version',
   duckdb: 'duckdb --version',
-  python3: 'python3 -c "import confluent_kafka.schema_registry.avro"',
+  python3: 'python3 -c "from confluent_kafka.schema_registry import avro, json_schema, protobuf"',
 }
 const missing = Object.entries(probes)
   .filter(([, probe]) => spawnSync('sh', ['-c', probe]).status !== 0)
@@ -132,21 +146,28 @@ async function compare(job: Job): Promise<void> {
   }
   const seconds = median(ours.runs.map(secondsOf))
   const title = `\`${job.ours.replace('|', '\\|')}\`, ${job.content}`
-  const result = `${seconds.toFixed(2)} s, ${median(ours.runs.map(peakMbOf)).toFixed(0)} MB`
+  const peakMb = median(ours.runs.map(peakMbOf))
+  const result = `${seconds.toFixed(2)} s, ${peakMb.toFixed(0)} MB`
   const cells = [title, countLines(job).toLocaleString('en'), result]
   if (peers.length === 0) console.log(`| ${cells.join(' | ')} | | | |`)
   for (const [index, { name, runs }] of all.slice(1).entries()) {
     const theirs = median(runs.map(secondsOf))
     const peer = [name, `${theirs.toFixed(2)} s`, (seconds / theirs).toFixed(2)]
     console.log(`| ${[...(index === 0 ? cells : ['', '', '']), ...peer].join(' | ')} |`)
+    if (!job.comparesMemory) continue
+    const theirMb = median(runs.map(peakMbOf))
+    const ratio = (peakMb / theirMb).toFixed(2)
+    console.log(`|  |  |  | the same, peak memory | ${theirMb.toFixed(0)} MB | ${ratio} |`)
   }
 }
 
 /** The shell becomes Jackdaw's process, so that its memory is the one that is measured. */
 function formatOurs(line: string): string {
-  const [, verb, options, reader] = /^(\w+)(.*?)(?: \| (.*))?$/.exec(line)!
-  const { command, args } = jackdawCommand('jackdaw', [verb!], {})!
-  const pipe = reader === undefined ? '< <(cat "$FILE")' : `> >(${reader})`
+  const [, verb, options, file, reader] =
+    /^([\w-]+(?: --topic)?)(.*?)( < FILE)?(?: \| (.*))?$/.exec(line)!
+  const { command, args } = jackdawCommand('jackdaw', verb!.split(' '), {})!
+  const input = file === undefined ? '< <(cat "$FILE")' : '< "$FILE"'
+  const pipe = reader === undefined ? input : `> >(${reader})`
   return `exec ${[command, ...args].map(shellWord).join(' ')} "$TOPIC"${options} ${pipe}`
 }
 
@@ -165,17 +186,22 @@ async function run(job: Job, script: string): Promise<Measured> {
 async function runScript(job: Job, script: string, topic: string): Promise<Measured> {
   const env = {
     ...jackdawCommand('jackdaw', [], { JACKDAW_HOME: kafka.home })!.env,
-    AVRO_PIPE: fileURLToPath(new URL('support/avro-pipe.py', import.meta.url)),
+    SCHEMA_PIPE: fileURLToPath(new URL('support/schema-pipe.py', import.meta.url)),
     BROKER: kafka.bootstrapServers,
     COUNT: String(countLines(job)),
     FILE: fixture.findFile(job.content, countLines(job)),
+    FOLDER: fixture.folder,
     JSON: script.includes('$JSON') ? fixture.findFile('orders as JSON', countLines(job)) : '',
     REGISTRY: kafka.schemaRegistryUrl,
     SCHEMA: schemaFile,
     TOPIC: topic,
   }
   await waitForCalm()
-  return measure({ command: 'bash', args: ['-o', 'pipefail', '-c', script], env })
+  return measure({
+    command: 'bash',
+    args: ['-o', 'pipefail', '-c', `cd "$FOLDER" && ${script}`],
+    env,
+  })
 }
 
 function fillTopic(job: Job): Promise<string> {

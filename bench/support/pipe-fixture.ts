@@ -7,6 +7,7 @@ import { parseBootstrap } from '../../src/client/bootstrap.ts'
 import { Cluster } from '../../src/client/cluster.ts'
 import { orThrow } from '../../src/client/result.ts'
 import { startKafka } from '../../src/library/kafka.ts'
+import { writeOrderSchemas } from './order-schemas.ts'
 import { contents, schema, writeContent } from './pipe-jobs.ts'
 
 export type ContentName = keyof typeof contents
@@ -19,6 +20,7 @@ export async function startPipeFixture() {
   const folder = mkdtempSync(join(tmpdir(), 'bench-'))
   const schemaFile = join(folder, 'request.avsc')
   writeFileSync(schemaFile, JSON.stringify(schema))
+  writeOrderSchemas(folder)
   const files = new Map<ContentName, string>()
   const filledTopics = new Map<ContentName, string>()
   let topicCount = 0
@@ -68,5 +70,5 @@ export async function startPipeFixture() {
     rmSync(folder, { recursive: true, force: true })
   }
 
-  return { kafka, admin, schemaFile, withTopic, findTopic, findFile, stop }
+  return { kafka, admin, folder, schemaFile, withTopic, findTopic, findFile, stop }
 }

@@ -26,6 +26,20 @@ const order = (i: number) => ({
   status: ['paid', 'open', 'refunded'][i % 3]!,
   note: i % 10 === 0 ? 'Ring twice, then say "parcel"' : 'Leave it at the door',
 })
+/** An order with the types of `order-schemas.ts`. */
+function typedOrder(i: number) {
+  const { id, customer, city, amount, status, note } = order(i)
+  return {
+    id,
+    customer,
+    placed: 1_772_000_000_000 + 1013 * i,
+    city,
+    amount: Number(amount),
+    quantity: 1 + (i % 12),
+    status: status.toUpperCase(),
+    note: i % 4 === 1 ? null : note,
+  }
+}
 const quote = (cell: string) => (/[",]/.test(cell) ? `"${cell.replaceAll('"', '""')}"` : cell)
 
 export interface Content {
@@ -68,6 +82,7 @@ export const contents = {
     header: Object.keys(order(0)).join(),
   },
   'orders as JSON': { line: (i) => JSON.stringify(order(i)) },
+  'typed orders': { line: (i) => JSON.stringify(typedOrder(i)) },
   Avro: { line: object, options: '--schema SCHEMA' },
 } as const satisfies Record<string, Content>
 
