@@ -138,6 +138,8 @@ export function writeUnsignedVarint(bytes: Uint8Array, at: number, value: number
 
 export function writeVarlong(bytes: Uint8Array, at: number, value: number | bigint): number {
   if (value >= -0x40000000 && value < 0x40000000) return writeVarint(bytes, at, Number(value))
+  if (typeof value === 'number' && Math.abs(value) < 2 ** 52)
+    return writeUnsignedVarlong(bytes, at, value < 0 ? -2 * value - 1 : 2 * value)
   const wide = BigInt(value)
   let rest = BigInt.asUintN(64, (wide << 1n) ^ (wide >> 63n))
   let position = at
@@ -147,4 +149,12 @@ export function writeVarlong(bytes: Uint8Array, at: number, value: number | bigi
   }
   bytes[position++] = Number(rest)
   return position
+}
+
+/** The value must be a safe integer, and not negative. */
+export function writeUnsignedVarlong(bytes: Uint8Array, at: number, value: number): number {
+  let rest = value
+  let position = at
+  for (; rest > 0x7fffffff; rest = Math.floor(rest / 0x80)) bytes[position++] = (rest & 0x7f) | 0x80
+  return writeUnsignedVarint(bytes, position, rest)
 }

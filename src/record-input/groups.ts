@@ -1,7 +1,7 @@
 /** The records that are sent together: items that have just been cut, or records that were held. */
 import type { Slabs } from '../base/slabs.ts'
 import { loadSlices } from '../protocol/batch/engine/engine.ts'
-import { spanWidth } from '../protocol/batch/spans.ts'
+import { type Slices, spanWidth } from '../protocol/batch/spans.ts'
 import type { CutLines, LateParts, Parts, Taken } from './parts.ts'
 
 export interface Group {
@@ -31,6 +31,8 @@ export const measureLines = ({ bounds, count }: CutLines): number =>
   count === 0 ? 0 : bounds[count * 2 - 1]! - bounds[0]! + 1
 
 export interface HeldGroup extends Group {
+  /** The copy itself, for changes in place. */
+  readonly slices: Slices
   take(from: number, to: number): Taken
 }
 
@@ -50,7 +52,7 @@ export function holdGroup(taken: Taken, lines: Int32Array, bytes: number, slabs:
   const timestamps = holdUnlessAbsent(taken.slices.timestamps, count, slabs)
   const partitions = holdUnlessAbsent(taken.partitions ?? undefined, count, slabs)
   const take = (from: number, to: number): Taken => {
-    const slices = {
+    const part = {
       source,
       headers,
       count: to - from,
@@ -58,11 +60,12 @@ export function holdGroup(taken: Taken, lines: Int32Array, bytes: number, slabs:
       timestamps: timestamps?.subarray(from, to),
     }
     return {
-      slices: to - from < count ? slices : loadSlices(slices),
+      slices: to - from < count ? part : loadSlices(part),
       partitions: partitions?.subarray(from, to) ?? null,
     }
   }
-  return { count, numbers: slabs.copyNumbers(lines, count), bytes, take }
+  const slices = { source, headers, count, spans, timestamps }
+  return { count, numbers: slabs.copyNumbers(lines, count), bytes, slices, take }
 }
 
 /** A negative timestamp or partition is the same as none. */

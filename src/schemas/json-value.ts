@@ -56,6 +56,14 @@ const blanks = /[ \t\r\n]*/y
 const blanksAndComments = /(?:[ \t\r\n]+|\/\/[^\n]*|\/\*[^*]*\*+(?:[^/*][^*]*\*+)*\/)*/y
 const blankMax = 0x20
 const slash = 0x2f
+const quote = 0x22
+const backslash = 0x5c
+const comma = 0x2c
+const colon = 0x3a
+const openBrace = 0x7b
+const closeBrace = 0x7d
+const openBracket = 0x5b
+const closeBracket = 0x5d
 const words: ReadonlyMap<string, null | boolean> = new Map([
   ['true', true],
   ['false', false],
@@ -84,15 +92,14 @@ class Parser {
   }
 
   #value(): JsonValue {
-    const first = this.#text[this.#at]
-    if (first === '"') return this.#string()
-    if (first === '{') return this.#nested(() => this.#object())
-    if (first === '[') return this.#nested(() => this.#array())
-    number.lastIndex = this.#at
-    const digits = number.exec(this.#text)
-    if (digits !== null) {
+    const first = this.#text.charCodeAt(this.#at)
+    if (first === quote) return this.#string()
+    if (first === openBrace || first === openBracket) return this.#nested(first)
+    const start = this.#at
+    number.lastIndex = start
+    if (number.test(this.#text)) {
       this.#at = number.lastIndex
-      return new JsonNumber(digits[0])
+      return new JsonNumber(this.#text.slice(start, this.#at))
     }
     for (const [word, value] of words) {
       if (!this.#text.startsWith(word, this.#at)) continue
@@ -102,55 +109,66 @@ class Parser {
     this.#fail('a JSON value')
   }
 
-  #nested<T>(parse: () => T): T {
+  #nested(opening: number): JsonValue {
     if (++this.#depth > jsonNestingMax) {
       throw new JsonLimitError(`the JSON is nested deeper than ${jsonNestingMax} levels`)
     }
     this.#at++
     this.#skipBlanks()
-    const value = parse()
+    const value = opening === openBrace ? this.#object() : this.#array()
     this.#depth--
     return value
   }
 
   #object(): JsonObject {
     const members = new Map<string, JsonValue>()
-    if (this.#skipSign('}')) return members
+    if (this.#skipSign(closeBrace)) return members
     do {
-      if (this.#text[this.#at] !== '"') this.#fail('a name in double quotes')
+      if (this.#text.charCodeAt(this.#at) !== quote) this.#fail('a name in double quotes')
       const name = this.#string()
       if (this.#rejectsDuplicates && members.has(name)) {
         throw new JsonError(`${name}: this name appears twice in one object`)
       }
       this.#skipBlanks()
-      if (!this.#skipSign(':')) this.#fail("':'")
+      if (!this.#skipSign(colon)) this.#fail("':'")
       members.set(name, this.#value())
       this.#skipBlanks()
-    } while (this.#skipSign(','))
-    if (!this.#skipSign('}')) this.#fail("',' or '}'")
+    } while (this.#skipSign(comma))
+    if (!this.#skipSign(closeBrace)) this.#fail("',' or '}'")
     return members
   }
 
   #array(): JsonValue[] {
     const elements: JsonValue[] = []
-    if (this.#skipSign(']')) return elements
+    if (this.#skipSign(closeBracket)) return elements
     do {
       elements.push(this.#value())
       this.#skipBlanks()
-    } while (this.#skipSign(','))
-    if (!this.#skipSign(']')) this.#fail("',' or ']'")
+    } while (this.#skipSign(comma))
+    if (!this.#skipSign(closeBracket)) this.#fail("',' or ']'")
     return elements
   }
 
   #string(): string {
     const text = this.#text
     const start = this.#at
+    for (let at = start + 1; at < text.length; at++) {
+      const code = text.charCodeAt(at)
+      if (code === backslash || code < 0x20) break
+      if (code !== quote) continue
+      this.#at = at + 1
+      return text.slice(start + 1, at)
+    }
+    return this.#escapedString()
+  }
+
+  #escapedString(): string {
+    const text = this.#text
+    const start = this.#at
     let end = text.indexOf('"', start + 1)
     while (end > 0 && isEscaped(text, end)) end = text.indexOf('"', end + 1)
     if (end < 0) this.#fail('a string that ends')
     this.#at = end + 1
-    const content = text.slice(start + 1, end)
-    if (!/[\\\0-\x1f]/.test(content)) return content
     try {
       return JSON.parse(text.slice(start, end + 1)) as string
     } catch {
@@ -160,19 +178,20 @@ class Parser {
   }
 
   /** Skips the sign, and the blanks after it. */
-  #skipSign(sign: string): boolean {
-    if (this.#text[this.#at] !== sign) return false
+  #skipSign(sign: number): boolean {
+    if (this.#text.charCodeAt(this.#at) !== sign) return false
     this.#at++
     // The blanks after the last bracket belong to the caller, as after any value.
-    if (sign !== '}' && sign !== ']') this.#skipBlanks()
+    if (sign !== closeBrace && sign !== closeBracket) this.#skipBlanks()
     return true
   }
 
   #skipBlanks(): void {
+    if (this.#at === this.#text.length) return
     const next = this.#text.charCodeAt(this.#at)
     if (next > blankMax && next !== slash) return
     this.#blanks.lastIndex = this.#at
-    this.#blanks.exec(this.#text)
+    this.#blanks.test(this.#text)
     this.#at = this.#blanks.lastIndex
   }
 

@@ -76,3 +76,13 @@ test('a number that continues after the given end is incomplete', () => {
   const place = { bytes: Uint8Array.of(0x80, 0x01), position: 0, end: 1 }
   expect(() => varint.readVarint(place)).toThrow(expect.objectContaining({ fault: 'underflow' }))
 })
+
+test('a varlong has the same bytes as a number and as a bigint, around each power of two', () => {
+  for (let power = 0; power <= 53; power++) {
+    for (const value of [-1, 0, 1].flatMap((step) => [2 ** power + step, step - 2 ** power])) {
+      const write = (given: number | bigint) =>
+        written((bytes, at) => varint.writeVarlong(bytes, at, given))
+      expect(write(value), `${value}`).toBe(write(BigInt(value)))
+    }
+  }
+})

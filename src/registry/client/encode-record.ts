@@ -18,7 +18,7 @@ import { DataError, type Schema } from '../../schemas/format.ts'
 import { valueKey } from '../../schemas/json/value-text.ts'
 import { JsonError, parseJson } from '../../schemas/json-value.ts'
 import { encodeText, encodeValue } from './encode-value.ts'
-import { findIdHeader, guidEnd, headOf, readIdHeader, readPrefix, type Side } from './frames.ts'
+import { findIdHeader, guidEnd, prefixData, readIdHeader, readPrefix, type Side } from './frames.ts'
 import { decodeText, fitsExactly, type Origin, parseOrigin } from './origin.ts'
 
 export interface RegisteredSchema {
@@ -81,9 +81,22 @@ interface Part {
 }
 
 const sides = ['key', 'value'] as const
+const bareObject = {
+  side: 'value',
+  json: '',
+  bytes: new Uint8Array(),
+  headers: [],
+  origin: undefined,
+  isConsumed: false,
+} as const
 
 export class RecordEncoder {
   readonly #targets: { readonly [side in Side]: Target }
+  /**
+   * Whether a record has named a schema that may be one of the unregistered ones. Otherwise, each
+   * part for such a schema starts with a prefix, and its ID is all that is missing.
+   */
+  needsRegistration = false
   #hasRestored = false
   /** The side on which a consumed record without a schema has been given one. */
   #converted: Side | undefined
@@ -94,7 +107,7 @@ export class RecordEncoder {
 
   /** A line of JSON that isn't a record is the value of one. */
   encode(line: string): WrittenRecord {
-    const asValue = () => this.#encodeRecord(new Map([['value', line]]))
+    const asValue = () => this.#encodeAsValue(line)
     if (this.#targets.value.schema !== undefined && startsWithOwnMember(line)) {
       // The codec parses the line in any case. Only a fault needs the usual order of checks.
       try {
@@ -117,6 +130,16 @@ export class RecordEncoder {
     throw new RecordError(
       `is ambiguous: it fits ${schema!.title} both as a value and as a whole record. Wrap a value in {"value": …}, or add "headers": [] to a record`,
     )
+  }
+
+  /** An object has no origin and no headers, so only its schema has a say. */
+  #encodeAsValue(line: string): WrittenRecord {
+    const { schema } = this.#targets.value
+    if (schema === undefined || !line.startsWith('{') || base64In(line) !== null)
+      return this.#encodeRecord(new Map([['value', line]]))
+    const data = this.#encodePart({ ...bareObject, json: line }, schema, undefined)
+    const value = data && prefixData(schema.id, data)
+    return { key: null, value, headers: [], timestamp: null, partition: null }
   }
 
   /** For a record whose key and value are bytes of the input, rather than members of JSON. */
@@ -172,6 +195,7 @@ export class RecordEncoder {
   #chooseSchema(part: Part): RegisteredSchema | undefined {
     const { side, json, origin, isConsumed } = part
     const { subject, choice, schema, versions, claimedIds } = this.#targets[side]
+    if (claimedIds !== undefined) this.needsRegistration ||= namesSchema(part)
     // The original data may be usable even if its JSON isn't, which depends on the GUID.
     if (claimedIds !== undefined && origin?.base64 !== undefined) return undefined
     if (origin !== undefined) {
@@ -278,6 +302,15 @@ export class RecordEncoder {
   }
 }
 
+/** Whether the result for this part can depend on the GUID or the ID of its schema. */
+function namesSchema({ side, bytes, headers, origin, isConsumed }: Part): boolean {
+  return (
+    (origin?.base64 ?? origin?.message) !== undefined ||
+    findIdHeader(headers, side) >= 0 ||
+    (isConsumed && readPrefix(bytes, 0, bytes.length) !== null)
+  )
+}
+
 function mixedInput(side: Side): RecordError {
   return new RecordError(
     `makes the input a mix of ${side}s with and without a schema. Consume without --registry and omit the schema options to copy the bytes, or convert all records with ${schemaOptions[side]} FILE`,
@@ -317,7 +350,7 @@ function frame(
   headers: Header[],
 ): Uint8Array {
   const at = findIdHeader(headers, side)
-  if (at < 0) return Buffer.concat([headOf(schema.id), data])
+  if (at < 0) return prefixData(schema.id, data)
   const { key, value } = headers[at]!
   const head = Buffer.from(`01${schema.guid.replaceAll('-', '')}`, 'hex')
   const indexes = value!.subarray(guidEnd)

@@ -3,7 +3,7 @@
  *
  *   | 0 | id (int32) | data |        __value_schema_id: | 1 | guid (16 bytes) | message indexes |
  */
-import { int32At } from '../../base/bytes.ts'
+import { copyInto, int32At, setInt32 } from '../../base/bytes.ts'
 import type { Header } from '../../protocol/batch/headers.ts'
 
 export type Side = 'key' | 'value'
@@ -22,6 +22,18 @@ export function headOf(id: number): Uint8Array {
   return head
 }
 
+export function prefixData(id: number, data: Uint8Array): Uint8Array {
+  const bytes = Buffer.allocUnsafe(prefixSize + data.length)
+  writePrefix(bytes, 0, id)
+  copyInto(bytes, prefixSize, data, 0, data.length)
+  return bytes
+}
+
+export function writePrefix(bytes: Uint8Array, at: number, id: number): void {
+  bytes[at] = 0
+  setInt32(bytes, at + 1, id)
+}
+
 /** `start` is negative for null. */
 export function readPrefix(bytes: Uint8Array, start: number, end: number): Framed | null {
   if (start < 0 || end - start < prefixSize || bytes[start] !== 0) return null
@@ -31,6 +43,7 @@ export function readPrefix(bytes: Uint8Array, start: number, end: number): Frame
 
 /** The index of the header that names the schema of this side, or -1. */
 export function findIdHeader(headers: readonly Header[], side: Side): number {
+  if (headers.length === 0) return -1
   const at = headers.findLastIndex(({ key }) => key === `__${side}_schema_id`)
   const value = headers[at]?.value
   return value && value[0] === 1 && value.length >= guidEnd ? at : -1

@@ -1,6 +1,7 @@
 /** Writes JSON in Avro's binary encoding. */
-import { OutputBuffer } from '../../base/output-buffer.ts'
+
 import { readVarint, writeVarlong } from '../../base/varint.ts'
+import { DataBuffer } from '../data-buffer.ts'
 import { checkUnicode, DataError, type JsonForm, LimitError } from '../format.ts'
 import { latin1Text } from '../java-json.ts'
 import {
@@ -10,7 +11,7 @@ import {
   type JsonObject,
   type JsonValue,
 } from '../json-value.ts'
-import { findFloatLoss, parseWholeNumber } from '../numbers.ts'
+import { findFloatLoss, parseShortInteger, parseWholeNumber } from '../numbers.ts'
 import { parseScaled, unscaledBytes } from '../unscaled.ts'
 import { javaMapOrder } from './java-map.ts'
 import { describeMisfit } from './misfit.ts'
@@ -26,13 +27,20 @@ import type {
   RecordType,
   UnionType,
 } from './types.ts'
-import { type Choice, floatNames, indexUnion, listChoices, listDefaultChoices } from './unions.ts'
+import {
+  type Choice,
+  findOnlyBranch,
+  floatNames,
+  indexUnion,
+  listChoices,
+  listDefaultChoices,
+} from './unions.ts'
 
 /** A field's `default` has no branch names in unions, and no readable dates. */
 type Form = JsonForm | 'default'
 
 // Encoding never waits, so all calls can use one buffer.
-const output = new OutputBuffer()
+const output = new DataBuffer()
 const outputSizeKept = 1024 * 1024
 
 /** Throws a DataError if the value does not fit. */
@@ -40,7 +48,7 @@ export function encodeValue(type: AvroType, value: JsonValue, form: JsonForm): B
   if (output.bytes.length > outputSizeKept) output.take(Buffer.allocUnsafe(outputSizeKept))
   output.length = 0
   new Encoder(form, value).write(type, value)
-  return Buffer.from(output.bytes.subarray(0, output.length))
+  return output.copy()
 }
 
 /** The branch that a plain value is written as. Undefined if it fits none. */
@@ -131,17 +139,23 @@ class Encoder {
   }
 
   #string(text: string): void {
+    // The varint of a short length is one byte, with twice its value.
+    if (output.tryAscii(2 * text.length, text)) return
     if (this.#form === 'plain') checkUnicode(text)
-    writeBytes(Buffer.from(text))
+    writeLong(Buffer.byteLength(text))
+    output.text(text)
   }
 
   /** Undefined: the number has a fraction. Java reads `1.0` and `1e3` as doubles, and may round. */
-  #integer({ text, isInteger }: JsonNumber, kind: 'int' | 'long'): bigint | undefined {
+  #integer(given: JsonNumber, kind: 'int' | 'long'): number | bigint | undefined {
+    const { text } = given
+    const short = parseShortInteger(text)
+    if (short !== undefined && (kind === 'long' || short === (short | 0))) return short
     let value = parseWholeNumber(text)
     if (this.#form === 'standard') {
       const number = Number(text)
       if (!Number.isInteger(number)) return undefined
-      value = BigInt(isInteger ? text : number)
+      value = BigInt(given.isInteger ? text : number)
     }
     if (value === undefined || fitsInteger(value, kind)) return value
     const [min, max] = [-limits[kind], limits[kind] - 1n]
@@ -197,7 +211,7 @@ class Encoder {
   #array(type: ArrayType, value: JsonValue): void {
     if (!isJsonArray(value)) this.#fail(type, value)
     if (value.length > 0) writeLong(value.length)
-    for (const [at, item] of value.entries()) this.#within(`[${at}]`, type.items, item)
+    for (let at = 0; at < value.length; at++) this.#within(at, type.items, value[at]!)
     writeLong(0)
   }
 
@@ -215,10 +229,12 @@ class Encoder {
   #float(kind: 'float' | 'double', value: JsonValue): boolean {
     const isName = typeof value === 'string' && floatNames.test(value)
     if (!(value instanceof JsonNumber || (isName && this.#form === 'plain'))) return false
-    const loss =
-      this.#form === 'plain' && value instanceof JsonNumber && findFloatLoss(value.text, kind)
-    if (loss) throw new DataError(loss)
     const number = Number(value instanceof JsonNumber ? value.text : value)
+    const loss =
+      this.#form === 'plain' &&
+      value instanceof JsonNumber &&
+      findFloatLoss(value.text, kind, number)
+    if (loss) throw new DataError(loss)
     const size = kind === 'float' ? 4 : 8
     const bytes = output.room(size)
     if (kind === 'float') bytes.writeFloatLE(number, output.length)
@@ -267,17 +283,22 @@ class Encoder {
     this.#form = form
   }
 
-  #within(step: string, type: AvroType, value: JsonValue): void {
+  /** `step` is a name, or an index. */
+  #within(step: string | number, type: AvroType, value: JsonValue): void {
     try {
       this.write(type, value)
     } catch (error) {
-      throw error instanceof DataError ? error.within(step) : error
+      throw error instanceof DataError
+        ? error.within(typeof step === 'number' ? `[${step}]` : step)
+        : error
     }
   }
 
   /** With its name, a value is `{"string":"x"}`. Null never has one. */
   #union(type: UnionType, value: JsonValue): void {
     if (this.#form === 'standard') return this.#namedBranch(type, value)
+    const only = findOnlyBranch(type, value)
+    if (only !== undefined) return this.#branch(type, { at: only, value })
     const choices = (this.#form === 'plain' ? listChoices : listDefaultChoices)(type, value)
     if (choices.length === 0) this.#fail(type, value)
     if (choices.length === 1) return this.#branch(type, choices[0]!)

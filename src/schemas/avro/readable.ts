@@ -11,14 +11,18 @@ type Time = Extract<LogicalType, { unit: string }>
 /** `variable-decimal` is Debezium's record of a scale and an unscaled value. */
 export type ReadableType = Decimal | Time | { readonly name: 'date' | 'uuid' | 'variable-decimal' }
 
-const readableTypes = new WeakMap<AvroType, ReadableType | undefined>()
+const readableTypes = new WeakMap<AvroType, ReadableType | null>()
 
 /** Undefined: the values of this type have no other form for people. */
 export function readableType(type: AvroType): ReadableType | undefined {
   if (type.kind === 'union' || (type.kind !== 'record' && type.properties.size === 0))
     return undefined
-  if (!readableTypes.has(type)) readableTypes.set(type, findLogical(type) ?? findConnectType(type))
-  return readableTypes.get(type)
+  let readable = readableTypes.get(type)
+  if (readable === undefined) {
+    readable = findLogical(type) ?? findConnectType(type) ?? null
+    readableTypes.set(type, readable)
+  }
+  return readable ?? undefined
 }
 
 function findLogical(type: AvroType): ReadableType | undefined {
@@ -124,6 +128,7 @@ function parseDecimal({ precision, scale }: Decimal, value: JsonValue): Buffer |
 }
 
 const dayMs = 86_400_000
+const unitMs = { millis: 1, micros: 10 ** -3, nanos: 10 ** -6 }
 
 /**
  * The day that a number stands for, if it's unlikely to be meant. `20240115` days are in the year
@@ -133,7 +138,7 @@ const dayMs = 86_400_000
 export function describeImplausible(type: ReadableType, number: number): string | undefined {
   const isTimestamp = type.name === 'timestamp' || type.name === 'local-timestamp'
   if (!isTimestamp && type.name !== 'date') return undefined
-  const ms = number * (isTimestamp ? 10 ** (3 - fractionDigits[type.unit]) : dayMs)
+  const ms = number * (isTimestamp ? unitMs[type.unit] : dayMs)
   const year = 1970 + ms / (365.2425 * dayMs)
   const isTooSmall = isTimestamp && ms > 0 && ms < 60 * dayMs
   const isTooLarge = year > 2300 && !(year >= 9999 && year < 10_000.1)

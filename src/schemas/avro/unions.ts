@@ -21,6 +21,21 @@ export interface Choice {
   readonly isNamed?: boolean
 }
 
+/**
+ * The branch for a value if no other one takes its kind of JSON, as in `["null", "string"]`. It's
+ * what `listChoices` and `listDefaultChoices` would find.
+ */
+export function findOnlyBranch(union: UnionType, value: JsonValue): number | undefined {
+  const { only } = indexUnion(union)
+  if (typeof value === 'string') return only.string
+  if (value === null) return only.null
+  if (value instanceof JsonNumber) return only.number
+  if (typeof value === 'boolean') return only.boolean
+  if (isJsonArray(value)) return only.array
+  // A single member may be the name of a branch.
+  return value.size === 1 ? undefined : only.object
+}
+
 /** The branches that may take the value, best first. Looks only at the top level of the value. */
 export function listChoices(union: UnionType, value: JsonValue): Choice[] {
   if (isJsonObject(value)) return listObjectChoices(union, value)
@@ -127,7 +142,10 @@ function hasFields(record: RecordType, value: JsonObject): boolean {
   return true
 }
 
+type JsonKind = 'null' | 'boolean' | 'number' | 'string' | 'array' | 'object'
+
 interface UnionIndex {
+  readonly only: { readonly [kind in JsonKind]: number | undefined }
   readonly byName: ReadonlyMap<string, number>
   /** Undefined for a name that several namespaces have. */
   readonly byShortName: ReadonlyMap<string, number | undefined>
@@ -145,6 +163,23 @@ export function indexUnion(union: UnionType): UnionIndex {
     const { short } = branch.name
     byShortName.set(short, byShortName.has(short) ? undefined : at)
   }
-  indexes.set(union, { byName, byShortName })
-  return { byName, byShortName }
+  const index = { only: findOnlyBranches(union), byName, byShortName }
+  indexes.set(union, index)
+  return index
+}
+
+function findOnlyBranches(union: UnionType): UnionIndex['only'] {
+  const find = (sample: JsonValue) => {
+    const choices = listDefaultChoices(union, sample)
+    return choices.length === 1 ? choices[0]!.at : undefined
+  }
+  return {
+    null: find(null),
+    boolean: find(true),
+    number: find(new JsonNumber('0')),
+    // A float takes only some strings.
+    string: find('') === find('NaN') ? find('') : undefined,
+    array: find([]),
+    object: find(new Map()),
+  }
 }

@@ -26,6 +26,12 @@ export function decimalOf(number: JsonNumber): Decimal {
   return { digits: BigInt(whole + fraction), exponent }
 }
 
+/** Like `compareDecimals`. Rounding keeps the order, so only equal doubles need their digits. */
+export function compareNumbers(a: JsonNumber, b: JsonNumber): number {
+  const isUsual = usual.test(a.text) && usual.test(b.text)
+  return (isUsual && Number(a.text) - Number(b.text)) || compareDecimals(decimalOf(a), decimalOf(b))
+}
+
 /** Negative if `a` is smaller, 0 if both are equal. */
 export function compareDecimals(a: Decimal, b: Decimal): number {
   const sign = signOf(a) - signOf(b)

@@ -204,3 +204,28 @@ test('a record that reaches a limit is not called a misfit', async () => {
     ),
   })
 })
+
+test('records have the same bytes whether their schemas are new or registered already', async () => {
+  const records = [
+    { key: { id: 1 }, value: { id: 2 } },
+    { key: null, value: { id: 3 }, offset: 7 },
+    { key: { id: 4 }, value: null },
+    { id: 5 },
+  ]
+  const base64 = Buffer.concat([Buffer.of(1), Buffer.alloc(16)]).toString('base64')
+  const withIdHeader = { value: { id: 6 }, headers: { __value_schema_id: { base64 } } }
+  for (const [topic, input] of Object.entries({
+    bare: records,
+    named: [...records, withIdHeader],
+  })) {
+    writeFileSync(
+      join(session.folder, 'input'),
+      input.map((item) => JSON.stringify(item)).join('\n'),
+    )
+    const produce = `jackdaw produce ${topic} --key-schema key.avsc --schema ${order} < input`
+    await run(`${produce} && ${produce}`)
+    const stored = await readBytes(topic)
+    expect(stored).toHaveLength(2 * input.length)
+    expect(stored.slice(0, input.length)).toEqual(stored.slice(input.length))
+  }
+})

@@ -85,6 +85,29 @@ test.each([
   for (const text of invalid) expect(() => encode(text), text).toThrow(`not a valid ${format}`)
 })
 
+test.each([
+  ['has a tag', '{"op":1}', true],
+  ['has the tag in another notation', '{"op":1.0}', true],
+  ['has a tag from an enum', '{"op":"b"}', true],
+  ['fits only the alternative without a tag', '{"op":"z","x":0}', true],
+  ['also fits the alternative without a tag', '{"op":1,"x":0}', false],
+  ['has a tag that two alternatives allow', '{"op":"a"}', false],
+  ['has an unknown tag', '{"op":"z"}', false],
+  ['has an object as its tag', '{"op":{"a":1}}', true],
+  ['lacks the tag, which only one alternative allows', '{}', true],
+  ['is not an object, which only one alternative allows', '5', true],
+])('a oneOf of tagged objects judges a value that %s', (_, record, isFitting) => {
+  const tagged = (op: object) => ({ type: 'object', required: ['op'], properties: { op } })
+  const oneOf = [
+    ...[{ const: 1 }, { const: 'a' }, { enum: ['a', 'b'] }, { const: { a: 1 } }].map(tagged),
+    { properties: { op: { const: 'optional' } } },
+    { type: 'object', required: ['x'] },
+  ]
+  const encode = () => parseJsonSchema(JSON.stringify({ oneOf })).codec.encode(record)
+  if (isFitting) expect(encode).not.toThrow()
+  else expect(encode).toThrow('matched instead of one')
+})
+
 describe('a reference is resolved', () => {
   const date = { name: 'common/date.json', text: '{"definitions":{"d":{"type":"string"}}}' }
 

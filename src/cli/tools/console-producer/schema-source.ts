@@ -1,11 +1,16 @@
 /** Finds or registers the schemas of `--schema` and `--key-schema`, and encodes the input. */
 
+import { assert } from '../../../base/assert.ts'
+import { int32At } from '../../../base/bytes.ts'
+import { Slabs } from '../../../base/slabs.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import { refused, ToolError } from '../../../compat/tool-error.ts'
 import { replayChunks } from '../../../host/look-ahead.ts'
 import type { Input } from '../../../host/stdio.ts'
+import { type Slices, spanWidth } from '../../../protocol/batch/spans.ts'
 import { topicNameFault } from '../../../protocol/names.ts'
 import { createParser, type ParserSetup } from '../../../record-input/parser.ts'
+import { type Side, writePrefix } from '../../../registry/client/frames.ts'
 import { planTargets, type Targets } from '../../../registry/client/targets.ts'
 import { findRegistryForWrites } from '../../connect/registry-owner.ts'
 import type { Invocation } from '../../run/invocation.ts'
@@ -55,37 +60,58 @@ export async function encodeSource(
     { key, value },
     { needsHistory: !isSingle, warn: presentation.warn },
   )
-  const encode = async (input: Input, targets: Targets): Promise<Source> => {
+  const encode = async (input: Input, targets: Targets) => {
     // A format replaces the schema that the topic's subject would imply.
-    const choose = (side: 'key' | 'value') =>
+    const choose = (side: Side) =>
       request[`${side}Format`] === undefined
         ? targets[side]
         : { ...targets[side], schema: undefined }
     const schema = createSchemaSteps({ key: choose('key'), value: choose('value') }, setup.onDoubt)
-    return { ...(await createParser({ ...setup, schema })), input }
+    const source: Source = { ...(await createParser({ ...setup, schema })), input }
+    return { source, encoder: schema.encoder }
   }
   if ((isTyped || isSync) && !isSingle)
-    return { source: await encode(given, await plan.register()) }
+    return { source: (await encode(given, await plan.register())).source }
   const encodeAll = async (input: Input, targets: Targets) =>
-    holdRecords(await encode(input, targets), recordBytesMax)
+    holdRecords((await encode(input, targets)).source, recordBytesMax)
   if (!plan.isNew) return { source: await encodeAll(given, plan.draft) }
   const { input, replay } = recordInput(given)
+  const draft = await encode(input, plan.draft)
+  const source = await holdRecords(draft.source, recordBytesMax)
   return {
-    source: await encodeAll(input, plan.draft),
-    register: async () => encodeAll(replay(), await plan.register()),
+    source,
+    async register() {
+      const targets = await plan.register()
+      if (draft.encoder.needsRegistration) return encodeAll(replay(), targets)
+      for (const side of ['key', 'value'] as const) {
+        if (plan.draft[side].claimedIds === undefined) continue
+        for (const { slices } of source.held!) setSchemaId(slices, side, targets[side].schema!.id)
+      }
+      return source
+    },
+  }
+}
+
+function setSchemaId({ source, spans, count }: Slices, side: Side, id: number): void {
+  for (let i = 0; i < count; i++) {
+    const start = spans[i * spanWidth + (side === 'key' ? 0 : 2)]!
+    if (start < 0) continue
+    assert(source[start] === 0 && int32At(source, start + 1) === 0, 'the part has no draft ID')
+    writePrefix(source, start, id)
   }
 }
 
 /** Keeps a copy of the input, so that it can be read a second time. */
 function recordInput(source: Input): { input: Input; replay: () => Input } {
   const chunks: Uint8Array[] = []
+  const slabs = new Slabs()
   let ending: Error | undefined
   const input: Input = {
     isTerminal: false,
     start: ({ chunk, end }) =>
       source.start({
         chunk(bytes) {
-          chunks.push(Buffer.from(bytes))
+          chunks.push(slabs.copy(bytes))
           chunk(bytes)
         },
         end(cause) {

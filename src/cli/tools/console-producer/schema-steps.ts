@@ -18,7 +18,10 @@ import type { Targets } from '../../../registry/client/targets.ts'
 import { createTypedFormatter } from '../../../registry/client/typed-cells.ts'
 import { type ImplausibleDate, watchDates } from '../../../schemas/avro/encode.ts'
 
-export function createSchemaSteps(targets: Targets, onDoubt: OnDoubt): SchemaSteps {
+export function createSchemaSteps(
+  targets: Targets,
+  onDoubt: OnDoubt,
+): SchemaSteps & { readonly encoder: RecordEncoder } {
   const { schema, message } = targets.value
   const encoder = new RecordEncoder(targets)
   const packer = new RecordPacker()
@@ -30,6 +33,7 @@ export function createSchemaSteps(targets: Targets, onDoubt: OnDoubt): SchemaSte
     }
   }
   return {
+    encoder,
     jsonParts: convertParts((json, line) => {
       if (!isUtf8(json)) throw rejectEncoding(line, json)
       return encode(line, () => encoder.encode(json.toString()))

@@ -1,6 +1,6 @@
 /** The rules for strings and numbers. */
 import { JsonNumber, type JsonValue } from '../../json-value.ts'
-import { compareDecimals, decimalOf, decimalText, isMultiple } from '../decimal.ts'
+import { compareNumbers, decimalOf, decimalText, isMultiple } from '../decimal.ts'
 import type { NumberNode, StringNode } from '../model/nodes.ts'
 import { isFormatted } from './formats.ts'
 import type { Visit } from './visit.ts'
@@ -65,7 +65,7 @@ function checkLimits(node: NumberNode, value: JsonNumber, visit: Visit): void {
   /** `sign` is 1 for a lower limit. */
   const check = (limit: JsonNumber | undefined, sign: 1 | -1, isExclusive: boolean) => {
     if (limit === undefined) return
-    const distance = sign * compareDecimals(decimalOf(value), decimalOf(limit))
+    const distance = sign * compareNumbers(value, limit)
     if (distance > 0 || (distance === 0 && !isExclusive)) return
     const comparison = sign === 1 ? 'greater' : 'less'
     const name = sign === 1 ? 'inimum' : 'aximum'

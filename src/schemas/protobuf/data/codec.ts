@@ -17,10 +17,18 @@ interface RecordType {
   readonly start: number
 }
 
+interface WrittenType {
+  readonly name: string
+  /** Its message indexes. */
+  readonly head: Uint8Array
+}
+
 export class ProtobufCodec implements SchemaCodec {
   readonly #names: Names
   readonly #types: { readonly [form in JsonForm]: MessageTypes }
   #hasRequired: boolean | undefined
+  /** By the name that the caller has given. */
+  readonly #written = new Map<string | undefined, WrittenType>()
   readonly #first: { [form in JsonForm]?: MessageType } = {}
 
   constructor(names: Names) {
@@ -41,15 +49,24 @@ export class ProtobufCodec implements SchemaCodec {
     })
   }
 
-  encode(json: string, form: JsonForm, message = this.firstMessage): Uint8Array {
+  encode(json: string, form: JsonForm, message?: string): Uint8Array {
     return refusing(DataError, () => {
-      const indexes = message === undefined ? undefined : indexesOf(this.#names.recordFile, message)
-      if (indexes === undefined)
-        throw new DataError(`The schema has no message ${message ?? ''}`.trimEnd())
-      const value = this.#read(this.#types[form].find(message!)!, jsonOf(json, form), form)
+      const { name, head } = this.#findWritten(message)
+      const value = this.#read(this.#types[form].find(name)!, jsonOf(json, form), form)
       this.#checkRequired(value)
-      return encodeMessage(value, writeIndexes(indexes))
+      return encodeMessage(value, head)
     })
+  }
+
+  #findWritten(message: string | undefined): WrittenType {
+    const known = this.#written.get(message)
+    if (known !== undefined) return known
+    const name = message ?? this.firstMessage
+    const head = name === undefined ? undefined : this.encodeIndexes(name)
+    if (head === undefined) throw new DataError(`The schema has no message ${name ?? ''}`.trimEnd())
+    const written = { name: name!, head }
+    this.#written.set(message, written)
+    return written
   }
 
   encodeIndexes(message = this.firstMessage ?? ''): Uint8Array | undefined {

@@ -1,17 +1,18 @@
-import { OutputBuffer } from '../../../base/output-buffer.ts'
+import { writeUnsignedVarlong } from '../../../base/varint.ts'
+import { DataBuffer } from '../../data-buffer.ts'
 import type { MessageField } from './message-type.ts'
 import type { MessageValue, Single } from './values.ts'
 import { wireTypes } from './wire-input.ts'
 
 // One buffer for all records. Nothing else runs while a record is written.
-const output = new OutputBuffer()
+const output = new DataBuffer()
 
 /** Fields in the order of their numbers, as Java writes them. */
 export function encodeMessage(message: MessageValue, head: Uint8Array = new Uint8Array()): Buffer {
   output.length = 0
   output.all(head)
   writeFields(message)
-  return Buffer.from(output.bytes.subarray(0, output.length))
+  return output.copy()
 }
 
 function writeFields({ type, values, unknown, writesDefaults }: MessageValue): void {
@@ -61,7 +62,7 @@ function writeTag({ number }: MessageField, wireType: number): void {
 }
 
 function writeSingle(field: MessageField, value: Single): void {
-  if (typeof value === 'string') return withLength(() => output.text(value))
+  if (typeof value === 'string') return writeString(value)
   if (typeof value === 'boolean') return output.byte(Number(value))
   if (typeof value === 'object') {
     return withLength(() => ('type' in value ? writeFields(value) : output.all(value)))
@@ -87,22 +88,28 @@ function writeSingle(field: MessageField, value: Single): void {
   }
 }
 
+function writeString(text: string): void {
+  if (output.tryAscii(text.length, text)) return
+  writeVarint(Buffer.byteLength(text))
+  output.text(text)
+}
+
 function writeFixed(size: number, write: (bytes: Buffer, at: number) => void): void {
   write(output.room(size), output.length)
   output.length += size
 }
 
+const varintBytesMax = 10
+
 /** A negative number takes ten bytes. */
 function writeVarint(value: number | bigint): void {
-  if (value < 0 || value > 0x7fffffff) {
-    let rest = BigInt.asUintN(64, BigInt(value))
-    for (; rest > 0x7fn; rest >>= 7n) output.byte(Number(rest & 0x7fn) | 0x80)
-    output.byte(Number(rest))
+  if (typeof value === 'number' && value >= 0) {
+    output.length = writeUnsignedVarlong(output.room(varintBytesMax), output.length, value)
     return
   }
-  let rest = Number(value)
-  for (; rest > 0x7f; rest >>>= 7) output.byte((rest & 0x7f) | 0x80)
-  output.byte(rest)
+  let rest = BigInt.asUintN(64, BigInt(value))
+  for (; rest > 0x7fn; rest >>= 7n) output.byte(Number(rest & 0x7fn) | 0x80)
+  output.byte(Number(rest))
 }
 
 /** Writes the value, then its length in front of it. */
@@ -112,14 +119,13 @@ function withLength(write: () => void): void {
   const end = output.length
   writeVarint(end - start)
   const size = output.length - end
-  const length = output.bytes.subarray(end, output.length)
   if (size === 1) {
-    const byte = length[0]!
+    const byte = output.bytes[end]!
     output.bytes.copyWithin(start + 1, start, end)
     output.bytes[start] = byte
     return
   }
-  const bytes = Buffer.from(length)
+  const bytes = Buffer.from(output.bytes.subarray(end, output.length))
   output.bytes.copyWithin(start + size, start, end)
   output.bytes.set(bytes, start)
 }

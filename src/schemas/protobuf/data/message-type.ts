@@ -60,6 +60,7 @@ type Part = Pick<MessageField, 'kind' | 'enum' | 'message' | 'isMap'>
 export class MessageTypes {
   readonly names: Names
   readonly #types = new Map<Message, MessageType>()
+  readonly #byName = new Map<string, MessageType>()
 
   readonly #form: JsonForm
 
@@ -71,9 +72,13 @@ export class MessageTypes {
 
   /** Undefined if the name is unknown, or that of an enum. */
   find(fullName: string): MessageType | undefined {
+    const known = this.#byName.get(fullName)
+    if (known !== undefined) return known
     const declared = this.names.type(`.${fullName}`, '')
     if (declared === undefined || declared.element.kind === 'enum') return undefined
-    return this.#of({ ...declared, element: declared.element })
+    const type = this.#of({ ...declared, element: declared.element })
+    this.#byName.set(fullName, type)
+    return type
   }
 
   #of({ fullName, element, file }: Declared<Message>): MessageType {

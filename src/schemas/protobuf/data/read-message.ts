@@ -47,19 +47,26 @@ export class MessageReader implements Reader {
     }
     const message = emptyMessage(type)
     for (const [name, value] of json) {
-      inField(name, () => {
-        if (name === unknownMember && this.form === 'plain') return readUnknown(message, value)
-        const field = type.byName.get(name)
-        if (field === undefined) {
-          this.#refuse(
-            `Cannot find field: ${name} in message ${type.fullName}`,
-            `${type.fullName} has no such field`,
-          )
-        }
-        this.#field(message, field, value)
-      })
+      try {
+        this.#member(message, name, value)
+      } catch (error) {
+        throw error instanceof DataError ? error.within(name) : error
+      }
     }
     return message
+  }
+
+  #member(message: MessageValue, name: string, json: JsonValue): void {
+    if (name === unknownMember && this.form === 'plain') return readUnknown(message, json)
+    const { byName, fullName } = message.type
+    const field = byName.get(name)
+    if (field === undefined) {
+      this.#refuse(
+        `Cannot find field: ${name} in message ${fullName}`,
+        `${fullName} has no such field`,
+      )
+    }
+    this.#field(message, field, json)
   }
 
   /** A value that is neither repeated nor a map. */

@@ -1,6 +1,6 @@
 import { checkUnicode, DataError, type JsonForm } from '../../format.ts'
 import { JsonNumber, type JsonValue } from '../../json-value.ts'
-import { decimalForm, findFloatLoss, parseWholeNumber } from '../../numbers.ts'
+import { decimalForm, findFloatLoss, parseShortInteger, parseWholeNumber } from '../../numbers.ts'
 import type { EnumType, MessageField } from './message-type.ts'
 import { misfit } from './misfit.ts'
 import type { Single } from './values.ts'
@@ -60,13 +60,13 @@ function readEnum(type: EnumType, json: JsonValue, form: JsonForm): number {
 
 function readFloat(kind: 'float' | 'double', json: JsonValue, form: JsonForm): number {
   const text = json instanceof JsonNumber ? json.text : String(json)
-  if (/^(NaN|-?Infinity)$/.test(text)) return Number(text)
-  if (!decimalForm.test(text)) {
+  if (!(json instanceof JsonNumber) && !decimalForm.test(text)) {
+    if (/^(NaN|-?Infinity)$/.test(text)) return Number(text)
     return misfit(form, `Not ${kind === 'float' ? 'a' : 'an'} ${kind} value`, `a ${kind}`, json)
   }
   const number = Number(text)
   if (Number.isFinite(kind === 'float' ? Math.fround(number) : number)) {
-    const loss = form === 'plain' ? findFloatLoss(text, kind) : undefined
+    const loss = form === 'plain' ? findFloatLoss(text, kind, number) : undefined
     if (loss !== undefined) throw new DataError(loss)
     return number
   }
@@ -74,7 +74,12 @@ function readFloat(kind: 'float' | 'double', json: JsonValue, form: JsonForm): n
 }
 
 function readInteger(kind: string, json: JsonValue, form: JsonForm): number | bigint {
-  const value = parseWholeNumber(json instanceof JsonNumber ? json.text : String(json))
+  const text = json instanceof JsonNumber ? json.text : String(json)
+  const short = parseShortInteger(text)
+  // Every kind holds the numbers up to this one, and those of 64 bits hold all short ones.
+  if (short !== undefined && short >= 0 && (short <= 0x7fffffff || kind.endsWith('64')))
+    return short
+  const value = parseWholeNumber(text)
   const bits = kind.endsWith('64') ? 64 : 32
   const isUnsigned = kind.startsWith('u') || kind.startsWith('fixed')
   const javaKind = `${isUnsigned ? 'u' : ''}int${bits}`
