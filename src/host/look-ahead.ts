@@ -26,6 +26,8 @@ export class LookAhead implements Input {
   readonly #clock: Clock
   readonly #slabs = new Slabs()
   #chunks: Uint8Array[] = []
+  /** These precede `#chunks`. */
+  #putBack: Iterator<Uint8Array, undefined> | null = null
   #readBytes = 0
   /** How much longer a stream may be held. Only the waits for it count, and not our own work. */
   #leftMs = holdMsMax
@@ -74,8 +76,9 @@ export class LookAhead implements Input {
     return this.#state
   }
 
-  putBack(chunks: readonly Uint8Array[]): void {
-    this.#chunks = [...chunks, ...this.#chunks]
+  /** Call it once. If the iteration throws, the input is cut off there. */
+  putBack(chunks: Iterable<Uint8Array>): void {
+    this.#putBack = chunks[Symbol.iterator]()
   }
 
   get #state(): Omit<Head, 'chunks'> {
@@ -131,12 +134,14 @@ export class LookAhead implements Input {
     this.#isStarted = true
     this.#input.start({
       chunk: (bytes) => {
+        if (this.#ending !== null) return
         if (this.#isLive) return this.#take!.chunk(bytes)
         this.#readBytes += bytes.length
         if (this.#onChange === null) this.#keep(bytes)
         else this.#onChange(bytes)
       },
       end: (cause) => {
+        if (this.#ending !== null) return
         this.#ending = { cause }
         if (this.#isLive) this.#take!.end(cause)
         this.#onChange?.()
@@ -152,7 +157,7 @@ export class LookAhead implements Input {
   /** Delivers one held chunk for each turn of the event loop, so that sockets are served too. */
   #repeat(): void {
     if (this.#isPaused || this.#isRepeating) return
-    const chunk = this.#chunks.shift()
+    const chunk = this.#takeHeld()
     if (chunk === undefined) {
       this.#isLive = true
       return this.#ending === null ? this.#read() : this.#take!.end(this.#ending.cause)
@@ -163,6 +168,16 @@ export class LookAhead implements Input {
       this.#isRepeating = false
       this.#repeat()
     })
+  }
+
+  #takeHeld(): Uint8Array | undefined {
+    try {
+      return this.#putBack?.next().value ?? this.#chunks.shift()
+    } catch (cause) {
+      this.#chunks = []
+      this.#ending = { cause: cause as Error }
+      return undefined
+    }
   }
 
   pause(): void {

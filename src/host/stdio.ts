@@ -41,7 +41,15 @@ export interface Input {
   resume(): void
   /** Only a pipe has this. It resumes, and keeps all chunks valid from then on. */
   drain?(): void
+  /**
+   * Only a regular file has this. Call it before `start`. The result counts from where the file
+   * stands now, and is null if the system doesn't say where that is.
+   */
+  bookmark?(): ReadAt | null
 }
+
+/** Reads without moving the file's position. Returns the number of bytes. */
+export type ReadAt = (into: Uint8Array, offset: number) => number
 
 export const standardOutput = isWindows ? windowsOutput(1) : output(1)
 export const standardError = isWindows ? windowsOutput(2) : output(2)
@@ -168,7 +176,7 @@ function statOf(descriptor: number): fs.Stats | null {
  * Alternates between two buffers. A new buffer for every chunk would need fresh pages from the
  * system, and then the garbage collector.
  */
-function alternatingBuffers(bytes: number): () => Buffer {
+export function alternatingBuffers(bytes: number): () => Buffer {
   let [next, other] = [Buffer.allocUnsafeSlow(bytes), Buffer.allocUnsafeSlow(bytes)]
   return () => {
     ;[next, other] = [other, next]
@@ -209,6 +217,22 @@ function fileInput(descriptor: number): Input {
       isPaused = false
       read()
     },
+    bookmark() {
+      const start = findPosition(descriptor)
+      if (start === null) return null
+      return (into, offset) => fs.readSync(descriptor, into, 0, into.length, start + offset)
+    },
+  }
+}
+
+/** Node.js has no `lseek`, so only Linux can tell. */
+function findPosition(descriptor: number): number | null {
+  try {
+    const info = fs.readFileSync(`/proc/self/fdinfo/${descriptor}`, 'latin1')
+    const digits = /^pos:\s*(\d+)$/m.exec(info)?.[1]
+    return digits === undefined ? null : Number(digits)
+  } catch {
+    return null
   }
 }
 

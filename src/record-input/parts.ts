@@ -12,7 +12,10 @@ export interface Cutter {
   finish(): CutLines | null
   /** Throws if the unfinished record is certain to exceed this size. It may be endless. */
   ensureFits(recordBytesMax: number): void
-  /** A cutter that continues from the same place. Call it between two chunks. */
+  /**
+   * A cutter that continues from the same place. Call it between two chunks. It's for input that
+   * this one goes on to accept, so it may leave out checks.
+   */
   clone(): Cutter
 }
 

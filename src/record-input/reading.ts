@@ -33,6 +33,10 @@ export type Reading = Framing & {
   readonly keyAdvice?: string | undefined
 }
 
+export const isValuePerLine = (reading: Reading): boolean =>
+  reading.meaning === 'value' &&
+  (reading.framing === 'lines' || (reading.framing === 'json' && reading.lineArrays === 'none'))
+
 /**
  * Null if the decision takes more input than the sample. Throws if no reading is safe. A call with
  * a longer sample may raise the same doubts again.

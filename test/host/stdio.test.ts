@@ -62,3 +62,16 @@ test.skipIf(!existsSync('/proc/self/fdinfo')).each([
   running.child.stdout!.destroy()
   expect((await running.finished).stderr.toString()).toBe('gone, blocking')
 })
+
+test('a bookmark reads a file from where the shell has left it, or is null', async () => {
+  const code = `
+    await import('./scripts/ts.mjs')
+    const readAt = (await import('./src/host/stdio.ts')).standardInput.bookmark()
+    const bytes = Buffer.alloc(4)
+    console.log(readAt && readAt(bytes, 2) && bytes.toString('hex'))`
+  const script = `cd "$3" && { dd bs=5 count=1 of=/dev/null; "$0" --input-type module -e "$2"; } < "$1"`
+  const args = ['-c', script, process.execPath, file, code, projectRoot]
+  const { stdout } = await run({ command: 'sh', args })
+  const isKnown = existsSync('/proc/self/fdinfo')
+  expect(stdout.toString().trim()).toBe(isKnown ? whole.toString('hex', 7, 11) : 'null')
+})

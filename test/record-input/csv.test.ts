@@ -130,7 +130,8 @@ async function measureWork(input: string, sizes: number[], schema?: SchemaSteps)
   const { records } = await parse(input, { format: 'tsv' }, { sizes, ...(schema && { schema }) })
   const work = spy.mock.calls.reduce((sum, [text]) => sum + String(text).length, 0)
   spy.mockClear()
-  return { count: records.length, work }
+  // The cutter and its clone have each read the input.
+  return { count: records.length, work: work / 2 }
 }
 
 test.each([

@@ -2,7 +2,7 @@
 import { deferred } from '../../base/deferred.ts'
 import { within } from '../../client/within.ts'
 import { type Cancel, type Clock, pause } from '../../host/clock.ts'
-import type { Input } from '../../host/stdio.ts'
+import type { Input, ReadAt } from '../../host/stdio.ts'
 import type { Cutter } from '../../record-input/parts.ts'
 import type { Signal } from './machine.ts'
 
@@ -66,6 +66,10 @@ export class InterruptibleInput implements Input {
 
   get sizeBytes(): number {
     return this.#input.sizeBytes ?? 0
+  }
+
+  bookmark(): ReadAt | null {
+    return this.#input.bookmark?.() ?? null
   }
 
   /** Whether a signal has asked to send no more, even of what has been read. */

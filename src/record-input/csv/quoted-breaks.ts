@@ -39,16 +39,13 @@ export class QuotedBreakWatch implements Cutter {
   /** The last lines before the current ones. */
   #context: string[] = []
 
-  constructor(cutter: Cutter, onBreak: ((line: number) => void) | null) {
+  constructor(cutter: Cutter, onBreak: (line: number) => void) {
     this.#cutter = cutter
     this.#onBreak = onBreak
   }
 
   clone(): Cutter {
-    const copy = new QuotedBreakWatch(this.#cutter.clone(), this.#onBreak)
-    copy.#open = this.#open.map((row) => ({ ...row }))
-    copy.#context = this.#context
-    return copy
+    return this.#cutter.clone()
   }
 
   ensureFits(recordBytesMax: number): void {

@@ -67,7 +67,7 @@ async function checkSource(job: Job): Promise<{ source: Source; highestPartition
   // An empty input needs no broker.
   if (!input.hasBytes) return unchecked
   const check = await createCheck()
-  const head = new CheckedHead({ cutter, parts }, (taken) => check.take(taken))
+  const head = new CheckedHead({ cutter, parts, readAt: job.readAt }, (taken) => check.take(taken))
   try {
     const end = await input.handOver(plan.isSync ? 0 : heldBytesMax, (chunk) => head.push(chunk))
     ensureReadable(end)
@@ -79,7 +79,7 @@ async function checkSource(job: Job): Promise<{ source: Source; highestPartition
   }
   input.putBack(head.chunks)
   const { highestPartition } = check
-  return { source: { ...source, cutter: head.cutter, held: head.groups }, highestPartition }
+  return { source: { ...source, cutter: head.createCutter(), held: head.groups }, highestPartition }
 }
 
 function ensureReadable({ cause }: { cause?: Error | undefined }): void {

@@ -3,12 +3,13 @@ import { isException } from '../../../compat/exceptions.ts'
 import { refused } from '../../../compat/tool-error.ts'
 import { type DecodeInput, loadInputDecoder, mapChunks } from '../../../host/decoded-input.ts'
 import { type Head, heldBytesMax, LookAhead, replayChunks } from '../../../host/look-ahead.ts'
-import type { Input } from '../../../host/stdio.ts'
+import type { Input, ReadAt } from '../../../host/stdio.ts'
 import { createLineSkipper } from '../../../record-input/csv/skip-lines.ts'
 import type { Doubt } from '../../../record-input/doubt.ts'
 import { limitJsonBytes, rejectLongInput } from '../../../record-input/limits.ts'
+import type { InputOptions } from '../../../record-input/options.ts'
 import { RecordPacker } from '../../../record-input/packed-records.ts'
-import { chooseReading, type Reading } from '../../../record-input/reading.ts'
+import { chooseReading, isValuePerLine, type Reading } from '../../../record-input/reading.ts'
 import type { Invocation } from '../../run/invocation.ts'
 import type { ConsoleProducerOption } from './declaration.ts'
 import { type Doubts, rejectInput } from './doubts.ts'
@@ -19,6 +20,8 @@ export interface OpenInput {
   readonly reading: Reading
   /** Text is in UTF-8. Values that are known as a whole are packed records. */
   readonly input: Input
+  /** Set if `input` is a file whose lines are cheaper to read again than to hold. */
+  readonly readAt?: ReadAt | undefined
 }
 
 const encodings =
@@ -27,6 +30,8 @@ const encodings =
 const sampleBytesMax = 256 * 1024 * 1024
 /** The first sample. It grows until the reading is clear. */
 const sampleBytesMin = 1024 * 1024
+/** A smaller file is held in any case, so that it may change as soon as it has been read. */
+const rereadBytesMin = 8 * 1024 * 1024
 const noSample = { bytes: Buffer.alloc(0), isComplete: false, isFile: false }
 
 interface Setup {
@@ -65,6 +70,8 @@ export class InputReader {
     const isFile = (stdin.sizeBytes ?? 0) > 0
     let [reading, raw] = [this.#stated, stdin]
     if (given !== null) return this.#packValues(reading!, given)
+    const isLarge = plan.checksInput && (stdin.sizeBytes ?? 0) >= rereadBytesMin
+    const readAt = isLarge ? stdin.bookmark?.() : null
     // An input that may become one record has to keep its exact bytes.
     if (reading?.framing === 'whole' || (isFile && plan.input.key.kind === 'fixed')) {
       const ahead = new LookAhead(stdin, clock, isFile)
@@ -76,7 +83,10 @@ export class InputReader {
     const text = this.#decodeInput(raw, () => this.#setup.doubts.raise(utf16Doubt))
     if (!plan.checksInput) return { reading: reading!, input: text }
     const input = new LookAhead(this.#skipLines(text), clock, isFile)
-    return { reading: reading ?? (await this.#sample(input, recordBytesMax)), input }
+    reading ??= await this.#sample(input, recordBytesMax)
+    return readAt && isPlainLines(reading, plan.input)
+      ? { reading, input, readAt }
+      : { reading, input }
   }
 
   async #sample(
@@ -156,6 +166,15 @@ export class InputReader {
     const input = new LookAhead(replayChunks([packer.take().source]), invocation.machine.clock)
     return { reading, input }
   }
+}
+
+/** Whether the records are just parts of the file's lines. */
+function isPlainLines(reading: Reading, options: InputOptions): boolean {
+  const { encoding = 'utf-8', skipLines = 0, hasSchema, keyFormat, valueFormat } = options
+  const isDecoded = !/^(utf-?8|bytes)$/i.test(encoding) || skipLines > 0
+  const isEncoded = hasSchema || (keyFormat ?? valueFormat) !== undefined
+  if (isDecoded || isEncoded || reading.key.kind === 'field') return false
+  return reading.framing === 'keyed lines' || isValuePerLine(reading)
 }
 
 const utf16Doubt: Doubt = {

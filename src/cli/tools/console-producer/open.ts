@@ -3,7 +3,7 @@
 import type { Producer } from '../../../client/producer.ts'
 import type { Doubt } from '../../../record-input/doubt.ts'
 import { createParser } from '../../../record-input/parser.ts'
-import type { Reading } from '../../../record-input/reading.ts'
+import { isValuePerLine, type Reading } from '../../../record-input/reading.ts'
 import { confirmNewNames } from '../../connect/new-names.ts'
 import { ensureNoTransactions, openProducer } from '../../connect/producer.ts'
 import { userOf } from '../../connect/write-refusal.ts'
@@ -15,7 +15,7 @@ import { Doubts } from './doubts.ts'
 import { Failures } from './failures.ts'
 import { listGivenValues } from './given-values.ts'
 import { warnOfIdleOptions } from './idle-options.ts'
-import { InputReader } from './input.ts'
+import { InputReader, type OpenInput } from './input.ts'
 import { prepareLineReader } from './line-reader.ts'
 import { type ProducePlan, wrappingOptions } from './plan.ts'
 import { limitRecordInput, producerProperties, setsRetries, sizedBy } from './settings.ts'
@@ -30,6 +30,7 @@ export interface Job {
   readonly doubts: Doubts
   readonly reading: Reading
   readonly source: Source
+  readonly readAt: OpenInput['readAt']
   /** Registers new schemas, and returns the source with their IDs. */
   readonly register?: (() => Promise<Source>) | undefined
   readonly recordBytesMax: number
@@ -68,7 +69,7 @@ export async function open(
   if (plan.readsDash) doubts.raise(doubtDash(plan))
 
   const recordBytesMax = findBytesMax()
-  const { reading, input } = await reader.open(given, recordBytesMax)
+  const { reading, input, readAt } = await reader.open(given, recordBytesMax)
   const { lineParts } = lineReader
   const setup = { reading, options: request, topic, onDoubt: doubts.raise, lineParts }
   const job = { plan, invocation, recordBytesMax }
@@ -76,10 +77,7 @@ export async function open(
     ? await (await import('./schema-source.ts')).encodeSource(input, setup, { ...job, cluster })
     : { source: { ...(await createParser(setup)), input }, register: undefined }
 
-  const isLines =
-    reading.framing === 'lines' || (reading.framing === 'json' && reading.lineArrays === 'none')
-  const countsLines =
-    isLines && reading.meaning === 'value' && !wrappingOptions.some((name) => options.has(name))
+  const countsLines = isValuePerLine(reading) && !wrappingOptions.some((name) => options.has(name))
   const failures = new Failures(
     machine,
     {
@@ -91,7 +89,7 @@ export async function open(
     { isQuiet: plan.isSync },
   )
   const readRules = once(() => readTopicRules(cluster, topic))
-  return { ...job, producer, failures, readRules, doubts, reading, source, register }
+  return { ...job, producer, failures, readRules, doubts, reading, source, readAt, register }
 }
 
 function explainTyping(

@@ -51,10 +51,11 @@ test.each([
         show(group.take(0, group.count), group.numbers),
       )
       shares.push(records.length === 0 ? 'none' : records.length < ids.length ? 'some' : 'all')
+      const cutter = head.createCutter()
       for (const chunk of head.chunks)
-        for (const lines of head.cutter.push(chunk))
+        for (const lines of cutter.push(chunk))
           records.push(...show(parts.take(lines), lines.numbers))
-      const last = head.cutter.finish()
+      const last = cutter.finish()
       if (last !== null) records.push(...show(parts.take(last), last.numbers))
       expect(checkedCount).toBe(ids.length)
       expect(records).toEqual(ids.map((id, i) => `${findLine(i)} ${id} ${objects[i]}`))

@@ -20,10 +20,13 @@ type Run = {
   chunkSizes?: readonly number[] | undefined
   /** Whether stderr is a terminal. */
   isWatched?: boolean
+  /** What a file contains when it's read again, given how often that has happened. */
+  reread?: (count: number) => Buffer
 }
 
 /** Like standard input, it reuses the memory of a chunk once two more have arrived. */
-function createInput(bytes: Buffer, chunkSizes?: readonly number[]): Input {
+function createInput(bytes: Buffer, { chunkSizes, reread }: Run): Input {
+  let rereadCount = 0
   const sent: Buffer[] = []
   let [at, isPaused, isPending] = [0, false, false]
   let deliver = () => {}
@@ -35,6 +38,7 @@ function createInput(bytes: Buffer, chunkSizes?: readonly number[]): Input {
   return {
     isTerminal: false,
     ...(chunkSizes === undefined ? { sizeBytes: bytes.length } : { drain() {} }),
+    bookmark: () => (reread ? (into, at) => reread(rereadCount++).subarray(at).copy(into) : null),
     start({ chunk, end }) {
       deliver = () => {
         if (at >= bytes.length) return end()
@@ -96,7 +100,7 @@ export function useProducer() {
       ...scripted,
       verb: 'produce',
       clock: systemClock,
-      stdin: createInput(Buffer.from(input), run.chunkSizes),
+      stdin: createInput(Buffer.from(input), run),
       stderr: { ...scripted.stderr, isTerminal: run.isWatched ?? false },
     }
     const shorthand = findShorthand('produce')!

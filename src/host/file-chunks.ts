@@ -1,0 +1,44 @@
+import { crc32 } from '../base/checksum.ts'
+import { alternatingBuffers, type ReadAt } from './stdio.ts'
+
+/**
+ * The first chunks of a file, which are read again instead of being held. Their checksums ensure
+ * that they come back as they were, or not at all.
+ */
+export class FileChunks implements Iterable<Uint8Array> {
+  readonly #readAt: ReadAt
+  readonly #chunks: { readonly size: number; readonly checksum: number }[] = []
+
+  /** Null unless the file starts with this chunk. It doesn't if a byte-order mark was removed. */
+  static open(readAt: ReadAt, first: Uint8Array): FileChunks | null {
+    const found = Buffer.allocUnsafeSlow(first.length)
+    try {
+      const isSame = readAt(found, 0) === first.length && found.equals(first)
+      return isSame ? new FileChunks(readAt) : null
+    } catch {
+      // Some file systems in user space can only be read in order.
+      return null
+    }
+  }
+
+  private constructor(readAt: ReadAt) {
+    this.#readAt = readAt
+  }
+
+  add(chunk: Uint8Array): void {
+    this.#chunks.push({ size: chunk.length, checksum: crc32(chunk) })
+  }
+
+  /** A chunk stays valid until two more have been read. Throws at the first that has changed. */
+  *[Symbol.iterator](): Generator<Uint8Array> {
+    const room = alternatingBuffers(Math.max(...this.#chunks.map(({ size }) => size)))
+    let offset = 0
+    for (const { size, checksum } of this.#chunks) {
+      const chunk = room().subarray(0, size)
+      if (this.#readAt(chunk, offset) < size || crc32(chunk) !== checksum)
+        throw new Error('The input file was changed or truncated while it was being read')
+      offset += size
+      yield chunk
+    }
+  }
+}
