@@ -26,15 +26,17 @@ const needsStart = (row: OwnedPartition): boolean =>
   row.currentOffset === null && (row.logEndOffset ?? 0n) > (row.logStartOffset ?? 0n)
 
 /** The starts in partitions without an owner, which only a new member can change. */
-export type PastStarts = Map<string, bigint | null>
+export type PastStarts = Map<string, Start | null>
+
+type Start = Required<Pick<LagOffsets, 'startedAt' | 'isStartShared'>>
 
 /** Only local Jackdaw brokers report where consumers started. */
 export async function readMemberStarts<Row extends OwnedPartition>(
   { cluster, timeoutMs }: LagSource,
   all: readonly Row[],
   past: PastStarts,
-): Promise<Map<Row, bigint>> {
-  const offsets = new Map<Row, bigint>()
+): Promise<Map<Row, Start>> {
+  const offsets = new Map<Row, Start>()
   const rows: Row[] = []
   for (const row of all.filter(needsStart)) {
     if (row.consumerId !== null) past.delete(identify(row))
@@ -56,8 +58,10 @@ export async function readMemberStarts<Row extends OwnedPartition>(
     const evidence = { events, fetches: starts?.get(keyOf(row)) ?? [], now }
     const isOwned = row.consumerId !== null
     const offset = isOwned ? findMemberStart(row, evidence) : findPastStart(evidence)
-    if (!isOwned) past.set(identify(row), offset)
-    if (offset !== null) offsets.set(row, offset)
+    const start =
+      offset === null ? null : { startedAt: offset, isStartShared: mayBeStranger(offset, evidence) }
+    if (!isOwned) past.set(identify(row), start)
+    if (start !== null) offsets.set(row, start)
   }
   return offsets
 }
@@ -102,6 +106,22 @@ export function findMemberStart(
     assignedAt.some((at) => timestamp >= at && timestamp <= at + firstFetchMs)
   if (!candidates.some(followsAssignment)) return null
   return candidates.map(({ offset }) => offset).reduce((a, b) => (b < a ? b : a))
+}
+
+/**
+ * A member that reconnects resumes where it was, or later. So a connection that starts further back
+ * than an earlier one may be another reader with the same client ID, such as a second kcat.
+ */
+export function mayBeStranger(offset: bigint, { events, fetches }: Evidence): boolean {
+  const joined = events.findLast(({ kind }) => kind === 'joined')
+  const recent = fetches.filter(
+    ({ clientId, timestamp }) => clientId === joined?.clientId && timestamp >= joined.timestamp,
+  )
+  const lowest = recent.find((fetch) => fetch.offset === offset)
+  return (
+    lowest !== undefined &&
+    recent.some((fetch) => fetch.timestamp < lowest.timestamp && fetch.offset > offset)
+  )
 }
 
 /** The lowest start of the members that the group has had since it was last empty. */

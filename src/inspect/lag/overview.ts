@@ -6,7 +6,7 @@ import type { Cluster } from '../../client/cluster.ts'
 import type { Result } from '../../client/result.ts'
 import { within } from '../../client/within.ts'
 import { isErrorIn, KafkaError } from '../../protocol/errors.ts'
-import { isStartUnknown } from './compute.ts'
+import { isUpperBound } from './compute.ts'
 import { findDenseTopics } from './dense-topics.ts'
 import { type Figure, sumFigure } from './figure.ts'
 import { type LagRow, LagSampler, type SampledGroup } from './sampler.ts'
@@ -78,7 +78,7 @@ function sumLag(
   const { rows } = group
   if (rows.length === 0) return null
   const mayBeLess = (row: LagRow) =>
-    isStartUnknown(row) || (Boolean(row.unread) && !row.position && !dense.has(row.topic))
+    isUpperBound(row) || (Boolean(row.unread) && !row.position && !dense.has(row.topic))
   const all = sumFigure(rows.map(({ unread }) => unread))
   if (!all.isLowerBound) return { ...all, isUpperBound: rows.some(mayBeLess) }
   return sumFigure(rows.map((row) => (mayBeLess(row) ? null : row.unread)))

@@ -1,5 +1,9 @@
 import { expect, test } from 'vitest'
-import { findMemberStart, findPastStart } from '../../../src/inspect/lag/member-starts.ts'
+import {
+  findMemberStart,
+  findPastStart,
+  mayBeStranger,
+} from '../../../src/inspect/lag/member-starts.ts'
 
 const member = { consumerId: 'm', clientId: 'app', host: '/127.0.0.1' }
 const client = { clientId: 'app', clientHost: '/127.0.0.1' }
@@ -33,4 +37,13 @@ test.each([
   ['it reconnected in the middle of the partition', [fetch(40_000, 50)], 60_000, null],
 ])('the start of a member without a commit, if %s', (_, fetches, now, start) => {
   expect(findMemberStart(member, { events, fetches, now })).toBe(start)
+})
+
+test.each([
+  ['a later connection starts further back', [fetch(2100, 100), fetch(5000, 0)], 0n, true],
+  ['a later connection resumes further on', [fetch(2100, 0), fetch(5000, 100)], 0n, false],
+  ['the reader further on came before it', [fetch(500, 100), fetch(2100, 0)], 0n, false],
+  ['that reader has another ID', [fetch(2100, 100, 'other'), fetch(2200, 0)], 0n, false],
+])("whether a member's start is only a bound, if %s", (_, fetches, start, isBound) => {
+  expect(mayBeStranger(start, { events, fetches, now: 60_000 })).toBe(isBound)
 })
