@@ -123,6 +123,17 @@ test('groups list --state filters, and consume names the formatter of an interna
   )
 })
 
+test('delete-records says how to empty a compacted topic', async () => {
+  await succeed(
+    'jackdaw topics create kept -c cleanup.policy=compact && jackdaw produce kept -k a b',
+  )
+  const purge = 'jackdaw delete-records --topic kept --yes --output table'
+  const { code, stdout } = await session.sh(purge)
+  expect([code, stdout]).toEqual([1, expect.stringContaining('the topic is compacted')])
+  await succeed(/"(jackdaw topics alter .*)"/.exec(stdout)![1]!)
+  await session.until(purge, (text) => !text.includes('failed'))
+})
+
 test("reset removes its cluster's files from the state directory, and no others", async () => {
   const listFiles = () =>
     readdirSync(session.env.XDG_STATE_HOME!, { recursive: true, withFileTypes: true }).filter(

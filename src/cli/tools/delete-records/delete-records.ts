@@ -7,7 +7,10 @@ import { orThrow } from '../../../client/result.ts'
 import { keyOf } from '../../../client/topic-partition.ts'
 import { javaText } from '../../../compat/exceptions.ts'
 import { ToolError } from '../../../compat/tool-error.ts'
+import { formatCommand } from '../../../inspect/connect-options.ts'
+import type { KafkaError } from '../../../protocol/errors.ts'
 import { parseNamedFile, unreadableFile } from '../../connect/settings/file.ts'
+import type { Target } from '../../connect/target.ts'
 import { refuseTogether, requireOptions } from '../../options/checks.ts'
 import { confirm } from '../../output/confirm.ts'
 import { adminEvent, adminTopicRefusedEvent } from '../../output/log.ts'
@@ -22,7 +25,7 @@ import type { DeleteRecordsOption } from './declaration.ts'
 import { deleteRecordsDeclaration } from './declaration.ts'
 import { type DeleteBefore, parseOffsets } from './offsets-file.ts'
 
-const act: Act<DeleteRecordsOption> = async ({ options, cluster, machine, form }) => {
+const act: Act<DeleteRecordsOption> = async ({ options, cluster, machine, form, target }) => {
   const path = options.text('offset-json-file')
   const wanted =
     path === undefined
@@ -39,7 +42,7 @@ const act: Act<DeleteRecordsOption> = async ({ options, cluster, machine, form }
   }
   const results = await deleteRecords(cluster, wanted)
   logFailures(results, machine)
-  await show(shown(results), { form, machine })
+  await show(shown(results, target), { form, machine })
   return [...results.values()].some(({ ok }) => !ok) ? failureCode({ options, machine }) : 0
 }
 
@@ -91,8 +94,20 @@ function logFailures(results: Results, machine: Machine): void {
   }
 }
 
-function shown(results: Results): Shown {
+/** The only policy that a broker applies to this request is the topic's cleanup.policy. */
+const isCompacted = ({ error }: KafkaError): boolean => error === 'POLICY_VIOLATION'
+
+const explainFailure = (error: KafkaError): string =>
+  isCompacted(error) ? 'the topic is compacted, and its cleanup.policy lacks delete' : error.message
+
+function adviseCompacted(topic: string, target: Target): string {
+  const words = ['topics', 'alter', topic, '--config', 'cleanup.policy=compact,delete']
+  return `With delete in the policy, retention applies too. To add it, run "${formatCommand(words, target.options)}".`
+}
+
+function shown(results: Results, target: Target): Shown {
   const rows = [...results]
+  const compacted = rows.filter(([, result]) => !result.ok && isCompacted(result.error))
   const done = rows.filter(([, result]) => result.ok).length
   return {
     json: () =>
@@ -117,8 +132,9 @@ function shown(results: Results): Shown {
         topic,
         String(partition),
         result.ok ? String(result.value.lowWatermark) : '-',
-        result.ok ? '' : result.error.message,
+        result.ok ? '' : explainFailure(result.error),
       ]),
+      notes: [...new Set(compacted.map(([{ topic }]) => adviseCompacted(topic, target)))],
       shapes: ['heading', 'right', 'right', 'prose'],
       verdict: `Deleted the records before these offsets in ${plural(done, 'partition')}${done < rows.length ? `, and failed in ${rows.length - done}` : ''}.`,
     }),
