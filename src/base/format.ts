@@ -101,3 +101,6 @@ export function joinWords(words: Iterable<string>): string {
   const all = [...words]
   return all.length < 2 ? all.join('') : `${all.slice(0, -1).join(', ')} and ${all.at(-1)}`
 }
+
+export const describeLeaderless = (count: number): string =>
+  count === 1 ? '1 partition has no leader' : `${count} partitions have no leader`

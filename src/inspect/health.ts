@@ -1,5 +1,6 @@
 /** Judges the state of a cluster from the leaders and in-sync replicas that its brokers report. */
 
+import { describeLeaderless } from '../base/format.ts'
 import { groupBy } from '../base/group-by.ts'
 import { activeController } from '../client/admin/cluster.ts'
 import { describeConfigs } from '../client/admin/configs.ts'
@@ -204,7 +205,7 @@ export function healthOf(
   const partitions = counted(topics)
   const problems = [...obvious]
   if (controllerId === null) problems.push('the metadata quorum has no leader')
-  if (partitions.offline > 0) problems.push(`${partitions.offline} partitions have no leader`)
+  if (partitions.offline > 0) problems.push(describeLeaderless(partitions.offline))
   if (partitions.underReplicated > 0) {
     problems.push(
       `${partitions.underReplicated} of ${partitions.total} partitions are under-replicated`,

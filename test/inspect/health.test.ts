@@ -39,7 +39,7 @@ test.each([
     brokers: all,
     answers: { controllerId: 1, topics: [topic('u', '-: 2 / ')] },
     verdict: 'down',
-    problems: ['1 partitions have no leader', '1 of 1 partitions are under-replicated'],
+    problems: ['1 partition has no leader', '1 of 1 partitions are under-replicated'],
   },
   {
     why: 'the quorum has no leader',

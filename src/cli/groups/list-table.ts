@@ -18,7 +18,7 @@ import type { ListedGroup } from './requests.ts'
 const timeoutMs = 1800
 
 const markMeanings = {
-  '≤': 'counts offsets that may hold nothing to read; "jackdaw lag" looks closer',
+  '≤': 'may count offsets that hold nothing to read, or that the group starts after',
   '+': "lacks partitions that couldn't be measured",
   '?': "has no leader, wasn't answered within two seconds, or needs a permission",
 }

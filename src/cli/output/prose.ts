@@ -10,7 +10,9 @@ export const getWidth = (output: Output): number =>
 const quoted = /"jackdaw(?:'[^']*'|[^"'])*"|"[^"]*"|`[^`]*`/.source
 /** A command without quotes follows a colon or begins a line, and takes the rest of that line. */
 const bareCommand = String.raw`(?<=^ *|: )jackdaw(?:-[\w-]+)? (?!(?:[a-z][\w-]* )?[a-z][\w-]*: ).*`
-const word = new RegExp(` *(?:${bareCommand}|(?:${quoted}|[^ ])+)`, 'g')
+/** A suggestion may be a pipeline that begins with another program. */
+const suggestion = '(?<=^Try: ).*'
+const word = new RegExp(` *(?:${suggestion}|${bareCommand}|(?:${quoted}|[^ ])+)`, 'g')
 
 const sequence = /\x1b\[[\d;]*[A-Za-z]/g
 

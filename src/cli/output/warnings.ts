@@ -27,10 +27,24 @@ export function warnOfConnections(tool: string, machine: Machine): Warn {
     if (cause instanceof KafkaError && cause.fate === 'final') return
     const why = isOurs
       ? message
-      : (reasonOf(cause) ?? silence(cause, address) ?? hangUp(cause, address) ?? message)
+      : (stopped(cause, address) ??
+        reasonOf(cause) ??
+        silence(cause, address) ??
+        hangUp(cause, address) ??
+        message)
     stderr.write(`${commandName(tool, machine)}: ${why}\n`)
   }
 }
+
+/** The others list a local broker for a few seconds after it has stopped and removed its socket. */
+function stopped(cause: unknown, address: Address | undefined): string | null {
+  const [, id] = /[\\/](\d+)\.sock$/.exec(address === undefined ? '' : addressText(address)) ?? []
+  return id !== undefined && hasCode(cause, 'ENOENT') ? `broker ${id} is stopped` : null
+}
+
+const hasCode = (error: unknown, code: string): boolean =>
+  error instanceof Error &&
+  ((error as NodeJS.ErrnoException).code === code || hasCode(error.cause, code))
 
 /** The server accepted the connection, but did not answer in time. */
 function silence(cause: unknown, address: Address | undefined): string | null {

@@ -1,5 +1,6 @@
 /** The gates of `jackdaw lag`. */
 
+import { describeLeaderless } from '../../base/format.ts'
 import { describeMissingName } from '../../base/missing-name.ts'
 import { toGap } from '../../client/unavailable.ts'
 import type { KafkaError } from '../../protocol/errors.ts'
@@ -22,7 +23,7 @@ export function listExcesses(
   if (group.state === 'Dead') return [describeMissingName('group', group.group)]
   const found: string[] = []
   const leaderless = rows.filter(({ error }) => error !== null && isLeaderless(error)).length
-  if (leaderless > 0) found.push(`${name}: ${leaderless} partitions have no leader`)
+  if (leaderless > 0) found.push(`${name}: ${describeLeaderless(leaderless)}`)
   if (limits.lag !== undefined && lag.value > limits.lag) {
     found.push(`${name} has a lag of ${formatBound(lag)}${formatCount(String(lag.value))}`)
   }

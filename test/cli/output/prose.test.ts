@@ -34,6 +34,11 @@ test.each([
     lines: ['Run', `"jackdaw find t --where '$.a=="x y"' -n 1".`],
   },
   {
+    why: 'keeps a suggested pipeline whole',
+    text: 'Try: echo a b c | jackdaw produce orders',
+    lines: ['Try:', 'echo a b c | jackdaw produce orders'],
+  },
+  {
     why: 'keeps a command after a colon whole',
     text: 'Try: jackdaw groups reset --help',
     lines: ['Try:', 'jackdaw groups reset --help'],

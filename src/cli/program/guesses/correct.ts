@@ -161,7 +161,9 @@ async function suggestFromTable(
       // Without a verb, as in `config orders`, an option alone doesn't turn a look into a change.
       const next = matches[index + 1]
       if (next?.size === match.size && (next.verbs.length > 0 || next.hasFlag)) continue
-      return best ?? explain(given.differences) ?? { command: null, notes: [help] }
+      // A noun alone, as in `groups skip`, doesn't say which task that is.
+      const isKnown = match.verbs.length > 0 || given.operands.length === 0
+      return best ?? explain(given.differences) ?? { command: null, notes: isKnown ? [help] : [] }
     }
     const built = buildCommand(template, given)
     if (built === null || (best !== null && built.blanks >= best.blanks)) continue

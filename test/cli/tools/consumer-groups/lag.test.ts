@@ -116,12 +116,12 @@ test('limits report each group that exceeds them, and unknown values exceed them
     row({ group: 'c', partition: 1, logEndOffset: 1n, timeLagMs: 1 }),
   ])
   expect(groups.flatMap((group) => listExcesses(group, { lag: 11n }))).toEqual([
-    'group b: 1 partitions have no leader',
+    'group b: 1 partition has no leader',
   ])
   expect(groups.flatMap((group) => listExcesses(group, { lag: 10n, timeLagMs: 29 }))).toEqual([
     'group a has a lag of 11',
     'group a is 30 ms behind',
-    'group b: 1 partitions have no leader',
+    'group b: 1 partition has no leader',
     'group c: the age of its oldest unconsumed record is unknown',
   ])
   expect(listExcesses({ ...groups[0]!, state: 'Dead' }, {})).toEqual(['there is no group a'])

@@ -142,11 +142,13 @@ function toSheet(rows: readonly RatedRow[], machine: Machine): Sheet {
   }
   // At a terminal, the line above the table already names a single group.
   const hasGroups = !isLaidOut || rows.some(({ group }) => group !== rows[0]!.group)
+  // The rows are sorted by lag, so those of one topic don't stay under one heading.
+  const hasOneTopic = rows.every(({ topic }) => topic === rows[0]!.topic)
   return sheetOf(
     rows,
     [
       hasGroups && ['GROUP', 'left', ({ group }) => terminalText(group)],
-      ['TOPIC', 'heading', ({ topic }) => topic],
+      ['TOPIC', hasOneTopic ? 'heading' : 'left', ({ topic }) => topic],
       ['PARTITION', 'right', ({ partition }) => partition],
       ['LAG', 'count', (row) => toned(mark(String(row.unread ?? unknown), row), findTone(row))],
       ['BEHIND', 'right', formatAge],
