@@ -139,6 +139,21 @@ test('a fault at the bottom of a deep tree is a misfit, and not a limit', () => 
   )
 })
 
+test('a misfit names its field although each level around it is slow to check', () => {
+  const items = { oneOf: list(100, (index) => ({ minimum: index, maximum: index })) }
+  const schema = nest(7, { items }, (a) => ({ type: 'object', properties: { a } })) as object
+  const value = nest(7, [...list(2000, () => 1), -1], (a) => ({ a }))
+  expect(() => write(jsonSchema, schema)(value)).toThrow('a[2000]: 0 subschemas matched')
+})
+
+test('a misfit stays one if its report reaches a limit', () => {
+  const slow = { items: { oneOf: list(2000, (index) => ({ minimum: index, maximum: index })) } }
+  const schema = { required: ['id'], properties: { slow } }
+  expect(() => write(jsonSchema, schema)({ slow: list(2000, () => 1) })).toThrow(
+    'required key [id] not found',
+  )
+})
+
 test("a Protobuf option's name may have 100 steps, and 20,000 are a schema error", () => {
   const use = (steps: number) => {
     const schema = protobuf.parse(`option (a)${'.b'.repeat(steps)} = 1;`, { isNew: true })

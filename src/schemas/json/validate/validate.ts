@@ -68,6 +68,8 @@ class RecordValidation implements Validation {
   readonly #needsDefaults: boolean
   /** References lead to a node on many paths, whose number can double with each level. */
   #verdicts: Map<Node, Map<JsonValue, Verdict>> | undefined
+  /** Only a report has these. It asks about the path to a fault again at each level. */
+  #misfits: Map<JsonValue, Set<Node>> | undefined
   #stepsLeft: number
   #failureCount = 0
 
@@ -102,12 +104,15 @@ class RecordValidation implements Validation {
   fits(node: Node, value: JsonValue, evaluated?: Evaluated): boolean {
     if (node.kind === 'reference' && node.unevaluated === undefined)
       return this.#fitsTarget(node.target, value, evaluated)
+    if (this.#misfits?.get(value)?.has(node)) return false
     const own = (evaluated ?? node.unevaluated) && new Evaluated()
     const defaultCount = this.#defaults.length
     const visit = new Visit(this, own)
     checkAll(node, value, visit)
     if (!visit.hasFailed) evaluated?.addAll(own!)
     else if (this.#needsDefaults) this.#defaults.length = defaultCount
+    else if (this.#misfits !== undefined && isContainer(value))
+      this.#misfits.set(value, (this.#misfits.get(value) ?? new Set<Node>()).add(node))
     return !visit.hasFailed
   }
 
@@ -136,7 +141,16 @@ class RecordValidation implements Validation {
     const { location, unevaluated } = node
     const failures: Failure[] = []
     const evaluated = unevaluated && new Evaluated()
-    checkAll(node, value, new Visit(this, evaluated, { location, place, failures }))
+    const visit = new Visit(this, evaluated, { location, place, failures })
+    this.#misfits ??= new Map()
+    try {
+      checkAll(node, value, visit)
+    } catch (error) {
+      if (!(error instanceof LimitError)) throw error
+      // The value is known not to fit, so a limit only ends the report.
+      this.#failureCount = failuresMax
+      visit.fail(`Jackdaw can't name the reason, because ${error.message}`, 'limit')
+    }
     this.#failureCount++
     return failures.length === 1 ? failures[0]! : summedUp(location, place, failures)
   }
