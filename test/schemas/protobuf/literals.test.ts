@@ -111,3 +111,9 @@ test.each([
   expect([...data!]).toEqual([0, number * 8, 1])
   expect(listProtocDifferences(text)).toEqual([expect.stringContaining(warning)])
 })
+
+test('the warning after the fifth says that there are more', () => {
+  const fields = [10, 11, 12, 13, 14, 15, 16].map((number) => `int32 f${number} = 0${number};`)
+  const warnings = listProtocDifferences(`syntax = "proto3"; message M {\n${fields.join('\n')} }`)
+  expect(warnings.slice(5)).toEqual([expect.stringMatching(/^7: More literals differ/)])
+})

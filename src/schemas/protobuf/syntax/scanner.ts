@@ -8,6 +8,8 @@ const reasonMax = 200
 /** How far to look back for the start of a statement that has an error. */
 const statementMax = 500
 const warningsMax = 5
+const moreWarnings =
+  'More literals differ from here on. Correct the ones above to see the next warnings.'
 
 /** Reads the words and signs of a .proto file, and skips blanks and comments before them. */
 export class Scanner {
@@ -75,8 +77,9 @@ export class Scanner {
   }
 
   #warn(sentence: string | undefined): void {
-    if (sentence === undefined || this.warnings.length === warningsMax) return
-    this.warnings.push(`${this.#text.slice(0, this.#at).split('\n').length}: ${sentence}`)
+    if (sentence === undefined || this.warnings.length > warningsMax) return
+    const line = this.#text.slice(0, this.#at).split('\n').length
+    this.warnings.push(`${line}: ${this.warnings.length < warningsMax ? sentence : moreWarnings}`)
   }
 
   isAtString(): boolean {
