@@ -76,6 +76,21 @@ test.concurrent('--tail --follow skips nothing in a partition that comes back', 
   expect(String(consumer.stdout()).match(/p1-r./g)).toEqual(['p1-r2', 'p1-r3', 'p1-r4'])
 })
 
+test.concurrent('a read never succeeds after it has called a leader silent', async ({
+  expect,
+  onTestFinished,
+}) => {
+  const proxy = await startBrokerProxy(site.addresses, {
+    broken: { index: 1, how: 'stalled', from: 'Fetch' },
+  })
+  onTestFinished(proxy.close)
+  // The silence shows just after this deadline, while the empty read is being explained.
+  const { code, stderr } = await session.sh(
+    `jackdaw consume orders --timeout 3200ms -b ${proxy.addresses[0]}`,
+  )
+  expect([code, stderr.includes("doesn't respond")], stderr).not.toEqual([0, true])
+})
+
 interface Wait {
   /** `NEW` is a topic like `orders`, and a group whose coordinator isn't broker 2. */
   readonly line: string
