@@ -19,7 +19,13 @@ export async function useExistingCluster(
   const cluster = await ExistingKafka.connect(address, process.env.SCHEMA_REGISTRY_URL || null)
   if (cluster.brokers.length < brokers) throw unsupported(`${brokers} brokers`)
   if (topics !== undefined) await cluster.createTopics(topics)
-  return {
+  let isStopped = false
+  const untilStopped = <T>(work: () => Promise<T>): Promise<T> =>
+    isStopped ? Promise.reject(new ClusterError('the cluster was stopped')) : work()
+  const stop = async () => {
+    isStopped = true
+  }
+  const kafka: Kafka = {
     isExisting: true,
     bootstrapServers: cluster.bootstrapServers,
     brokers: cluster.brokers.map((broker) => broker.address),
@@ -29,19 +35,22 @@ export async function useExistingCluster(
     },
     home: '',
     login: null,
-    createTopics: (wanted) => cluster.createTopics(wanted),
-    produce: (topic, records) => cluster.produce(topic, [records].flat()),
-    records: (topic, options = {}) => cluster.records(topic, options),
+    createTopics: (wanted) => untilStopped(() => cluster.createTopics(wanted)),
+    produce: (topic, records) => untilStopped(() => cluster.produce(topic, [records].flat())),
+    records: (topic, options = {}) => untilStopped(() => cluster.records(topic, options)),
     // A suite's own hooks call these between tests, as the other languages' fixtures do.
-    checkpoint: () => cluster.keepRecords(),
-    revert: () => cluster.hideRecords(),
-    rollback: () => cluster.hideRecords(),
+    checkpoint: () => untilStopped(() => cluster.keepRecords()),
+    revert: () => untilStopped(() => cluster.hideRecords()),
+    rollback: () => untilStopped(() => cluster.hideRecords()),
     fail: refuse('fail'),
     kill: refuse('kill'),
     start: refuse('start'),
     pause: refuse('pause'),
     resume: refuse('resume'),
-    stop: (...ids) => (ids.length > 0 ? refuse('stop')() : Promise.resolve()),
-    async [Symbol.asyncDispose]() {},
+    stop: (...ids) => (ids.length > 0 ? refuse('stop')() : stop()),
+    [Symbol.asyncDispose]: stop,
   }
+  // Spreading or logging the object must not run a getter that throws.
+  const enumerable = cluster.registryUrl !== null
+  return Object.defineProperty(kafka, 'schemaRegistryUrl', { enumerable })
 }

@@ -79,7 +79,12 @@ test("startKafka uses the existing cluster, and a suite's resets only hide recor
   }
   expect(await read(used)).toEqual(['seed'])
   await used.stop()
+  await expect(used.produce('invoices', 'late')).rejects.toThrow('the cluster was stopped')
   expect(await read(kafka)).toEqual(['earlier run', 'seed', 'revert', 'rollback'])
+})
+
+test('the result can be spread without a registry', async () => {
+  expect({ ...(await startOnExisting()) }).toMatchObject({ brokers: kafka.brokers })
 })
 
 test.each<[string, KafkaOptions, (used: Kafka) => unknown]>([
