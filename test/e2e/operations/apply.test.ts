@@ -245,7 +245,7 @@ wrong.yaml:6: topic many cannot have 4 replicas: there are 3 brokers
   expect(
     stderr,
   ).toBe(`jackdaw apply: refused.yaml:5: topic typo: Unknown topic config name: retention.sm; did you mean "retention.ms"?
-refused.yaml:8: topic value: Invalid value soon for configuration retention.ms: Not a number of type LONG
+refused.yaml:8: topic value: Invalid value soon for configuration retention.ms: expected a whole number, without a unit
 `)
   expect((await sh('topics --list')).stdout).not.toContain('fine')
   await sh("sed -i.old 's/  fine:/  fine: { replicas: 9 }/' refused.yaml")

@@ -228,9 +228,9 @@ describe.skipIf(!hasSshd)('ssh', () => {
   test.skipIf(!hasTerminals)('at a terminal, clusters add checks each step', async () => {
     const line = `PATH="$PWD/bin:$PATH"; ${add('prod', 'tls-ssh')} --read-only`
     expect((await atTerminal(session, line)).text.trim().split('\n')).toEqual([
-      `ok  ssh ${bastion}`,
-      `ok  TLS: the certificate matches ${names[0]}`,
-      'ok  3 of 3 brokers respond',
+      `ok       ssh ${bastion}`,
+      `ok       TLS: the certificate matches ${names[0]}`,
+      'ok       3 of 3 brokers respond',
       'Saved prod (read-only).',
     ])
     const failed = await atTerminal(

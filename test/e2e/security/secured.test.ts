@@ -62,7 +62,7 @@ test('the owner creates, lists and removes users, and nobody else can read the p
   await jackdaw('user', 'remove', 'bob')
   expect((await jackdaw('user', 'list')).stdout.toString()).not.toContain('bob')
   const again = await run(jackdawCommand('jackdaw', ['user', 'remove', 'bob'], env)!)
-  expect(again.stderr.toString()).toBe('jackdaw user: user bob does not exist\n')
+  expect(again.stderr.toString()).toBe('jackdaw user: there is no user bob\n')
   const nowhere = ['user', 'add', 'bob', '--password-file', '/nonexistent']
   const unread = await run(jackdawCommand('jackdaw', nowhere, env)!)
   expect(unread.stderr.toString()).toMatch(
