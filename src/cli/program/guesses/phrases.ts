@@ -18,6 +18,7 @@ const nouns = [
   'acl acls',
   'user users',
   'profile profiles context contexts ctx',
+  'retention',
 ]
 const verbLists = [
   'list ls get show',
@@ -38,7 +39,7 @@ export const synonyms: ReadonlyMap<string, readonly string[]> = new Map(
   [...nouns, ...verbLists].map((list) => [list.split(' ')[0]!, list.split(' ')]),
 )
 
-export const isNoun = (word: string): boolean => nouns.some((list) => list.startsWith(`${word} `))
+export const isNoun = (word: string): boolean => nouns.some((list) => list.split(' ')[0] === word)
 
 export const commonVerbs: ReadonlySet<string> = new Set(
   verbLists.flatMap((list) => list.split(' ')),
