@@ -78,6 +78,7 @@ export const pages: readonly Page[] = [
       'package.json': '{ "scripts": { "test": "true" } }',
     },
     notes: {
+      '-- bash': { typed: { prompt: '', keys: 'exit\r' } },
       'delete-records': { typed: { prompt: '[y/N]', keys: 'y\r' } },
       '--attached': { typed: { prompt: 'bootstrapServers', keys: '\x04' } },
       'schemas delete': onlyName,
