@@ -14,7 +14,7 @@ import type { Machine } from '../run/machine.ts'
 import { describeBacklog } from './backlog.ts'
 import type { ListedGroup } from './requests.ts'
 
-/** For all requests together. It leaves time to draw thousands of rows within two seconds. */
+/** For all requests together. It leaves time to draw hundreds of rows within two seconds. */
 const timeoutMs = 1800
 
 const markMeanings = {
