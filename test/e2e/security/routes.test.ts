@@ -237,7 +237,8 @@ describe.skipIf(!hasSshd)('ssh', () => {
       session,
       `PATH="$PWD/bin:$PATH"; ${add('prod', 'tls-ssh', 'wrong.invalid:9092')}`,
     )
-    expect([failed.code, failed.text]).toEqual([0, expect.stringMatching(/NO {2}.*\nSaved prod\./)])
+    const text = expect.stringMatching(/\nfailed +SSL handshake failed.*\nSaved prod\./s)
+    expect([failed.code, failed.text]).toEqual([0, text])
   })
 })
 
