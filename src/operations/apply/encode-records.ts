@@ -3,7 +3,7 @@
 import { membersOf } from '../../record-json/json-text.ts'
 import { base64In } from '../../record-json/record-json.ts'
 import { encodeValue, resolveMessage } from '../../registry/client/encode-value.ts'
-import { headOf } from '../../registry/client/frames.ts'
+import { prefixData } from '../../registry/client/frames.ts'
 import { DataError, LimitError, type SchemaCodec } from '../../schemas/format.ts'
 import {
   type Fault,
@@ -33,7 +33,7 @@ export function encodeRecords(
       try {
         const message = resolveMessage(schema.codec, wanted[part]?.message, '"message"')
         const data = encodeValue(json, schema.codec, message)
-        parts[part] = data && Buffer.concat([headOf(schema.id), data])
+        parts[part] = data && prefixData(schema.id, data)
       } catch (error) {
         if (!(error instanceof DataError)) throw error
         const title = `the schema of topic ${name}`
