@@ -7,7 +7,14 @@ import { join } from 'node:path'
 import { pause, pollUntil } from '../host/clock.ts'
 import { type PinnedFile, pinPath } from '../host/pinned-file.ts'
 import type { DetachedProcess } from '../host/processes.ts'
-import { type BrokerProcess, type ClusterHost, pollMs, runningProcess } from './brokers.ts'
+import { isDisplaced } from './broker-identity.ts'
+import {
+  type BrokerProcess,
+  type ClusterHost,
+  pollMs,
+  readStatus,
+  runningProcess,
+} from './brokers.ts'
 import { ForegroundLink } from './foreground-link.ts'
 import { type Home, supervisorPath } from './home.ts'
 import { withFolders } from './prepare.ts'
@@ -50,7 +57,8 @@ export async function supervise(
       const command = brokerCommand(host, usable, id, overrides)
       const child = await (link?.launch(id, overrides) ??
         processes.startDetached({ ...command, keepAlive: true }))
-      const broker = await waitUntilRunning(host, usable, id, child)
+      const broker =
+        (await waitUntilRunning(host, usable, id, child)) ?? findMissedRun(host, usable, id, child)
       const hasRun = broker !== null
       if (hasRun) pin ??= pinLogDirectory(broker)
       const { code, signal } = await child.ended
@@ -73,10 +81,13 @@ export async function supervise(
   }
 }
 
+const findMetaProperties = ({ directories, dataDirectory }: BrokerProcess): string =>
+  join(directories?.[0]?.path ?? dataDirectory, 'meta.properties')
+
 /** Pins a file in it, so that emptying the directory counts too. */
-function pinLogDirectory({ directories, dataDirectory }: BrokerProcess): PinnedFile | null {
+function pinLogDirectory(broker: BrokerProcess): PinnedFile | null {
   try {
-    return pinPath(join(directories?.[0]?.path ?? dataDirectory, 'meta.properties'))
+    return pinPath(findMetaProperties(broker))
   } catch {
     return null
   }
@@ -84,7 +95,7 @@ function pinLogDirectory({ directories, dataDirectory }: BrokerProcess): PinnedF
 
 const patienceMs = 50
 
-/** Null if the broker ends before it answers clients. */
+/** Null if the broker ends before a poll finds it answering clients. */
 async function waitUntilRunning(
   host: ClusterHost,
   home: Home,
@@ -104,6 +115,21 @@ async function waitUntilRunning(
     await pause(host.clock, pollMs)
   }
   return null
+}
+
+/**
+ * A broker can get ready and crash between two polls, and then its status file is the evidence.
+ * Nothing has pinned its log directory meanwhile, so that must still be in place.
+ */
+function findMissedRun(
+  host: ClusterHost,
+  home: Home,
+  id: number,
+  { pid }: DetachedProcess,
+): BrokerProcess | null {
+  const broker = readStatus(host, home, id)
+  if (broker?.pid !== pid || broker.state !== 'running') return null
+  return isDisplaced(broker) || host.disk.stat(findMetaProperties(broker)) === null ? null : broker
 }
 
 const textOf = ({ disk }: ClusterHost, path: string): string =>

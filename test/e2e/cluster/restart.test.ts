@@ -2,7 +2,7 @@
  * `jackdaw start --restart` restarts a broker that crashed, but not one that was stopped or killed
  * with jackdaw.
  */
-import { readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { gone } from '../../support/jackdaw-cluster.ts'
@@ -49,6 +49,44 @@ test('with --restart, a crashed broker is restarted, but not one that was killed
     expect(await sh('jackdaw start --restart')).toMatchObject({ code: 0 })
   }
 }, 180_000)
+
+/** The supervisor doesn't get to run between its broker's launch and crash, as on a busy machine. */
+async function crashUnseen(meanwhile = 'true') {
+  const script = join(session.folder, 'suspend.cjs')
+  writeFileSync(
+    script,
+    `if (process.argv[1].endsWith('broker.cjs')) {
+      require('node:fs').writeFileSync(__filename, '')
+      process.kill(process.ppid, 'SIGSTOP')
+    }`,
+  )
+  const started = await session.sh(`NODE_OPTIONS='--require ${script}' jackdaw start --restart`)
+  const watcher = supervisor()
+  try {
+    expect(started).toMatchObject({ code: 0 })
+    const crashed = (await pidOf())!
+    process.kill(crashed, 'SIGKILL')
+    await retryUntil(pidOf, (pid) => pid === null)
+    await session.sh(meanwhile)
+    return { crashed, watcher }
+  } finally {
+    process.kill(watcher, 'SIGCONT')
+  }
+}
+
+test('a broker that crashes before its supervisor has seen it run is restarted', async () => {
+  const { crashed } = await crashUnseen()
+  await session.until('jackdaw status', running)
+  expect([null, crashed]).not.toContain(await pidOf())
+})
+
+test.each(['mv home/data/1 moved', 'rm -r home/data/1/*'])(
+  'a supervisor that has missed a crash and "%s" starts no empty cluster',
+  async (line) => {
+    await gone((await crashUnseen(line)).watcher)
+    expect(existsSync(join(session.home, 'data/1/meta.properties'))).toBe(false)
+  },
+)
 
 test('the delay before each restart of a crashing broker doubles', async () => {
   const { sh } = session
