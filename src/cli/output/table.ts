@@ -1,12 +1,12 @@
 /** Draws every table for people. Kafka's own layouts are in `kafka-tables.ts`. */
 import type { ChalkInstance } from 'chalk'
-import Table from 'cli-table3'
 import { groupDigits } from '../../base/format.ts'
 import { terminalText } from '../../base/terminal-text.ts'
 import type { Tone } from '../../inspect/watch/columns.ts'
 import type { Machine } from '../run/machine.ts'
 import { cutEnd, cutMiddle, widthOf } from './characters.ts'
 import { colours, paint } from './colours.ts'
+import { alignCells } from './grid.ts'
 import { getWidth, wrapProse } from './prose.ts'
 import { type Cell, cellText, type Shape, type Sheet } from './sheet.ts'
 import { fitColumns, gap, type MeasuredColumn } from './table-layout.ts'
@@ -147,44 +147,13 @@ function spillCell({ title, shape, texts, tones }: Column, row: number, style: S
   return [...(title === '' ? [] : [label.trimEnd()]), ...lines.map(tint)]
 }
 
-/** cli-table3 takes quadratic time, and overflows the stack at about 100,000 rows. */
-const partRowsMax = 200
-
 function drawGrid(lines: readonly Line[], widths: ReadonlyMap<Column, number>): string[] {
-  const colAligns = [...widths.keys()].map(({ shape }) => (isNumber(shape) ? 'right' : 'left'))
-  // Each part gets an extra row as wide as the whole table, so that their columns line up.
-  const ruler = [...widths.values()].map((width) => '-'.repeat(width))
-  const rows = lines.filter((line) => typeof line !== 'string')
-  const drawn: string[] = []
-  for (let start = 0; start < rows.length; start += partRowsMax) {
-    const table = new Table({
-      colAligns,
-      style: { head: [], border: [], 'padding-left': 0, 'padding-right': gap },
-      chars: frameless,
-    })
-    for (const row of [...rows.slice(start, start + partRowsMax), ruler]) table.push([...row])
-    drawn.push(...table.toString().split('\n').slice(0, -1))
-  }
+  const drawn = alignCells(
+    lines.filter((line) => typeof line !== 'string'),
+    [...widths].map(([{ shape }, width]) => ({ width, align: isNumber(shape) ? 'right' : 'left' })),
+  )
   let next = 0
   const all = lines.map((line) => (typeof line === 'string' ? line : drawn[next++]!))
   // In a pipe, a cell may have line breaks, which add lines to the grid.
   return [...all, ...drawn.slice(next)].map((line) => line.trimEnd())
-}
-
-const frameless = {
-  top: '',
-  'top-mid': '',
-  'top-left': '',
-  'top-right': '',
-  bottom: '',
-  'bottom-mid': '',
-  'bottom-left': '',
-  'bottom-right': '',
-  left: '',
-  'left-mid': '',
-  mid: '',
-  'mid-mid': '',
-  right: '',
-  'right-mid': '',
-  middle: '',
 }

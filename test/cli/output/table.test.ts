@@ -167,7 +167,7 @@ test('a table that is redrawn shortens names, so that each row is one line', () 
   ])
 })
 
-test('a table that is drawn in several parts keeps its columns aligned', () => {
+test('a long table keeps its columns aligned', () => {
   const rows = Array.from({ length: 1000 }, (_, row) => [
     row === 654 ? '日本語の名前' : 'a',
     `${row}`,
@@ -181,6 +181,28 @@ test('a table that is drawn in several parts keeps its columns aligned', () => {
     'a             999',
   ])
 })
+
+test.each([true, false])(
+  'a long table draws its rows as a short one does (terminal: %s)',
+  (terminal) => {
+    const rows = [
+      [toned('注文 e\u0301 🎉', 'bad'), toned('≤12000', 'warning'), ''],
+      ['two\nlines', '', 'a note that is too long for a single line of its column'],
+      ['', '7', 'last'],
+    ]
+    const machine = scriptedMachine({ terminal, columns: 50, env: { NO_COLOR: '' } })
+    const format = (copies: number) =>
+      formatTable(
+        {
+          head: ['', '', ''],
+          rows: Array(copies).fill(rows).flat(),
+          shapes: ['left', 'count', 'prose'],
+        },
+        machine,
+      )
+    expect(format(100)).toBe(format(1).repeat(100))
+  },
+)
 
 const controls = {
   '\x1b[2J': '\\u001b[2J',
