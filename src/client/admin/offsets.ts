@@ -5,6 +5,7 @@ import { debuggingConsumer } from '../../protocol/replica-ids.ts'
 import { unsupportedVersion } from '../../protocol/versions.ts'
 import type { Connection } from '../../wire/connection.ts'
 import type { Cluster } from '../cluster.ts'
+import { PartitionMap } from '../partition-map.ts'
 import { failed, type Result, resultOf } from '../result.ts'
 import {
   partitionKey,
@@ -79,7 +80,7 @@ export async function listOffsets<P extends PartitionOffsetSpec>(
       timeoutMs: Math.ceil(attempt.leftMs),
       cluster,
     })
-    return new Map([...results, ...found])
+    return results.size === 0 ? found : new Map([...results, ...found])
   })
 }
 
@@ -92,7 +93,7 @@ async function sendListOffsets<P extends PartitionOffsetSpec>(
     cluster,
   }: { isolationLevel: number; timeoutMs: number; cluster: Cluster },
 ): Promise<Map<P, Result<OffsetFound>>> {
-  const byPartition = new Map<string, Result<OffsetFound>[]>()
+  const byPartition = new PartitionMap<Result<OffsetFound>[]>()
   // A request may name each partition only once.
   const requests = [...withoutRepeats(partitions)].map((group) =>
     connection.call(listOffsetsApi, {
@@ -109,19 +110,19 @@ async function sendListOffsets<P extends PartitionOffsetSpec>(
   for (const response of await Promise.all(requests)) {
     for (const { name, partitions: list } of response.topics) {
       for (const { partitionIndex, errorCode, offset, timestamp, leaderEpoch } of list) {
-        const key = partitionKey(name, partitionIndex)
+        const at = { topic: name, partition: partitionIndex }
         const result = resultOf(errorCode, null, () => ({
           offset,
           timestamp,
           leaderEpoch: leaderEpoch < 0 ? null : leaderEpoch,
         }))
-        byPartition.set(key, [...(byPartition.get(key) ?? []), result])
+        byPartition.set(at, [...(byPartition.get(at) ?? []), result])
       }
     }
   }
   const results = new Map<P, Result<OffsetFound>>()
   for (const each of partitions) {
-    const result = byPartition.get(partitionKey(each.topic, each.partition))?.shift()
+    const result = byPartition.get(each)?.shift()
     if (result !== undefined) results.set(each, result)
   }
   return results

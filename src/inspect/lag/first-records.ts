@@ -17,7 +17,7 @@ export const rememberedMs = 5 * 60_000
 
 export type Lookup = RecordPosition & {
   readonly group: string
-  readonly log: Log
+  readonly log: Log & { readonly stable: bigint }
   /** Changes with whatever gives the log's offsets other records, such as the topic ID. */
   readonly version: string
   /** A share group's lag counts aborted records too. */

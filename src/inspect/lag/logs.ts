@@ -10,8 +10,8 @@ import type { LagSource } from './offsets.ts'
 export type Log = {
   readonly start: bigint
   readonly end: bigint
-  /** The last stable offset. An open transaction holds it back. */
-  readonly stable: bigint
+  /** The last stable offset. An open transaction holds it back. Null with `skipsStable`. */
+  readonly stable: bigint | null
   /** Changes if the log is seen to lose its end, so that its offsets may get other records. */
   readonly truncations: number
 }
@@ -32,6 +32,8 @@ const laggingSpeedup = 6
 export type LogOptions = {
   /** How old the start offset of a quiet log may be if no lag depends on it. */
   readonly refreshMs: number
+  /** Saves a third of the lookups if the caller doesn't need last stable offsets. */
+  readonly skipsStable?: boolean | undefined
   /** Why a broker shouldn't be asked. */
   readonly findOutage?: ((brokerId: number) => KafkaError | null) | undefined
 }
@@ -47,7 +49,7 @@ export class Logs {
   /** The metadata cache must have the topics. */
   async read(
     wanted: readonly WantedLog[],
-    { refreshMs, findOutage }: LogOptions,
+    { refreshMs, skipsStable, findOutage }: LogOptions,
   ): Promise<PartitionMap<Log | KafkaError>> {
     const { cluster } = this.#source
     const now = cluster.settings.host.clock.monotonic()
@@ -72,11 +74,16 @@ export class Logs {
         starts,
         'earliest',
       ),
-      this.#list(led.filter(isActive), stables, 'latest', 'read_committed'),
+      this.#list(skipsStable ? [] : led.filter(isActive), stables, 'latest', 'read_committed'),
     ])
     const woken = led.filter((at) => {
       const end = ends.get(at)
-      return !stables.has(at) && typeof end === 'bigint' && end !== this.#known.get(at)!.end
+      return (
+        !skipsStable &&
+        !stables.has(at) &&
+        typeof end === 'bigint' &&
+        end !== this.#known.get(at)!.end
+      )
     })
     await Promise.all([
       this.#list(woken, starts, 'earliest'),
@@ -86,15 +93,15 @@ export class Logs {
       const before = this.#known.get(at)
       const end = ends.get(at)!
       const start = starts.get(at) ?? before!.start
-      const stable = stables.get(at) ?? before!.stable
-      if (typeof end !== 'bigint' || typeof start !== 'bigint' || typeof stable !== 'bigint') {
+      const stable = skipsStable ? null : (stables.get(at) ?? before!.stable)
+      if (typeof end !== 'bigint' || typeof start !== 'bigint' || stable instanceof KafkaError) {
         logs.set(at, [end, start, stable].find((found) => found instanceof KafkaError)!)
         continue
       }
       const log: Known = {
         start,
         end,
-        stable: stable < end ? stable : end,
+        stable: stable === null || stable < end ? stable : end,
         truncations: before === undefined ? 0 : before.truncations + Number(end < before.end),
         isQuiet: stable === end && end === (before?.end ?? end),
         startReadAt: starts.has(at) ? now : before!.startReadAt,

@@ -35,6 +35,10 @@ test.skipIf(!hasTerminals)(
       return listed
     })
     expect(requests).not.toContain('Fetch')
+    expect(
+      requests.filter((api) => api === 'ListOffsets'),
+      'starts and ends',
+    ).toHaveLength(2)
     for (const api of requests)
       expect(requests.filter((other) => other === api).length, api).toBeLessThanOrEqual(3)
     for (const line of ['jackdaw groups @ | cat', 'consumer-groups --list --output table @ | cat'])
