@@ -1,6 +1,7 @@
 /** Notices if lines of text are CSV rows that a line break inside a quoted field cuts in two. */
 import { plainWord } from '../../base/shell-word.ts'
 import { findOddQuotes } from '../../protocol/batch/engine/engine.ts'
+import { quote } from '../../record-json/json-syntax.ts'
 import type { Doubt } from '../doubt.ts'
 import type { KeySource } from '../options.ts'
 import type { CutLines, Cutter } from '../parts.ts'
@@ -63,7 +64,8 @@ export class QuotedBreakWatch implements Cutter {
 
   #watch(lines: CutLines): CutLines {
     const { count } = lines
-    for (let i = 0; i < count && this.#onBreak !== null; i++) {
+    const mayBreak = this.#open.length > 0 || hasQuote(lines)
+    for (let i = 0; mayBreak && i < count && this.#onBreak !== null; i++) {
       if (this.#open.length === 0) i = findOddQuotes(lines, i)
       if (i < count) this.#examine(lines, i)
     }
@@ -108,6 +110,12 @@ export class QuotedBreakWatch implements Cutter {
     }
     return false
   }
+}
+
+/** One search of all lines is faster than counting the quotes of each. */
+function hasQuote({ source, bounds, count }: CutLines): boolean {
+  const bytes = Buffer.from(source.buffer, source.byteOffset, source.length)
+  return bytes.subarray(bounds[0], bounds[count * 2 - 1]).includes(quote)
 }
 
 function readLine({ source, bounds }: CutLines, index: number, bytesMax = Infinity): string {
