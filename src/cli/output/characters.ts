@@ -21,6 +21,9 @@ const narrow =
   /^[\u0020-\u007e\u00a1-\u00ac\u00ae-\u02ff\u2010-\u2027\u2030-\u203a\u2190-\u2193\u2212\u2264\u2500-\u259f\u25b2\u25bc]*$/
 let library: typeof StringWidth | null = null
 
+/** Whether the text is certain to be as wide as it is long. */
+export const isNarrow = (text: string): boolean => narrow.test(text)
+
 function stringWidth(text: string): number {
   library ??= lazily('string-width') as typeof StringWidth
   return library.default(text)

@@ -1,7 +1,7 @@
 /** Aligns the cells of a table, once the widths of its columns are known. */
 import { stripVTControlCharacters } from 'node:util'
 import Table from 'cli-table3'
-import { widthOf } from './characters.ts'
+import { isNarrow } from './characters.ts'
 import { gap } from './table-layout.ts'
 
 interface GridColumn {
@@ -11,12 +11,23 @@ interface GridColumn {
 
 type Row = readonly string[]
 
-/** cli-table3 is slow for each cell and quadratic in the rows, so longer tables do without it. */
-const libraryRowsMax = 200
+/** cli-table3 takes quadratic time, and overflows the stack at about 100,000 rows. */
+const partRowsMax = 200
 
 /** Returns one line for each row, and more if a cell has line breaks. They may end in spaces. */
 export function alignCells(rows: readonly Row[], columns: readonly GridColumn[]): string[] {
-  if (rows.length > libraryRowsMax) return rows.flatMap((row) => padRow(row, columns))
+  if (rows.length <= partRowsMax) return drawPart(rows, columns)
+  const parts: string[][] = []
+  for (let start = 0; start < rows.length; start += partRowsMax) {
+    const part = rows.slice(start, start + partRowsMax)
+    // cli-table3 is also slow for each cell, so a long table only uses it for text to be measured.
+    const isPlain = part.every((row) => isNarrow(stripVTControlCharacters(row.join(' '))))
+    parts.push(isPlain ? part.map((row) => padRow(row, columns)) : drawPart(part, columns))
+  }
+  return parts.flat()
+}
+
+function drawPart(rows: readonly Row[], columns: readonly GridColumn[]): string[] {
   const table = new Table({
     colAligns: columns.map(({ align }) => align),
     style: { head: [], border: [], 'padding-left': 0, 'padding-right': gap },
@@ -28,17 +39,13 @@ export function alignCells(rows: readonly Row[], columns: readonly GridColumn[])
   return table.toString().split('\n').slice(0, -1)
 }
 
-function padRow(row: Row, columns: readonly GridColumn[]): string[] {
-  const cells = row.map((cell) => cell.split('\n'))
-  const height = Math.max(...cells.map(({ length }) => length))
-  return Array.from({ length: height }, (_, line) =>
-    cells.map((cell, index) => padCell(cell[line] ?? '', columns[index]!)).join(' '.repeat(gap)),
-  )
-}
-
-function padCell(text: string, { width, align }: GridColumn): string {
-  const padding = ' '.repeat(Math.max(0, width - widthOf(stripVTControlCharacters(text))))
-  return align === 'right' ? padding + text : text + padding
+function padRow(row: Row, columns: readonly GridColumn[]): string {
+  const cells = columns.map(({ width, align }, index) => {
+    const text = row[index]!
+    const padding = ' '.repeat(Math.max(0, width - stripVTControlCharacters(text).length))
+    return align === 'right' ? padding + text : text + padding
+  })
+  return cells.join(' '.repeat(gap))
 }
 
 const frameless = {

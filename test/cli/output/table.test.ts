@@ -182,25 +182,20 @@ test('a long table keeps its columns aligned', () => {
   ])
 })
 
-test.each([true, false])(
-  'a long table draws its rows as a short one does (terminal: %s)',
-  (terminal) => {
+test.each(['café', '注文 🎉', 'हिन्दी', 'ทำงาน', 'two\nlines'])(
+  'a long table draws %j as a short one does',
+  (name) => {
     const rows = [
-      [toned('注文 e\u0301 🎉', 'bad'), toned('≤12000', 'warning'), ''],
-      ['two\nlines', '', 'a note that is too long for a single line of its column'],
+      [toned(name, 'bad'), toned('≤12000', 'warning'), ''],
+      ['the-longest-name', '', 'a note that is too long for a single line of its column'],
       ['', '7', 'last'],
     ]
-    const machine = scriptedMachine({ terminal, columns: 50, env: { NO_COLOR: '' } })
-    const format = (copies: number) =>
-      formatTable(
-        {
-          head: ['', '', ''],
-          rows: Array(copies).fill(rows).flat(),
-          shapes: ['left', 'count', 'prose'],
-        },
-        machine,
-      )
-    expect(format(100)).toBe(format(1).repeat(100))
+    for (const terminal of [true, false]) {
+      const machine = scriptedMachine({ terminal, columns: 50, env: { NO_COLOR: '' } })
+      const sheet: Sheet = { head: ['', '', ''], rows, shapes: ['left', 'count', 'prose'] }
+      const repeated = { ...sheet, rows: Array(100).fill(rows).flat() }
+      expect(formatTable(repeated, machine)).toBe(formatTable(sheet, machine).repeat(100))
+    }
   },
 )
 
