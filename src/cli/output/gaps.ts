@@ -26,13 +26,22 @@ const linesMax = 10
 
 /** One sentence for each cause, such as `no answer for orders-1, orders-4: broker 2 is down`. */
 export function describeMissing(missing: readonly Missing[]): string[] {
-  const lines = [...groupBy(missing, ({ message }) => message)].map(([message, alike]) => {
+  const lines = [...groupBy(missing, describeCause)].map(([cause, alike]) => {
+    const first = alike[0]!.message
+    const message = alike.every((other) => other.message === first) ? first : cause
     const names = [...new Set(alike.map(formatSubject))]
     const rest = names.length > namesMax ? ` and ${names.length - namesMax} more` : ''
     return `no answer for ${names.slice(0, namesMax).join(', ')}${rest}: ${message}`
   })
   if (lines.length <= linesMax) return lines
   return [...lines.slice(0, linesMax), `and ${lines.length - linesMax} more problems`]
+}
+
+/** The message of a partition without a leader names it, so several need a shared sentence. */
+function describeCause({ reason, partition, brokers, message }: Missing): string {
+  if (reason !== 'leaderless' || partition === undefined || brokers.length === 0) return message
+  const ids = [...brokers].sort((a, b) => a - b)
+  return `each has no leader, and is waiting for broker ${ids.join(' or ')}`
 }
 
 function formatSubject({ topic, partition, group, part }: Missing): string {
