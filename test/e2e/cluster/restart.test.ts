@@ -50,7 +50,7 @@ test('with --restart, a crashed broker is restarted, but not one that was killed
   }
 }, 180_000)
 
-/** The supervisor doesn't get to run between its broker's launch and crash, as on a busy machine. */
+/** The supervisor can't run between its broker's launch and crash, as on a busy machine. */
 async function crashUnseen(meanwhile = 'true') {
   const script = join(session.folder, 'suspend.cjs')
   writeFileSync(
