@@ -32,7 +32,7 @@ const answerTimes = new Map<string, number>()
 const refusals = new Set<string>()
 const identify = ({ pid, startedAt }: BrokerProcess): string => `${pid} ${startedAt}`
 
-const findDirectory = ({ directories, dataDirectory }: BrokerProcess): string =>
+export const findDirectory = ({ directories, dataDirectory }: BrokerProcess): string =>
   directories?.[0]?.path ?? dataDirectory ?? ''
 
 function findOwnLock(broker: BrokerProcess): LockFile | null {

@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { pause, pollUntil } from '../host/clock.ts'
 import { type PinnedFile, pinPath } from '../host/pinned-file.ts'
 import type { DetachedProcess } from '../host/processes.ts'
-import { isDisplaced } from './broker-identity.ts'
+import { findDirectory, isDisplaced } from './broker-identity.ts'
 import {
   type BrokerProcess,
   type ClusterHost,
@@ -81,8 +81,8 @@ export async function supervise(
   }
 }
 
-const findMetaProperties = ({ directories, dataDirectory }: BrokerProcess): string =>
-  join(directories?.[0]?.path ?? dataDirectory, 'meta.properties')
+const findMetaProperties = (broker: BrokerProcess): string =>
+  join(findDirectory(broker), 'meta.properties')
 
 /** Pins a file in it, so that emptying the directory counts too. */
 function pinLogDirectory(broker: BrokerProcess): PinnedFile | null {
@@ -118,8 +118,8 @@ async function waitUntilRunning(
 }
 
 /**
- * A broker can get ready and crash between two polls, and then its status file is the evidence.
- * Nothing has pinned its log directory meanwhile, so that must still be in place.
+ * Returns the status file of a broker that became ready and crashed between two polls. Returns null
+ * if its log directory was replaced or emptied, because a restart would create an empty cluster.
  */
 function findMissedRun(
   host: ClusterHost,

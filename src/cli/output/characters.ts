@@ -33,7 +33,7 @@ function stringWidth(text: string): number {
 let graphemes: Intl.Segmenter | null = null
 
 export function characters(text: string): Character[] {
-  if (narrow.test(text)) return Array.from(text, (each) => ({ text: each, width: 1 }))
+  if (isNarrow(text)) return Array.from(text, (each) => ({ text: each, width: 1 }))
   graphemes ??= new Intl.Segmenter()
   return Array.from(graphemes.segment(text), ({ segment }) => ({
     text: segment,
@@ -42,7 +42,7 @@ export function characters(text: string): Character[] {
 }
 
 export function widthOf(text: string): number {
-  if (narrow.test(text)) return text.length
+  if (isNarrow(text)) return text.length
   return characters(text).reduce((sum, { width }) => sum + width, 0)
 }
 

@@ -20,7 +20,7 @@ export function alignCells(rows: readonly Row[], columns: readonly GridColumn[])
   const parts: string[][] = []
   for (let start = 0; start < rows.length; start += partRowsMax) {
     const part = rows.slice(start, start + partRowsMax)
-    // cli-table3 is also slow for each cell, so a long table only uses it for text to be measured.
+    // cli-table3 is also slow for each cell, so rows of single-width characters bypass it.
     const isPlain = part.every((row) => isNarrow(stripVTControlCharacters(row.join(' '))))
     parts.push(isPlain ? part.map((row) => padRow(row, columns)) : drawPart(part, columns))
   }

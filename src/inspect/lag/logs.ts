@@ -66,6 +66,7 @@ export class Logs {
       const { end, startReadAt } = this.#known.get(at)!
       return now - startReadAt >= refreshMs / (at.position < end ? laggingSpeedup : 1)
     }
+    const quiet = led.filter((at) => !isActive(at))
     const [ends, starts, stables] = [new Map(), new Map(), new Map()] as [Found, Found, Found]
     await Promise.all([
       this.#list(led, ends, 'latest'),
@@ -76,14 +77,9 @@ export class Logs {
       ),
       this.#list(skipsStable ? [] : led.filter(isActive), stables, 'latest', 'read_committed'),
     ])
-    const woken = led.filter((at) => {
+    const woken = quiet.filter((at) => {
       const end = ends.get(at)
-      return (
-        !skipsStable &&
-        !stables.has(at) &&
-        typeof end === 'bigint' &&
-        end !== this.#known.get(at)!.end
-      )
+      return typeof end === 'bigint' && end !== this.#known.get(at)!.end
     })
     await Promise.all([
       this.#list(woken, starts, 'earliest'),
