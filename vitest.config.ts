@@ -80,6 +80,8 @@ export default defineConfig({
     maxWorkers: workerCount,
     // No test may leave anything behind for another; a process for each file costs a sixth of the whole.
     isolate: false,
+    // Transforming the sources takes longer than most test files run.
+    experimental: { fsModuleCache: true },
     sequence: { sequencer: WaitingFirst },
     reporters: ['default'],
   },

@@ -1,7 +1,7 @@
 // Runs a test command of package.json, such as `test:ci`, with further arguments for vitest. The
 // last line of its output is "N passed, N failed".
 import { spawnSync } from 'node:child_process'
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { appendFileSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, relative } from 'node:path'
 
@@ -28,8 +28,10 @@ try {
       .slice(0, 20)
       .join('\n  ')
       .slice(0, 2000)
-  for (const { name, message, assertionResults } of result.testResults) {
+  for (const { name, message, assertionResults, startTime, endTime } of result.testResults) {
     const file = relative(process.cwd(), name)
+    const seconds = String(Math.round((endTime - startTime) / 1000)).padStart(5)
+    if (process.env.JACKDAW_FILE_TIMES) appendFileSync(process.env.JACKDAW_FILE_TIMES, `${seconds} s  ${file}\n`)
     if (broken.some((each) => each.name === name)) console.log(`FAILED: ${file}\n  ${said(message)}`)
     for (const { status, fullName, failureMessages } of assertionResults) {
       if (status === 'failed') console.log(`FAILED: ${file}: ${fullName}\n  ${said(failureMessages[0])}`)

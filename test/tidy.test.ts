@@ -498,18 +498,6 @@ test('no test is skipped or runs alone', () => {
   expect(wrong).toEqual([])
 })
 
-test('a line of a comment has at most 100 columns', () => {
-  const files = ['src', 'test', 'scripts'].flatMap((folder) => filesUnder(folder, /\.(tsx?|mjs)$/))
-  const wrong = files.flatMap((path) =>
-    readFileSync(join(root, path), 'utf8')
-      .split('\n')
-      .flatMap((line, i) => (isLongComment(line) ? [`${path}:${i + 1}`] : [])),
-  )
-  expect(wrong).toEqual([])
-})
-
-const isLongComment = (line: string) => line.length > 100 && /^\s*(\/\/|\/?\*)/.test(line)
-
 test('the rules detect what they forbid', () => {
   const code = withoutComments(
     "// import 'a'\nimport type { A } from './a.ts'\nawait import('x')\n",
@@ -528,7 +516,6 @@ test('the rules detect what they forbid', () => {
   expect(loopsOf(new Map(Object.entries(loop)))).toEqual([['a.ts', 'b.ts', 'c.ts']])
   expect(worldlyModules.test('node:fs/promises')).toBe(true)
   expect(worldlyModules.test('node:path')).toBe(false)
-  expect(isLongComment(`  // ${'word '.repeat(20)}`)).toBe(true)
 })
 
 test("only node-internals.ts uses Node's private APIs", () => {

@@ -2,6 +2,7 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { delimiter, join } from 'node:path'
+import { setTimeout } from 'node:timers/promises'
 import { portsOfItsOwn, type Status } from '../support/jackdaw-cluster.ts'
 import { type Finished, type Running, run, type StartOptions, start } from '../support/processes.ts'
 import { projectRoot } from '../support/project.ts'
@@ -22,6 +23,9 @@ export type Session = {
 }
 
 const patienceMs = 60_000
+// Without a back-off, the repeated command would take the CPU from the brokers that it waits for.
+const firstPauseMs = 50
+const pauseMsMax = 500
 
 export function newSession(): Session {
   const folder = mkdtempSync(join(tmpdir(), 'jackdaw-session-'))
@@ -44,11 +48,12 @@ export function newSession(): Session {
     sh,
     async until(line, ready) {
       const deadline = performance.now() + patienceMs
-      for (;;) {
+      for (let pauseMs = firstPauseMs; ; pauseMs = Math.min(pauseMs * 2, pauseMsMax)) {
         const { stdout, stderr } = await sh(line)
         if (ready(stdout)) return stdout
         if (performance.now() > deadline)
           throw new Error(`${line} still prints:\n${stdout}${stderr}`)
+        await setTimeout(pauseMs)
       }
     },
     start: (line, options) => start(command(line), options),
