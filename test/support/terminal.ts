@@ -68,18 +68,21 @@ export async function playSession(session: Session, text: string): Promise<strin
 
 const patienceMs = 30_000
 
-/** Runs a line with a terminal as its stdin, stdout and stderr. */
+/** Runs a line with a terminal as its stdin, stdout and stderr. The load doesn't affect the spinner. */
 export async function atTerminal(
   session: Session,
   command: string,
   typed: Step['typed'] = [],
-  { columns = 100 } = {},
+  { columns = 100, spinner = 'never' }: { columns?: number; spinner?: 'always' | 'never' } = {},
 ): Promise<{ text: string; raw: string; code: number }> {
   const quoted = `stty cols ${columns}; ${command}`.replaceAll("'", "'\\''")
-  const running = session.start(`exec script -qefc '${quoted}' /dev/null`, {
-    keepStdinOpen: true,
-    timeoutMs: patienceMs,
-  })
+  const running = session.start(
+    `JACKDAW_SPINNER=${spinner} exec script -qefc '${quoted}' /dev/null`,
+    {
+      keepStdinOpen: true,
+      timeoutMs: patienceMs,
+    },
+  )
   let seen = 0
   for (const { prompt, keys } of typed) {
     await running.outputs(() => onScreen(running.stdout()).indexOf(prompt, seen) >= 0, patienceMs)

@@ -1,10 +1,11 @@
 import type { Output } from '../../host/stdio.ts'
 import type { Machine } from '../run/machine.ts'
 
-const patienceMs = 300
+const delayMs = 300
 
 /**
  * Shows a spinner on a terminal while work takes long. Removes it before the work prints anything.
+ * `JACKDAW_SPINNER` makes that independent of timing.
  */
 export async function withSpinner<T>(
   machine: Machine,
@@ -12,12 +13,16 @@ export async function withSpinner<T>(
   work: (machine: Machine) => Promise<T>,
 ): Promise<T> {
   if (!machine.stderr.isTerminal || !machine.stdout.isTerminal) return work(machine)
+  const mode = machine.env.JACKDAW_SPINNER
+  if (mode === 'never') return work(machine)
   let spinner: { stop(): unknown } | null = null
   let isOver = false
-  const cancel = machine.clock.schedule(patienceMs, async () => {
+  const show = async (): Promise<void> => {
     const { turning } = await import('./ora.ts')
-    if (!isOver) spinner = turning(text)
-  })
+    if (!isOver) spinner ??= turning(text)
+  }
+  if (mode === 'always') await show()
+  const cancel = machine.clock.schedule(delayMs, show)
   const stop = () => {
     isOver = true
     cancel()

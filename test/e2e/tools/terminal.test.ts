@@ -42,9 +42,20 @@ test.skipIf(!hasTerminals)("a group's name can't control the terminal", async ()
     const { raw } = await atTerminal(session, `NO_COLOR= TERM=xterm ${line}`)
     expect(raw, line).toContain('a\\u001b[31mb\\u001b]0;c\\u0007\\rd')
     expect(raw, line).not.toContain('a\x1b[31mb')
-    // What remains are the command's own colours, and on a busy machine the moves of its spinner.
-    const ownSequences = /\x1b\[(\d\d?m|\?(25|2026)[hl]|1G|0K)|\r\n/g
-    expect(raw.replaceAll(ownSequences, ''), line).not.toMatch(/[\x00-\x1f]/)
+    // What remains are the command's own colours.
+    expect(raw.replaceAll(/\x1b\[\d\d?m|\r\n/g, ''), line).not.toMatch(/[\x00-\x1f]/)
     if (line === 'jackdaw lag') expect(raw).toContain('\x1b[1m')
   }
+})
+
+test.skipIf(!hasTerminals)('a spinner leaves nothing on the screen', async () => {
+  const session = newSession()
+  onTestFinished(() => session.end())
+  await session.sh('jackdaw topics create orders')
+  const shown = await atTerminal(session, 'jackdaw topics list', [], { spinner: 'always' })
+  const hidden = await atTerminal(session, 'jackdaw topics list', [], { spinner: 'never' })
+  expect(shown.raw).toContain('waiting for the cluster')
+  expect(hidden.raw).not.toContain('waiting for the cluster')
+  expect(shown.text).toMatch(/^TOPIC/)
+  expect(shown.text).not.toContain('waiting for the cluster')
 })
