@@ -25,6 +25,8 @@ export type ResourceKind = 'topic' | 'broker' | 'clientMetrics' | 'group'
 export const kinds: readonly ResourceKind[] = ['topic', 'broker', 'clientMetrics', 'group']
 /** The numbers of AlterConfigOp. */
 const operations = { set: 0, delete: 1, append: 2, subtract: 3 } as const
+/** The longest string that a record can hold. A list can outgrow it through appends. */
+const valueBytesMax = 0x7fff
 
 type IncrementalRequest = RequestOf<typeof incrementalAlterConfigs>
 type IncrementalResource = IncrementalRequest['resources'][number]
@@ -217,6 +219,12 @@ export function configChanges(
     // A broker gets a record even for an unchanged value, because the file that the value names may
     // have changed (KAFKA-14136).
     if ((current.get(name) ?? null) === value && kind !== 'broker') continue
+    if (value !== null && Buffer.byteLength(value) > valueBytesMax) {
+      refuse(
+        'INVALID_CONFIG',
+        `The configuration value cannot be added because it exceeds the maximum value size of ${valueBytesMax} bytes.`,
+      )
+    }
     if (value === null) result.delete(name)
     else result.set(name, value)
     made.push(record('config', 0, { resourceType, resourceName, name, value }))

@@ -191,3 +191,16 @@ test('AlterConfigs deletes the values that it does not name', () => {
   cluster.ask(alterConfigs, { resources, validateOnly: false })
   expect([...configsOf(cluster.image, 'topic', 't')]).toEqual([['segment.ms', '11']])
 })
+
+test('an append that makes a value longer than a record can hold is refused', () => {
+  const cluster = new Cluster().brokers(1)
+  cluster.create('t')
+  const name = 'leader.replication.throttled.replicas'
+  const listReplicas = (id: number) => Array.from({ length: 3000 }, (_, i) => `${i}:${id}`).join()
+  expect(alter(cluster, topic!, 't', [name, append, listReplicas(1)])).toEqual(ok)
+  expect(alter(cluster, topic!, 't', [name, append, listReplicas(2)])).toEqual([
+    'INVALID_CONFIG',
+    'The configuration value cannot be added because it exceeds the maximum value size of 32767 bytes.',
+  ])
+  expect(configsOf(cluster.image, 'topic', 't').get(name)).toBe(listReplicas(1))
+})

@@ -4,7 +4,13 @@
  */
 import type { Cancel, Clock } from '../../host/clock.ts'
 import type { Random } from '../../host/random.ts'
-import { type ControllerEvent, newController, step } from '../../metadata/controller.ts'
+import { applyRecord } from '../../metadata/apply.ts'
+import {
+  type ControllerEffect,
+  type ControllerEvent,
+  newController,
+  step,
+} from '../../metadata/controller.ts'
 import type { Controller, ControllerSettings } from '../../metadata/controller-state.ts'
 import { copyImage, type MetadataImage } from '../../metadata/image.ts'
 import type { CommittedBatch } from '../../metadata/image-loader.ts'
@@ -22,7 +28,7 @@ export interface ControllerRunnerOptions {
   readonly random: Random
   readonly logger: Logger
   readonly settings: ControllerSettings
-  /** The committed metadata at the start. */
+  /** The committed metadata, which change in place. */
   readonly committed: MetadataImage
   readonly epoch: number
   /** 0: the controller writes nothing while it is idle. */
@@ -41,24 +47,19 @@ interface PendingResponse {
 
 export class ControllerRunner {
   readonly #options: ControllerRunnerOptions
-  readonly #controller: Controller
+  #controller: Controller
   /** Appended batches that are not committed yet. They are kept to avoid reading them again. */
   readonly #uncommitted: CommittedBatch[] = []
   readonly #responses: PendingResponse[] = []
   #cancelSweep: Cancel = () => {}
   #cancelIdle: Cancel = () => {}
+  #isClosed = false
 
   constructor(options: ControllerRunnerOptions) {
-    const { clock, settings, committed, endOffset } = options
     this.#options = options
-    this.#controller = newController({
-      settings,
-      image: copyImage(committed),
-      nextOffset: endOffset(),
-      now: clock.monotonic(),
-    })
+    this.#controller = this.#readFromLog()
     this.#scheduleSweep(0)
-    this.#scheduleIdle(endOffset())
+    this.#scheduleIdle(options.endOffset())
   }
 
   /** The metadata with all changes, committed or not. */
@@ -80,6 +81,7 @@ export class ControllerRunner {
     client: Requester | null = null,
   ): Promise<ResponseOf<A>> {
     return new Promise((resolve, reject) => {
+      if (this.#isClosed) return reject(new KafkaError('NOT_CONTROLLER'))
       const response = this.#step({ kind: 'command', api, request, client })
       const upTo = this.#options.endOffset()
       // A response without records waits, too. It may depend on records that could still be lost.
@@ -112,26 +114,52 @@ export class ControllerRunner {
 
   /** Called when this node is no longer the leader. Whether pending changes survive is unknown. */
   close(): void {
+    this.#isClosed = true
     this.#cancelSweep()
     this.#cancelIdle()
     for (const { reject } of this.#responses.splice(0)) reject(new KafkaError('NOT_CONTROLLER'))
   }
 
+  /** A controller with exactly the changes that are in the log. */
+  #readFromLog(): Controller {
+    const { clock, settings, committed, endOffset } = this.#options
+    const image = copyImage(committed)
+    for (const { records } of this.#uncommitted) {
+      for (const record of records) applyRecord(image, record)
+    }
+    return newController({ settings, image, nextOffset: endOffset(), now: clock.monotonic() })
+  }
+
+  /**
+   * A step changes the image before its records are appended. If anything throws in between, the
+   * same request would later look like no change, and be acknowledged without a write.
+   */
+  #decideAndAppend(event: ControllerEvent): ControllerEffect[] {
+    const { clock, random, endOffset } = this.#options
+    this.#controller.nextOffset = endOffset()
+    try {
+      const world = { now: clock.monotonic(), wallTime: clock.now(), chance: random }
+      const effects = step(this.#controller, event, world)
+      for (const effect of effects) if (effect.kind === 'persist') this.#append(effect.records)
+      return effects
+    } catch (error) {
+      // Sessions stay, or a client that repeats its request would keep dead brokers unfenced.
+      const { sessions } = this.#controller
+      this.#controller = this.#readFromLog()
+      for (const [id, session] of sessions) {
+        if (this.#controller.sessions.has(id)) this.#controller.sessions.set(id, session)
+      }
+      throw error
+    }
+  }
+
   #step(event: ControllerEvent): unknown {
-    const { clock, random, logger } = this.#options
-    this.#controller.nextOffset = this.#options.endOffset()
-    const effects = step(this.#controller, event, {
-      now: clock.monotonic(),
-      wallTime: clock.now(),
-      chance: random,
-    })
+    const { clock, logger } = this.#options
+    const effects = this.#decideAndAppend(event)
     logBrokerChanges(effects, logger)
     let response: unknown
     for (const effect of effects) {
       switch (effect.kind) {
-        case 'persist':
-          this.#append(effect.records)
-          break
         case 'answer':
           response = effect.response
           break
