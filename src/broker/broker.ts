@@ -8,6 +8,7 @@ import type { Requester } from '../protocol/principal.ts'
 import type { ClusterAuthorizer } from './authorization/cluster-authorizer.ts'
 import type { Checkpoints } from './checkpoints/checkpoints.ts'
 import type { Rollback } from './checkpoints/rollback.ts'
+import type { RollbackClients } from './checkpoints/rollback-clients.ts'
 import type { Settings } from './configs/settings.ts'
 import type { DeletionFile } from './expiry/deletion-file.ts'
 import type { ExpiryGuard } from './expiry/expiry-guard.ts'
@@ -72,6 +73,7 @@ export interface Broker {
   readonly network: Pick<FaultyNet, 'add' | 'remove' | 'ids'>
   readonly checkpoints: Checkpoints
   readonly rollback: Rollback
+  readonly rollbackClients: RollbackClients
   readonly replication: Pick<Replication, 'leaderThrottle' | 'directoryMoves'>
   /** A broker's endpoint for this listener; null if it is fenced or has no such listener. */
   endpointOf(brokerId: number, listener: string): Endpoint | null

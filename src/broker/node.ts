@@ -25,6 +25,7 @@ import { ClusterAuthorizer } from './authorization/cluster-authorizer.ts'
 import type { Broker } from './broker.ts'
 import { Checkpoints } from './checkpoints/checkpoints.ts'
 import { Rollback } from './checkpoints/rollback.ts'
+import { RollbackClients } from './checkpoints/rollback-clients.ts'
 import { authorizerSettings } from './configs/authorizer-configs.ts'
 import { checkProperties } from './configs/check-properties.ts'
 import { ConfigWarnings } from './configs/config-warnings.ts'
@@ -125,6 +126,7 @@ export class BrokerNode implements Broker {
   readonly network: FaultyNet
   readonly checkpoints: Checkpoints
   readonly rollback: Rollback
+  readonly rollbackClients: RollbackClients
   readonly replication: Replication
   readonly configWarnings: ConfigWarnings
   readonly #options: NodeOptions
@@ -185,6 +187,7 @@ export class BrokerNode implements Broker {
     const { disk } = host
     this.checkpoints = new Checkpoints({ path, disk, clock, image, quorum, replica })
     const { folder } = this.checkpoints
+    this.rollbackClients = new RollbackClients(clock)
     this.rollback = new Rollback({
       folder,
       logs,
@@ -288,7 +291,7 @@ export class BrokerNode implements Broker {
       settings,
       image,
       hosted: () => this.replicas.all(),
-      sharePositions: () => this.shareStates.positions(),
+      sharePositions: (limit) => this.shareStates.listPositions(limit),
       endsSessions: own(properties, 'jackdaw.end.sessions'),
       historyFile: historyFile(historyPath, host.disk, loggers.get('groups')),
     })
@@ -489,6 +492,7 @@ export class BrokerNode implements Broker {
       onLeaderChange: () => this.#leaderWatch?.begin(),
       registration: describeRegistration(this, this.#listeners),
       authorize: this.#authorize(),
+      isRollbackWanted: (rollbackId) => this.rollbackClients.isWaiting(rollbackId),
       onFailure: (cause) => this.#failure.resolve(cause),
     })
   }

@@ -33,6 +33,11 @@ export function newGroup(id: string): Group {
   }
 }
 
+/** A copy that no step on the original changes. */
+export function copyGroup({ pending, ...data }: Group): Group {
+  return { ...structuredClone(data), pending: pending.copy() }
+}
+
 /** To clients, a vacant group does not exist. */
 export function isVacant({ classic, consumer, share, streams }: Group): boolean {
   return classic === null && consumer === null && share === null && streams === null

@@ -115,8 +115,6 @@ export function splitOnce(text: string): [string, string?] {
 
 /** The log does not say when a member sent its last heartbeat, so all sessions start again. */
 function onLoaded(step: Step): void {
-  // Topics may have been deleted while the group had no coordinator.
-  deleteOffsetsOfDeletedTopics(step, null)
   const { classic, consumer } = step.group
   if (consumer !== null) {
     if (consumer.members.size > 0) addTakeOverToHistory(step, consumer)

@@ -9,7 +9,7 @@
  *
  * With the new epoch, or for the new id, the brokers replace the logs by those of the checkpoint.
  * Only Kafka's own records are used, so every release can read the metadata log. A tagged field
- * names the epoch, so that a replica that was away can catch up on the rollback.
+ * names the epoch, which tells it from that of a failover, and lets a replica that was away catch up.
  */
 import { groupBy } from '../base/group-by.ts'
 import { uuidBytes, uuidText } from '../base/uuid.ts'
@@ -160,7 +160,7 @@ function changeLeaderEpochs(
     const isr = before.isr.filter((id) => brokerIds.includes(id))
     alterPartition(step, topic, partitionId, { isr })
     const { leader, leaderEpoch, replicas, rollbacks = [] } = topic.partitions[partitionId]!
-    const range = replicas.length > 1 ? rangesByPartition.get(partitionId) : undefined
+    const range = rangesByPartition.get(partitionId)
     const hasNewEpoch = leaderEpoch > before.leaderEpoch
     if (hasNewEpoch && range === undefined) continue
     const absent = replicas.filter((id) => !brokerIds.includes(id))

@@ -24,6 +24,7 @@ class Journal implements CoordinatorJournal {
     records: readonly JournalRecord[]
     done: ReturnType<typeof deferred<void>>
   }[] = []
+  readonly replicationTimeoutMs = 5000
   isManual = false
   replayed = 0
 
@@ -52,7 +53,12 @@ class Journal implements CoordinatorJournal {
   async replay(_partition: number, take: Parameters<CoordinatorJournal['replay']>[1]) {
     this.replayed++
     for (const { key, value } of [...this.written]) take(key, value, 0n, null)
+    return BigInt(this.written.length)
   }
+
+  isReplicated = () => true
+  lacksReplicas = () => false
+  onChange = () => () => {}
 
   isFenced(): boolean {
     return false
@@ -322,7 +328,7 @@ test('heartbeats extend a session without a new timer, and without them it ends'
 
 test('requests get COORDINATOR_LOAD_IN_PROGRESS during a load, and a failed load is repeated', async () => {
   const failing = new Journal()
-  const replay = deferred<void>()
+  const replay = deferred<bigint>()
   failing.replay = () => replay.promise
   journal = failing
   groups = coordinator()
@@ -332,7 +338,7 @@ test('requests get COORDINATOR_LOAD_IN_PROGRESS during a load, and a failed load
   expect((await groups.request('g', heartbeatOf)).error).toBe('NONE')
   replay.reject(new KafkaError('KAFKA_STORAGE_ERROR'))
   await settle()
-  failing.replay = async () => {}
+  failing.replay = async () => 0n
   expect(await committed('g')).toBe('COORDINATOR_LOAD_IN_PROGRESS')
   clock.advance(1000)
   await settle()

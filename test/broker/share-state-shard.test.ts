@@ -34,7 +34,12 @@ class Scene {
       for (const [i, { key, value }] of this.log.entries()) {
         if (BigInt(i) >= this.logStartOffset) take(key, value, BigInt(i), null)
       }
+      return BigInt(this.log.length)
     },
+    replicationTimeoutMs: 5000,
+    isReplicated: () => true,
+    lacksReplicas: () => false,
+    onChange: () => () => {},
     isFenced: () => false,
   }
   shard = this.open()

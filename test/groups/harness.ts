@@ -165,6 +165,7 @@ export class GroupHarness {
     this.#requests = new Map(
       [...this.#requests].map(([requestId]) => [requestId, new PendingRequest()]),
     )
+    this.play({ kind: 'topics-deleted', topics: null })
     this.play({ kind: 'loaded' })
   }
 

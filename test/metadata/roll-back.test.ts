@@ -27,6 +27,7 @@ function checkpoint(cluster: Cluster) {
       brokerIds: [1, 2, 3],
       isRevert: false,
       ranges: [],
+      connectedIds: [],
       ...more,
     })
     return { error: errorName(response.errorCode), message: response.errorMessage }

@@ -87,19 +87,22 @@ export class Checkpoints {
 
   #replicas({ topics }: RequestOf<typeof saveCheckpoint>): Saved[] {
     return topics.flatMap(({ name, partitions }) =>
-      partitions.flatMap(({ partitionIndex, endOffset }) => {
+      partitions.flatMap(({ partitionIndex, endOffset, leaderEpoch }) => {
         const hosted = this.#options.replica(name, partitionIndex)
-        return hosted === undefined ? [] : { hosted, endOffset }
+        return hosted === undefined ? [] : { hosted, endOffset, leaderEpoch }
       }),
     )
   }
 
   /** Waits for the records, and for the end of their transactions. */
-  #untilStable({ hosted, endOffset }: Saved, deadline: number): Promise<void> {
-    // Only the leader knows without a delay which records are replicated.
-    const isStable = () => {
-      const { lastStableOffset, logEndOffset } = hosted.log
-      return (hosted.leading ? lastStableOffset : logEndOffset) >= endOffset
+  #untilStable({ hosted, endOffset, leaderEpoch }: Saved, deadline: number): Promise<void> {
+    const isStable = (): boolean => {
+      const { lastStableOffset, highWatermark, logEndOffset, epochs } = hosted.log
+      if (hosted.leading) return lastStableOffset >= endOffset
+      if (highWatermark >= endOffset) return true
+      // A follower learns of the high watermark late. Above it, only records of the leader's own
+      // epoch are known to be the leader's: those of an earlier one may be about to be truncated.
+      return logEndOffset >= endOffset && epochs.epochAt(endOffset - 1n) >= leaderEpoch
     }
     if (isStable()) return Promise.resolve()
     const { clock } = this.#options
@@ -129,6 +132,7 @@ export class Checkpoints {
 interface Saved {
   readonly hosted: HostedReplica
   readonly endOffset: bigint
+  readonly leaderEpoch: number
 }
 
 /** A revert rewrites the segment in which the checkpoint ends, so that one should be small. */

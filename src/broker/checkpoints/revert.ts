@@ -89,7 +89,7 @@ export async function removeRanges(
     if (await pollUntil(clock, tryToRemove, waiting)) continue
     throw new KafkaError(
       'REQUEST_TIMED_OUT',
-      `${range.topic}-${range.partition} is still being replicated, moved or compacted; revert again`,
+      `${range.topic}-${range.partition} is still being replicated, moved or compacted`,
     )
   }
   noteRemoved()

@@ -14,6 +14,7 @@ import type { PartitionLog } from '../../log/partition-log.ts'
 import { fillLog, isAsSaved } from '../../log/saved-log.ts'
 import type { MetadataImage } from '../../metadata/image.ts'
 import { restoredTopicId } from '../../metadata/roll-back.ts'
+import { KafkaError } from '../../protocol/errors.ts'
 import type { Logger } from '../logger.ts'
 import type { HostedReplica } from '../replication/hosted-replica.ts'
 import type { Checkpoint, CheckpointFolder, CheckpointLog } from './checkpoint-folder.ts'
@@ -32,8 +33,8 @@ export interface RollbackOptions {
 interface Begun {
   /** Whether the client that asked for the rollback is still connected. */
   readonly isWanted: () => boolean
-  /** The replicas that have changed since the checkpoint, by name. */
-  readonly changed: ReadonlyMap<string, CheckpointLog>
+  /** The replicas that have changed since the checkpoint and aren't restored yet, by name. */
+  readonly changed: Map<string, CheckpointLog>
   /** The names of the topics by the id that they get if they are created again. */
   readonly restored: ReadonlyMap<string, string>
 }
@@ -105,15 +106,21 @@ export class Rollback {
     return !isAsSaved(log, this.#options.folder!.log(saved))
   }
 
-  /** Called before the replica gets a new leader epoch. Replaces its log if a rollback wants it. */
+  /**
+   * Called before the replica gets a new leader epoch. Replaces its log if the epoch is that of the
+   * rollback. A failover also starts one, while the controller may have accepted nothing.
+   */
   beforeNewEpoch(hosted: HostedReplica): void {
     const { log } = hosted
     const saved = this.#wanted()?.changed.get(log.name)
     if (saved === undefined || this.#wanted()!.restored.has(log.topicId)) return
-    const { folder, logs, clock, logger } = this.#options
+    const { folder, logs, clock, logger, image } = this.#options
+    const assignment = image().topicsById.get(log.topicId)?.partitions[log.partition]
+    if ((assignment?.rollbacks?.at(-1)?.leaderEpoch ?? -1) <= hosted.state.leaderEpoch) return
     const [from, to] = [log.logEndOffset, saved.logEndOffset]
     logger.info({ log: log.name, from, to }, 'rolling back')
     hosted.rollBack((old) => logs.restore(old, folder!.log(saved)), clock.monotonic())
+    this.#begun!.changed.delete(log.name)
     this.oldPositions.rolledBack(hosted)
   }
 
@@ -137,13 +144,26 @@ export class Rollback {
     return this.#begun?.isWanted() === true ? this.#begun : null
   }
 
+  /** A log that still has its later records. The controller of an earlier release leaves some. */
+  #findMissed(): PartitionLog | undefined {
+    for (const { topic, partition } of this.#begun?.changed.values() ?? []) {
+      const log = this.#options.replica(topic, partition)?.log
+      if (log !== undefined && !log.offline && !this.#begun!.restored.has(log.topicId)) return log
+    }
+    return undefined
+  }
+
   /** Called when the metadata of the rollback are applied. */
   complete(): void {
     const { folder, image, replica } = this.#options
     const checkpoint = folder?.latest ?? null
     // Replicas that are still to be created need the records, too.
     for (const { topic, partition } of checkpoint?.logs ?? []) replica(topic, partition)
+    const missed = this.#findMissed()
     this.#begun = null
+    if (missed !== undefined) {
+      throw new KafkaError('INVALID_REQUEST', `the controller didn't roll back ${missed.name}`)
+    }
     if (folder === null || checkpoint === null) return
     const { metadata } = checkpoint
     const { topicsByName } = image()

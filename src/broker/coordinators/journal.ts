@@ -3,7 +3,7 @@
  * them again after a restart. A coordinator may only reply when all in-sync replicas have the
  * records that the reply depends on.
  */
-import type { Clock } from '../../host/clock.ts'
+import type { Cancel, Clock } from '../../host/clock.ts'
 import { endTxnMarkerOf } from '../../log/producers/marker.ts'
 import type { Compression } from '../../protocol/batch/compression/codecs.ts'
 import { encodeBatch } from '../../protocol/batch/encode.ts'
@@ -25,6 +25,8 @@ export interface JournalRecord {
 }
 
 export interface CoordinatorJournal {
+  /** How long a write waits for the followers. */
+  readonly replicationTimeoutMs: number
   /**
    * Resolves when all in-sync replicas have the records, or rejects with a KafkaError. The order of
    * calls is the order in the log.
@@ -34,12 +36,21 @@ export interface CoordinatorJournal {
     entries: readonly JournalRecord[],
     producer?: JournalProducer,
   ): Promise<void>
-  /** Reads all records of the partition up to the end of the log, in order. */
+  /**
+   * Reads all records of the partition in order, and resolves with the end of the log. The last
+   * ones may not be replicated yet.
+   */
   replay(
     partition: number,
     onRecord: RecordListener,
     onMarker?: (marker: JournalMarker) => void,
-  ): Promise<void>
+  ): Promise<bigint>
+  /** Whether the high watermark has reached the offset. */
+  isReplicated(partition: number, offset: bigint): boolean
+  /** Whether too few replicas are in sync, which refuses writes and holds the high watermark. */
+  lacksReplicas(partition: number): boolean
+  /** Calls the listener whenever one of these two answers may have changed. */
+  onChange(partition: number, listener: () => void): Cancel
   /** Whether the partition has records of the same producer with a higher epoch. */
   isFenced(partition: number, producer: JournalProducer): boolean
 }
@@ -82,9 +93,11 @@ export function coordinatorJournal(
 ): CoordinatorJournal {
   // A broker that starts, or becomes the leader of many partitions, has tens of them to replay.
   // One after the other, the first ones are ready early.
-  let replaying = Promise.resolve()
+  let replaying: Promise<unknown> = Promise.resolve()
   const pauseIfDue = regularPauses(clock)
   return {
+    replicationTimeoutMs,
+
     async append(partition, entries, producer) {
       const baseTimestamp = BigInt(clock.now())
       const identity = producer === undefined ? {} : { ...producer, transactional: true }
@@ -106,6 +119,19 @@ export function coordinatorJournal(
       return replayed
     },
 
+    isReplicated(partition, offset) {
+      const hosted = replicas.get(topic, partition)
+      return hosted?.leading === true && hosted.state.highWatermark >= offset
+    },
+
+    lacksReplicas(partition) {
+      const hosted = replicas.get(topic, partition)
+      return hosted?.leading === true && hosted.state.inSync.length < hosted.state.minInSync
+    },
+
+    onChange: (partition, listener) =>
+      replicas.get(topic, partition)?.onChange(listener) ?? (() => {}),
+
     isFenced(partition, { producerId, producerEpoch }) {
       const entry = replicas.get(topic, partition)?.log.producers.get(producerId)
       return entry !== undefined && producerEpoch < entry.epoch
@@ -123,7 +149,7 @@ async function replay(
   replicas: Replicas,
   { topic, partition }: TopicPartition,
   { onRecord, onMarker, pauseIfDue }: Replay,
-): Promise<void> {
+): Promise<bigint> {
   const hosted = replicas.leader(topic, partition)
   if (typeof hosted === 'string') throw new KafkaError(hosted)
   const { log } = hosted
@@ -133,9 +159,10 @@ async function replay(
   for (let offset = log.logStartOffset; offset < upTo; ) {
     await pauseIfDue()
     const { bytes } = log.read(offset, { bytesMax: replayBytesMax, upTo, atLeastOneBatch: true })
-    if (bytes.length === 0) return
+    if (bytes.length === 0) break
     offset = replayBatches(bytes, onRecord, onMarker)
   }
+  return upTo
 }
 
 /** Returns a function that pauses if the last pause was long ago. Otherwise it returns null. */

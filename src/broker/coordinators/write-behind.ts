@@ -21,8 +21,10 @@ const recordBytesExtra = 32
 export interface WriteBehindOptions {
   readonly journal: CoordinatorJournal
   readonly partition: number
+  readonly onWritten: () => void
   /**
-   * The state since the last written batch must be dropped. No reply that depends on it was sent.
+   * The state since the last written batch must be dropped, and these writes abandoned. No reply
+   * that depends on it was sent.
    */
   readonly onFailure: (error: unknown) => void
 }
@@ -33,7 +35,9 @@ export class WriteBehind {
   #batches: Batch[] = []
   #sent: Batch | null = null
   #isWriting = false
+  #isAbandoned = false
   #idle: (() => void)[] = []
+  readonly #unconfirmed = new Set<(isReplicated: boolean) => void>()
 
   constructor(options: WriteBehindOptions) {
     this.#options = options
@@ -60,7 +64,30 @@ export class WriteBehind {
     else last.callbacks.push(callback)
   }
 
-  /** Resolves when all records are written. */
+  /** Resolves with true when all records so far are replicated, or with false if that fails. */
+  confirm(): Promise<boolean> {
+    if (this.#isAbandoned) return Promise.resolve(false)
+    return new Promise((resolve) => {
+      this.#unconfirmed.add(resolve)
+      this.afterWrites(() => {
+        this.#unconfirmed.delete(resolve)
+        resolve(true)
+      })
+    })
+  }
+
+  /**
+   * Appends nothing more and calls nobody back. A later batch would be in the log, but not in the
+   * state that replaces this one.
+   */
+  abandon(): void {
+    this.#isAbandoned = true
+    this.#batches = []
+    for (const resolve of this.#unconfirmed) resolve(false)
+    this.#unconfirmed.clear()
+  }
+
+  /** Resolves when all records are written, or one write has failed. */
   settled(): Promise<void> {
     if (this.#batches.length === 0) return Promise.resolve()
     return new Promise((resolve) => this.#idle.push(resolve))
@@ -79,7 +106,7 @@ export class WriteBehind {
   }
 
   async #run(): Promise<void> {
-    const { journal, partition, onFailure } = this.#options
+    const { journal, partition, onWritten, onFailure } = this.#options
     this.#isWriting = true
     // Wait one microtask, so that requests that arrive together share a batch.
     await Promise.resolve()
@@ -89,12 +116,13 @@ export class WriteBehind {
         if (batch === undefined) break
         this.#sent = batch
         await journal.append(partition, batch.records, batch.producer)
+        if (this.#isAbandoned) break
         this.#batches.shift()
+        onWritten()
         for (const callback of batch.callbacks) callback()
       }
     } catch (error) {
-      this.#batches = []
-      onFailure(error)
+      if (!this.#isAbandoned) onFailure(error)
     }
     this.#isWriting = false
     for (const resolve of this.#idle.splice(0)) resolve()

@@ -24,7 +24,7 @@ import { coordinatorConfig } from './config.ts'
 import { type ExpiredGroup, History, type Noted } from './history.ts'
 import type { HistoryFile } from './history-file.ts'
 import { MemberConnections, type MemberOrigin } from './member-connections.ts'
-import { OffsetHistory, type PartitionOffset } from './offset-history.ts'
+import { type GroupOffset, OffsetHistory } from './offset-history.ts'
 import { Shard, type WrittenMarker } from './shard.ts'
 
 export interface GroupCoordinatorOptions {
@@ -37,7 +37,7 @@ export interface GroupCoordinatorOptions {
   /** The replicas of this broker. The history of their high watermarks is kept to show lag. */
   readonly hosted?: () => Iterable<HostedReplica>
   /** How far the share groups are whose state this broker has. Their history is kept, too. */
-  readonly sharePositions?: () => Iterable<readonly [groupId: string, offset: PartitionOffset]>
+  readonly sharePositions?: (limit: number) => Promise<GroupOffset[]>
   /** Keeps the history of groups across restarts. */
   readonly historyFile?: HistoryFile | null
   /** Whether the session of a member on this machine ends soon after its program has. */
@@ -76,7 +76,7 @@ export class GroupCoordinator {
     this.#history = new History(this.#historyFile)
     this.offsets = new OffsetHistory({
       clock: options.clock,
-      committed: () => this.#committed(),
+      committed: (limit) => this.#listCommitted(limit),
       hosted: options.hosted ?? (() => []),
     })
     this.#scheduleCleanUp()
@@ -156,10 +156,9 @@ export class GroupCoordinator {
     const shards = [...this.#shards.values()]
     const loading = { error: 'COORDINATOR_LOAD_IN_PROGRESS' as const, groups: [] }
     // As in Kafka, the response is never a part of the groups. Clients retry.
-    if (!shards.every(({ isActive }) => isActive)) return loading
+    if (!shards.every(({ isLoaded }) => isLoaded)) return loading
     const groups = await Promise.all(shards.map((each) => each.summaries()))
-    const isComplete = shards.every(({ isActive }) => isActive)
-    if (!isComplete) return loading
+    if (!groups.every((ofShard) => ofShard !== null)) return loading
     const sorted = groups.flatMap((ofShard) =>
       sortLikeTimelineMap(ofShard, ({ groupId }) => groupId),
     )
@@ -216,7 +215,7 @@ export class GroupCoordinator {
     if ((await Promise.all(restored)).every((isWritten) => isWritten)) return
     throw new KafkaError(
       'COORDINATOR_NOT_AVAILABLE',
-      'the offsets of the groups could not be written: roll back again',
+      'the offsets of the groups could not be written',
     )
   }
 
@@ -230,13 +229,13 @@ export class GroupCoordinator {
   }
 
   #waitUntilLoaded(timeoutMs: number): Promise<boolean> {
-    const isLoaded = () => [...this.#shards.values()].every(({ isActive }) => isActive)
+    const isLoaded = () => [...this.#shards.values()].every((shard) => shard.isLoaded)
     return pollUntil(this.#options.clock, isLoaded, { timeoutMs, intervalMs: loadingPollMs })
   }
 
-  *#committed(): Iterable<readonly [groupId: string, offset: PartitionOffset]> {
-    for (const shard of this.#shards.values()) yield* shard.committed()
-    yield* this.#options.sharePositions?.() ?? []
+  async #listCommitted(limit: number): Promise<GroupOffset[]> {
+    const lists = [...this.#shards.values()].map((shard) => shard.listCommitted(limit))
+    return (await Promise.all([...lists, this.#options.sharePositions?.(limit) ?? []])).flat()
   }
 
   #scheduleCleanUp(): void {

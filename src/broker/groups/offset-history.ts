@@ -10,6 +10,8 @@ export interface PartitionOffset {
   readonly offset: number
 }
 
+export type GroupOffset = readonly [groupId: string, offset: PartitionOffset]
+
 /** The offsets of one partition over time. A point is added only when the offset has changed. */
 export interface OffsetSeries {
   readonly topic: string
@@ -24,7 +26,8 @@ export interface Point {
 
 export interface OffsetHistoryOptions {
   readonly clock: Clock
-  readonly committed: () => Iterable<readonly [groupId: string, offset: PartitionOffset]>
+  /** Resolves once the present offsets are replicated. It may leave out those after the limit. */
+  readonly committed: (limit: number) => Promise<Iterable<GroupOffset>>
   readonly hosted: () => Iterable<HostedReplica>
 }
 
@@ -62,7 +65,9 @@ export class OffsetHistory {
       sampleIntervalMs,
       () => {
         const now = clock.now()
-        this.#committed.add(now, this.#options.committed())
+        void this.#options
+          .committed(limits.series)
+          .then((offsets) => this.#committed.add(now, offsets))
         this.#highWatermarks.add(now, highWatermarks(this.#options.hosted()))
         this.#schedule()
       },

@@ -11,7 +11,7 @@ import type {
   RequestEvent,
   SavedOffset,
 } from '../../groups/events.ts'
-import { type Group, isVacant, newGroup } from '../../groups/group.ts'
+import { copyGroup, type Group, isVacant, newGroup } from '../../groups/group.ts'
 import {
   findLazyTypeOfEvent,
   findLazyTypeOfGroup,
@@ -22,17 +22,19 @@ import { findExpiredOffsets } from '../../groups/offsets/expire.ts'
 import { decodeRecord, encodeRecord, type GroupRecord, groupIdOf } from '../../groups/records.ts'
 import { refuse } from '../../groups/refuse.ts'
 import { completeReplay, replay } from '../../groups/replay.ts'
+import { requestKinds } from '../../groups/request-kinds.ts'
 import { step } from '../../groups/step.ts'
 import type { CoordinatorConfig, Topics } from '../../groups/world.ts'
 import type { Clock } from '../../host/clock.ts'
 import { type ErrorName, KafkaError } from '../../protocol/errors.ts'
 import { CoordinatorState } from '../coordinators/coordinator-state.ts'
 import type { CoordinatorJournal, JournalMarker, RecordListener } from '../coordinators/journal.ts'
+import { retryDelayMs } from '../coordinators/own-writes.ts'
 import type { Logger } from '../logger.ts'
 import { logGroupEvent } from './event-log.ts'
 import type { History } from './history.ts'
 import { loadGroupType } from './load-group-type.ts'
-import type { PartitionOffset } from './offset-history.ts'
+import type { GroupOffset } from './offset-history.ts'
 import { Timers } from './timers.ts'
 
 export interface ShardOptions {
@@ -61,9 +63,12 @@ export class Shard {
 
   constructor(options: ShardOptions) {
     this.#options = options
-    this.#timers = new Timers(options.clock, (groupId, timer) =>
-      this.#handle(groupId, { kind: 'timeout', timer }),
-    )
+    this.#timers = new Timers(options.clock, (groupId, timer) => {
+      // Repeated as the same timer, so that a heartbeat can still postpone or cancel it.
+      if (!this.#handle(groupId, { kind: 'timeout', timer }, { isOwn: true })) {
+        this.#timers.arm(groupId, timer, retryDelayMs)
+      }
+    })
     this.#state = new CoordinatorState<RequestEvent, Outcomes[keyof Outcomes]>({
       ...options,
       what: 'groups',
@@ -78,7 +83,9 @@ export class Shard {
       counts: () => ({ groups: this.#groups.size }),
       onLoaded: () => {
         completeReplay(this.#groups)
-        for (const groupId of [...this.#groups.keys()]) this.#handle(groupId, { kind: 'loaded' })
+        // Topics may have been deleted while the groups had no coordinator.
+        this.topicsDeleted(null)
+        for (const groupId of [...this.#groups.keys()]) this.#handleOwn(groupId, { kind: 'loaded' })
       },
       forget: () => {
         this.#timers.clear()
@@ -88,13 +95,13 @@ export class Shard {
       refuse,
       tooLarge: ({ kind }) =>
         kind === 'commit' ? 'INVALID_COMMIT_OFFSET_SIZE' : 'UNKNOWN_SERVER_ERROR',
-      againAfterMs: null,
+      isRead: ({ kind }) => requestKinds[kind] !== 'change',
     })
     this.#state.begin()
   }
 
-  get isActive(): boolean {
-    return this.#state.isActive
+  get isLoaded(): boolean {
+    return this.#state.isLoaded
   }
 
   request<E extends RequestEvent>(groupId: string, event: E): Promise<OutcomeOf<E>> {
@@ -113,21 +120,15 @@ export class Shard {
     return answered as Promise<OutcomeOf<E>>
   }
 
-  /** Resolves when the records that the summaries depend on are written. */
-  async summaries(): Promise<GroupSummary[]> {
-    const found = [...this.#groups.values()].map(summaryOf).filter((each) => each !== null)
-    await this.#state.writes.settled()
-    return found
+  /** Null while the groups aren't loaded. */
+  summaries(): Promise<GroupSummary[] | null> {
+    return this.#state.readReplicated(() =>
+      [...this.#groups.values()].map(summaryOf).filter((each) => each !== null),
+    )
   }
 
-  *committed(): Iterable<readonly [groupId: string, offset: PartitionOffset]> {
-    for (const [groupId, { offsets }] of this.#groups) {
-      for (const [topic, partitions] of offsets) {
-        for (const [partition, { topicId, offset }] of partitions) {
-          yield [groupId, { topic, topicId, partition, offset: Number(offset) }]
-        }
-      }
-    }
+  async listCommitted(limit: number): Promise<GroupOffset[]> {
+    return (await this.#state.readReplicated(() => takeOffsets(this.#groups, limit))) ?? []
   }
 
   /** Applies or drops the pending offsets of a transaction when its marker is replicated. */
@@ -161,17 +162,18 @@ export class Shard {
   }
 
   cleanUp(): void {
-    for (const groupId of [...this.#groups.keys()]) this.#handle(groupId, { kind: 'clean-up' })
+    for (const groupId of [...this.#groups.keys()]) this.#handleOwn(groupId, { kind: 'clean-up' })
   }
 
   memberGone(groupId: string, memberId: string): void {
-    this.#handle(groupId, { kind: 'disconnected', memberId })
+    this.#handleOwn(groupId, { kind: 'disconnected', memberId }, memberId)
   }
 
   topicsDeleted(topics: ReadonlySet<string> | null): void {
+    const names = [...(topics ?? [])].join()
     for (const [groupId, group] of [...this.#groups]) {
       const isConcerned = topics === null || group.share !== null || hasOffsetsOf(group, topics)
-      if (isConcerned) this.#handle(groupId, { kind: 'topics-deleted', topics })
+      if (isConcerned) this.#handleOwn(groupId, { kind: 'topics-deleted', topics }, names)
     }
   }
 
@@ -180,12 +182,12 @@ export class Shard {
    * with false if that has failed.
    */
   async restoreOffsets(saved: ReadonlyMap<string, readonly SavedOffset[]>): Promise<boolean> {
-    const isStillActive = this.#state.activeCheck()
+    if (!this.#state.isActive) return false
     for (const groupId of new Set([...this.#groups.keys(), ...saved.keys()])) {
-      this.#handle(groupId, { kind: 'rolled-back', offsets: saved.get(groupId) ?? null })
+      const offsets = saved.get(groupId) ?? null
+      if (!this.#handle(groupId, { kind: 'rolled-back', offsets })) return false
     }
-    await this.settled()
-    return isStillActive()
+    return this.#state.writes.confirm()
   }
 
   /** Resolves when all records are written. */
@@ -197,20 +199,40 @@ export class Shard {
     this.#state.close()
   }
 
-  #handle(groupId: string, event: GroupEvent): void {
-    if (!this.#state.isActive) return
+  /** Handles an event that nobody else would repeat. `detail` tells events of one kind apart. */
+  #handleOwn(groupId: string, event: GroupEvent, detail = ''): void {
+    if (this.#handle(groupId, event, { isOwn: true })) return
+    const key = JSON.stringify([groupId, event.kind, detail])
+    this.#state.retryLater(key, () => this.#handleOwn(groupId, event, detail))
+  }
+
+  /** Returns false if the step has records that can't be written. The group is then unchanged. */
+  #handle(groupId: string, event: GroupEvent, { isOwn = false } = {}): boolean {
+    if (!this.#state.isLoaded) return true
     const { clock, config, topics } = this.#options
     const group = this.#groups.get(groupId) ?? newGroup(groupId)
+    const isRead = 'requestId' in event && requestKinds[event.kind] === 'read'
+    const before = isRead || this.#state.mayWrite({ isOwn }) ? null : copyGroup(group)
     const effects = step(group, event, { now: clock.now(), config, topics })
-    if (isVacant(group)) this.#groups.delete(groupId)
-    else this.#groups.set(groupId, group)
     const persisted = effects.filter((each) => each.kind === 'persist')
+    if (before !== null && persisted.length > 0) {
+      this.#keep(before)
+      this.#state.refuseWrite('requestId' in event ? event.requestId : null)
+      return false
+    }
+    this.#keep(group)
     // All records of a step belong to the transaction of one producer, or to none.
     const producer = persisted[0]?.producer
     if (producer !== undefined) this.#addTransaction(producer.producerId, groupId)
     const records = persisted.map(({ record }) => encodeRecord(record))
     if (records.length > 0) this.#state.writes.write(records, producer)
     for (const effect of effects) this.#perform(groupId, effect)
+    return true
+  }
+
+  #keep(group: Group): void {
+    if (isVacant(group)) this.#groups.delete(group.id)
+    else this.#groups.set(group.id, group)
   }
 
   #perform(groupId: string, effect: GroupEffect): void {
@@ -281,4 +303,17 @@ export class Shard {
     const { journal, partition } = this.#options
     return journal.isFenced(partition, event.producer)
   }
+}
+
+function takeOffsets(groups: ReadonlyMap<string, Group>, limit: number): GroupOffset[] {
+  const taken: GroupOffset[] = []
+  for (const [groupId, { offsets }] of groups) {
+    for (const [topic, partitions] of offsets) {
+      for (const [partition, { topicId, offset }] of partitions) {
+        if (taken.length === limit) return taken
+        taken.push([groupId, { topic, topicId, partition, offset: Number(offset) }])
+      }
+    }
+  }
+  return taken
 }

@@ -12,7 +12,8 @@ export default handler(completeRollback, async (broker, request) => {
   const outcome = await outcomeOf(async () => {
     const hasMetadata = () => broker.image.offset >= metadataOffset
     await quorum.until(hasMetadata, timeoutMs)
-    if (!hasMetadata()) throw new KafkaError('REQUEST_TIMED_OUT', 'this broker lags behind')
+    if (!hasMetadata())
+      throw new KafkaError('REQUEST_TIMED_OUT', "it hasn't received the controller's changes")
     if (!isRevert) {
       rollback.complete()
       checkpoints.reverted?.forget(checkpoints.folder?.latest?.takenAt ?? -1n)
@@ -32,7 +33,7 @@ async function restoreShareGroups(
 ): Promise<void> {
   const listed = await broker.groups.list()
   if (listed.error !== 'NONE') {
-    throw new KafkaError(listed.error, 'a coordinator has moved: roll back again')
+    throw new KafkaError(listed.error, 'a coordinator has moved')
   }
   const present = listed.groups.flatMap(({ groupId, type }) => (type === 'share' ? groupId : []))
   if (saved.length + present.length === 0) return

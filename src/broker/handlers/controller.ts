@@ -36,7 +36,9 @@ export const controllerHandlers: readonly Handler[] = [
   forwarded(electLeaders),
   forwarded(listPartitionReassignments),
   forwarded(removeRaftVoter),
-  forwarded(rollBackMetadata),
+  handler(rollBackMetadata, (broker, request, call) =>
+    broker.quorum.forwardFrom(call, rollBackMetadata, request, call.disconnected),
+  ),
   forwarded(unregisterBroker),
   forwarded(unregisterController),
   forwarded(updateFeatures),

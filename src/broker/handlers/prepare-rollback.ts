@@ -7,10 +7,11 @@ import { outcomeOf } from './outcome-of.ts'
 
 export default handler(prepareRollback, async (broker, request, { disconnected }) => {
   const { transactions, rollback } = broker
+  broker.rollbackClients.add(request.rollbackId, disconnected)
   let abortedTransactions = 0
   let prepared: ReturnType<typeof rollback.prepare> = null
   const outcome = await outcomeOf(async () => {
-    abortedTransactions = await transactions.abortAll(request.timeoutMs)
+    abortedTransactions = await transactions.abortAll(request.timeoutMs, disconnected)
     prepared = rollback.prepare(request, () => !disconnected.aborted)
     pauseShareGroups(broker, disconnected)
   })

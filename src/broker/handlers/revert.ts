@@ -8,12 +8,13 @@ import { noCheckpoint, pauseShareGroups } from './prepare-rollback.ts'
 const load = () => import('../checkpoints/revert.ts')
 
 export const revertHandlers = [
-  handler(prepareRevert, async (broker, { begins, timeoutMs }, { disconnected }) => {
+  handler(prepareRevert, async (broker, { begins, timeoutMs, rollbackId }, { disconnected }) => {
+    broker.rollbackClients.add(rollbackId, disconnected)
     const { describeLogs } = await load()
     let abortedTransactions = 0
     const outcome = await outcomeOf(async () => {
       if (!begins) return broker.quorum.catchUp(timeoutMs)
-      abortedTransactions = await broker.transactions.abortAll(timeoutMs)
+      abortedTransactions = await broker.transactions.abortAll(timeoutMs, disconnected)
       pauseShareGroups(broker, disconnected)
     })
     const { takenAt, metadata, groups, shareGroups } =

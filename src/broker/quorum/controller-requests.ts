@@ -3,29 +3,32 @@
  * the controller core all others.
  */
 import { assert } from '../../base/assert.ts'
-import type { Clock } from '../../host/clock.ts'
 import { isCommand } from '../../metadata/commands.ts'
 import { addRaftVoter } from '../../protocol/apis/add-raft-voter.ts'
 import { describeQuorum } from '../../protocol/apis/describe-quorum.ts'
 import { removeRaftVoter } from '../../protocol/apis/remove-raft-voter.ts'
+import { rollBackMetadata } from '../../protocol/apis/roll-back-metadata.ts'
 import { updateFeatures } from '../../protocol/apis/update-features.ts'
 import { updateRaftVoter } from '../../protocol/apis/update-raft-voter.ts'
-import { code } from '../../protocol/errors.ts'
+import { code, KafkaError } from '../../protocol/errors.ts'
 import type { Requester } from '../../protocol/principal.ts'
 import type { AnyApi, RequestOf, ResponseOf } from '../../protocol/schema.ts'
 import { currentVoters } from '../../raft/voter-history.ts'
 import type { ControllerRunner } from './controller-runner.ts'
 import { describe } from './describe-quorum.ts'
+import type { QuorumOptions } from './options.ts'
 import { VoterRequests, type VoterRequestsOptions } from './voter-requests.ts'
 
 type QuorumHandler = (request: never, controller: ControllerRunner) => Promise<unknown>
 
+type Options = VoterRequestsOptions & Pick<QuorumOptions, 'clock' | 'nodeId' | 'isRollbackWanted'>
+
 export class ControllerRequests {
-  readonly #options: VoterRequestsOptions & { readonly clock: Clock }
+  readonly #options: Options
   readonly #voters: VoterRequests
   readonly #quorumHandlers: ReadonlyMap<number, QuorumHandler>
 
-  constructor(options: VoterRequestsOptions & { readonly clock: Clock }) {
+  constructor(options: Options) {
     this.#options = options
     const voters = new VoterRequests(options)
     this.#voters = voters
@@ -35,6 +38,7 @@ export class ControllerRequests {
       [removeRaftVoter.key, (request) => voters.remove(request)],
       [updateRaftVoter.key, (request) => voters.update(request)],
       [updateFeatures.key, (request, controller) => this.#updateFeatures(request, controller)],
+      [rollBackMetadata.key, (request, controller) => this.#rollBack(request, controller)],
     ])
   }
 
@@ -48,6 +52,18 @@ export class ControllerRequests {
     if (handle !== undefined) return handle(request as never, controller) as Promise<ResponseOf<A>>
     assert(isCommand(api), `${api.name} is not a controller request`)
     return controller.submit(api, request, client)
+  }
+
+  async #rollBack(request: RequestOf<typeof rollBackMetadata>, controller: ControllerRunner) {
+    const { nodeId, isRollbackWanted } = this.#options
+    const isConnected = request.connectedIds.includes(nodeId)
+    if (isConnected && (await isRollbackWanted?.(request.rollbackId)) === false) {
+      throw new KafkaError(
+        'INVALID_REQUEST',
+        'the client has lost its connection to the controller',
+      )
+    }
+    return controller.submit(rollBackMetadata, request)
   }
 
   #describe(request: RequestOf<typeof describeQuorum>) {

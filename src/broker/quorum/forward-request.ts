@@ -48,15 +48,18 @@ export interface ForwardedRequest<A extends AnyApi> {
   readonly timeoutMs: number
   /** Null for a request of this node itself. */
   readonly client: Requester | null
+  /** Once it's aborted, the request isn't sent again. */
+  readonly signal?: AbortSignal | undefined
 }
 
 /** Retries until the active controller has answered or the time is over. */
 export async function forwardRequest<A extends AnyApi>(
   { nodeId, clock, peers, changes, leaderId, submit }: Forwarding<A>,
-  { api, request, timeoutMs, client }: ForwardedRequest<A>,
+  { api, request, timeoutMs, client, signal }: ForwardedRequest<A>,
 ): Promise<ResponseOf<A>> {
   const until = clock.monotonic() + timeoutMs
   for (;;) {
+    if (signal?.aborted) throw new KafkaError('NETWORK_EXCEPTION', 'the client has disconnected')
     const leftMs = until - clock.monotonic()
     const leader = leaderId()
     try {

@@ -146,6 +146,8 @@ export class MetadataQuorum {
     })
     this.#requests = new ControllerRequests({
       clock,
+      nodeId,
+      isRollbackWanted: options.isRollbackWanted,
       raft: this.#raft,
       peers: this.#peers,
       clusterId,
@@ -351,8 +353,9 @@ export class MetadataQuorum {
     client: Requester,
     api: A,
     request: RequestOf<A>,
+    signal?: AbortSignal,
   ): Promise<ResponseOf<A>> {
-    return this.#forward({ api, request, timeoutMs: forwardTimeoutMs, client })
+    return this.#forward({ api, request, timeoutMs: forwardTimeoutMs, client, signal })
   }
 
   async #forward<A extends AnyApi>(forwarded: ForwardedRequest<A>): Promise<ResponseOf<A>> {

@@ -67,6 +67,8 @@ export interface QuorumOptions {
   readonly isPaused?: ((nodeId: number) => boolean) | undefined
   /** Authorizes a request of a client, and submits what the client may do. */
   readonly authorize?: Authorize | undefined
+  /** Whether the client of a rollback or a revert is still connected to this node. */
+  readonly isRollbackWanted?: ((rollbackId: string) => Promise<boolean>) | undefined
   /** Called when the node must stop, because it cannot store metadata any more. */
   readonly onFailure: (cause: Error) => void
 }

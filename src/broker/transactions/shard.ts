@@ -20,7 +20,7 @@ import {
   type TransactionMetadata,
 } from '../../transactions/state.ts'
 import { step } from '../../transactions/step.ts'
-import { CoordinatorState, reloadDelayMs } from '../coordinators/coordinator-state.ts'
+import { CoordinatorState } from '../coordinators/coordinator-state.ts'
 import type { CoordinatorJournal } from '../coordinators/journal.ts'
 import type { Logger } from '../logger.ts'
 
@@ -49,21 +49,16 @@ export class TransactionShard {
       onRecord: (key, value) => this.#replay(key, value),
       counts: () => ({ transactionalIds: this.#transactions.size }),
       onLoaded: () => {
-        for (const id of [...this.#transactions.keys()]) this.#handle(id, { kind: 'loaded' })
+        for (const id of [...this.#transactions.keys()]) this.#handleOwn(id, { kind: 'loaded' })
       },
       forget: () => {
         this.#transactions = new Map()
       },
       refuse,
       tooLarge: () => 'UNKNOWN_SERVER_ERROR',
-      // If replicas are missing, the next write would fail, too.
-      againAfterMs: reloadDelayMs,
+      isRead: ({ kind }) => kind === 'describe',
     })
     this.#state.begin()
-  }
-
-  get isActive(): boolean {
-    return this.#state.isActive
   }
 
   request<E extends RequestEvent>(id: string, event: E): Promise<OutcomeOf<E>> {
@@ -73,32 +68,31 @@ export class TransactionShard {
     return answered as Promise<OutcomeOf<E>>
   }
 
-  /** Resolves when the records that the list depends on are written. */
-  async list(): Promise<[id: string, metadata: TransactionMetadata][]> {
-    const found = [...this.#transactions.values()].flatMap(({ id, metadata }) =>
-      metadata === null ? [] : [[id, metadata] as [string, TransactionMetadata]],
+  /** Null while the transactions aren't loaded. */
+  list(): Promise<[id: string, metadata: TransactionMetadata][] | null> {
+    return this.#state.readReplicated(() =>
+      [...this.#transactions.values()].flatMap(({ id, metadata }) =>
+        metadata === null ? [] : [[id, metadata] as [string, TransactionMetadata]],
+      ),
     )
-    await this.#state.writes.settled()
-    return found
   }
 
   checkAll(kind: 'check-timeout' | 'check-expiration'): void {
-    for (const id of [...this.#transactions.keys()]) this.#handle(id, { kind })
+    for (const id of [...this.#transactions.keys()]) this.#handleOwn(id, { kind })
   }
 
   /** Whether no transaction is open or ending. */
   get isIdle(): boolean {
-    if (!this.#state.isActive) return false
+    if (!this.#state.isLoaded) return false
     return ![...this.#transactions.values()].some(
       ({ metadata }) => metadata !== null && (metadata.state === 'Ongoing' || isEnding(metadata)),
     )
   }
 
-  /** Returns the number of transactions that were open. */
+  /** Returns the number of transactions that it has begun to abort. */
   abortAll(): number {
     const open = [...this.#transactions].filter(([, { metadata }]) => metadata?.state === 'Ongoing')
-    for (const [id] of open) this.#handle(id, { kind: 'abort' })
-    return open.length
+    return open.filter(([id]) => this.#handle(id, { kind: 'abort' })).length
   }
 
   settled(): Promise<void> {
@@ -109,19 +103,33 @@ export class TransactionShard {
     this.#state.close()
   }
 
-  #handle(id: string, event: TransactionEvent): void {
-    if (!this.#state.isActive) return
-    const transaction = this.#transactions.get(id) ?? newTransaction(id)
+  /** Handles an event that nobody else would repeat. */
+  #handleOwn(id: string, event: TransactionEvent): void {
+    // An unreplicated state is loaded again before it's acted on, which finds this work again.
+    if (!this.#state.isActive || this.#handle(id, event, { isOwn: true })) return
+    this.#state.retryLater(`${event.kind} ${id}`, () => this.#handleOwn(id, event))
+  }
+
+  /** Returns false if the step has records that can't be written. Nothing has changed then. */
+  #handle(id: string, event: TransactionEvent, { isOwn = false } = {}): boolean {
+    if (!this.#state.isLoaded) return false
+    // A step replaces the metadata, and never changes them in place.
+    const transaction = { ...(this.#transactions.get(id) ?? newTransaction(id)) }
     const world = this.#options.world()
     const effects = step(transaction, event, world)
-    this.#keep(transaction)
     const records = effects.flatMap((each) =>
       each.kind === 'persist'
         ? [encodeRecord({ id, metadata: each.metadata }, world.transactionVersion)]
         : [],
     )
+    if (records.length > 0 && !this.#state.mayWrite({ isOwn })) {
+      this.#state.refuseWrite('requestId' in event ? event.requestId : null)
+      return false
+    }
+    this.#keep(transaction)
     if (records.length > 0) this.#state.writes.write(records)
     for (const effect of effects) this.#perform(id, effect)
+    return true
   }
 
   #perform(id: string, effect: TransactionEffect): void {
@@ -161,7 +169,7 @@ export class TransactionShard {
     const { producerId, producerEpoch } = markers
     const isMarked = await this.#options.sendMarkers(markers, isWanted)
     if (isMarked && isWanted())
-      this.#handle(id, { kind: 'markers-written', producerId, producerEpoch })
+      this.#handleOwn(id, { kind: 'markers-written', producerId, producerEpoch })
   }
 
   #keep(transaction: Transaction): void {

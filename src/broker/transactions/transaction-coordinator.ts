@@ -167,23 +167,23 @@ export class TransactionCoordinator {
     error: ErrorName | 'NONE'
     transactions: [string, TransactionMetadata][]
   }> {
-    const shards = [...this.#shards.values()]
-    if (!shards.every(({ isActive }) => isActive)) {
+    const found = await Promise.all([...this.#shards.values()].map((each) => each.list()))
+    if (!found.every((ofShard) => ofShard !== null)) {
       return { error: 'COORDINATOR_LOAD_IN_PROGRESS', transactions: [] }
     }
-    const found = await Promise.all(shards.map((each) => each.list()))
     return { error: 'NONE', transactions: found.flat() }
   }
 
   /**
    * Aborts the open transactions of this coordinator. Resolves with their number when all their
-   * markers are written.
+   * markers are written. Once the client that asked for it is gone, it aborts no more.
    */
-  async abortAll(withinMs: number): Promise<number> {
+  async abortAll(withinMs: number, disconnected: AbortSignal): Promise<number> {
     const { clock } = this.#options.host
     const deadline = clock.monotonic() + withinMs
     let aborted = 0
     for (;;) {
+      if (disconnected.aborted) throw new KafkaError('NETWORK_EXCEPTION')
       const shards = [...this.#shards.values()]
       for (const shard of shards) aborted += shard.abortAll()
       if (shards.every(({ isIdle }) => isIdle)) return aborted

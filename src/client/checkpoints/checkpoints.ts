@@ -19,6 +19,7 @@ import { Cluster } from '../cluster.ts'
 import { ensureNone, orThrow } from '../result.ts'
 import type { ClientSettings } from '../settings.ts'
 import { requestTopics } from '../topic-partition.ts'
+import { changeAll, changeAt } from './halfway.ts'
 import { awaitTransactions, describeAborted, type ResetOptions } from './quiet-cluster.ts'
 
 type SavedGroups = RequestOf<typeof saveCheckpoint>['groups']
@@ -93,10 +94,10 @@ async function endOffsets(cluster: Cluster): Promise<SavedTopics> {
     partitions.map(({ partition }) => ({ topic, partition, spec: 'latest' as const })),
   )
   const ends = await listOffsets(cluster, partitions)
-  return requestTopics(ends.keys(), (at) => ({
-    partitionIndex: at.partition,
-    endOffset: orThrow(ends.get(at)!).offset,
-  }))
+  return requestTopics(ends.keys(), (at) => {
+    const { offset, leaderEpoch } = orThrow(ends.get(at)!)
+    return { partitionIndex: at.partition, endOffset: offset, leaderEpoch: leaderEpoch ?? -1 }
+  })
 }
 
 async function groupsOf(cluster: Cluster) {
@@ -152,13 +153,13 @@ export async function rollBack(
     const { latest, aborted, ...changes } = await prepare(connections, rollbackId)
     if (aborted > 0) warn?.(describeAborted(open, aborted))
     const { metadata, groups, shareGroups } = latest
-    const { connection } = connections[0]!
-    const request = { rollbackId, metadata, ...changes }
-    const { errorCode, errorMessage, endOffset } = await connection.call(rollBackMetadata, request)
-    ensureNone(errorCode, errorMessage)
-    const completion = { metadataOffset: endOffset, groups, shareGroups, timeoutMs }
-    const completed = connections.map((each) => each.connection.call(completeRollback, completion))
-    for (const each of await Promise.all(completed)) ensureNone(each.errorCode, each.errorMessage)
+    const request = { rollbackId, metadata, ...changes, connectedIds: brokers.map(({ id }) => id) }
+    const accepted = await changeAt('rollback', connections[0]!, (on) =>
+      on.call(rollBackMetadata, request),
+    )
+    ensureNone(accepted.errorCode, accepted.errorMessage)
+    const completion = { metadataOffset: accepted.endOffset, groups, shareGroups, timeoutMs }
+    await changeAll('rollback', connections, (on) => on.call(completeRollback, completion))
   })
 }
 

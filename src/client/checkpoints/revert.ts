@@ -23,6 +23,7 @@ import {
   timeoutMs,
   withConnections,
 } from './checkpoints.ts'
+import { changeAll, changeAt } from './halfway.ts'
 import {
   awaitTransactions,
   describeAborted,
@@ -38,25 +39,25 @@ export async function revert(
 ): Promise<void> {
   ensureRunning(brokers)
   await withConnections(brokers, settings, async (connections) => {
-    const { cluster, connection } = connections[0]!
-    await prepare(connections, { begins: false })
+    const first = connections[0]!
+    const rollbackId = uuidFrom(first.cluster.settings.host.random)
+    await prepare(connections, { rollbackId, begins: false })
     const open = await awaitTransactions(connections, waitMaxMs)
-    const { plan, aborted } = await prepare(connections, { begins: true })
+    const { plan, aborted } = await prepare(connections, { rollbackId, begins: true })
     if (aborted > 0) warn?.(describeAborted(open, aborted))
     const { takenAt, metadata } = plan.checkpoint
     const partitions = plan.partitions.filter(({ from, to }) => from < to)
-    await callAll(connections, (on) => on.call(revertLogs, { takenAt, timeoutMs, partitions }))
-    const restored = await connection.call(rollBackMetadata, {
-      rollbackId: uuidFrom(cluster.settings.host.random),
-      metadata,
-      changed: [],
-      brokerIds: connections.map(({ id }) => id),
-      isRevert: true,
+    const removal = { takenAt, timeoutMs, partitions }
+    await changeAll('revert', connections, (on) => on.call(revertLogs, removal))
+    const ids = connections.map(({ id }) => id)
+    const request = { rollbackId, metadata, changed: [], brokerIds: ids, connectedIds: ids }
+    const completion = await changeAt('revert', first, async (on) => {
+      const restored = await on.call(rollBackMetadata, { ...request, isRevert: true })
+      ensureNone(restored.errorCode, restored.errorMessage)
+      const groups = planGroups(plan, await describeCurrentGroups(connections))
+      return { metadataOffset: restored.endOffset, timeoutMs, isRevert: true, ...groups }
     })
-    ensureNone(restored.errorCode, restored.errorMessage)
-    const groups = planGroups(plan, await describeCurrentGroups(connections))
-    const completion = { metadataOffset: restored.endOffset, timeoutMs, isRevert: true, ...groups }
-    await callAll(connections, (on) => on.call(completeRollback, completion))
+    await changeAll('revert', connections, (on) => on.call(completeRollback, completion))
   })
 }
 
@@ -78,7 +79,7 @@ const leftEpoch = -2
 /** Asks until every partition has a leader, and no transaction had to be aborted. */
 async function prepare(
   connections: readonly BrokerConnection[],
-  { begins }: { begins: boolean },
+  step: { rollbackId: string; begins: boolean },
 ): Promise<{ plan: LogsPlan; aborted: number }> {
   const outdated = connections.find(({ connection }) => connection.version(prepareRevert) === null)
   if (outdated !== undefined) {
@@ -91,7 +92,9 @@ async function prepare(
   const deadline = clock.monotonic() + timeoutMs
   let aborted = 0
   for (;;) {
-    const states = await callAll(connections, (on) => on.call(prepareRevert, { begins, timeoutMs }))
+    const states = await callAll(connections, (on) =>
+      on.call(prepareRevert, { ...step, timeoutMs }),
+    )
     for (const { abortedTransactions } of states) aborted += abortedTransactions
     const isLate = clock.monotonic() >= deadline
     // The markers of an aborted transaction may have reached a broker after its response.

@@ -18,11 +18,18 @@ interface Place {
 }
 
 export class PendingOffsets {
-  readonly #byProducer = new Map<bigint, Map<string, Map<number, Pending>>>()
+  #byProducer = new Map<bigint, Map<string, Map<number, Pending>>>()
   #order = 0
 
   get isEmpty(): boolean {
     return this.#byProducer.size === 0
+  }
+
+  copy(): PendingOffsets {
+    const copy = new PendingOffsets()
+    copy.#byProducer = structuredClone(this.#byProducer)
+    copy.#order = this.#order
+    return copy
   }
 
   has(topic: string, partition: number): boolean {

@@ -41,7 +41,6 @@ export function handleShare(step: Step, event: GroupEvent): void {
         reason: memberReasons.processExited,
       })
     case 'loaded':
-      dropDeletedTopics(step, share)
       return startSessions(step, share)
     case 'topics-deleted':
       return dropDeletedTopics(step, share)

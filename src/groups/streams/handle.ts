@@ -5,7 +5,6 @@ import { reply, type Step } from '../effects.ts'
 import type { GroupEvent, GroupRequest, RequestId } from '../events.ts'
 import { isVacant } from '../group.ts'
 import { acceptCommit } from '../offsets/commit.ts'
-import { deleteOffsetsOfDeletedTopics } from '../offsets/deleted-topics.ts'
 import { refuse } from '../refuse.ts'
 import { refuseProtocol } from '../refuse-protocol.ts'
 import { handleUsual, splitOnce } from '../step.ts'
@@ -59,7 +58,6 @@ function handleInGroup(step: Step, group: StreamsGroup, event: GroupEvent): void
       if (group.members.get(event.memberId)?.instanceId !== null) return
       return removeSilent(step, group, event.memberId, memberReasons.processExited)
     case 'loaded':
-      deleteOffsetsOfDeletedTopics(step, null)
       return startSessions(step, group)
     default:
       return refuseProtocol(step, event)

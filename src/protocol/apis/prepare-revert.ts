@@ -8,6 +8,7 @@ import {
   nullableString,
   string,
   structs,
+  tagged,
   uuid,
 } from '../schema.ts'
 import { savedMetadata } from './prepare-rollback.ts'
@@ -26,6 +27,8 @@ export const prepareRevert = api({
     /** Aborts open transactions, and pauses share groups until the connection is closed. */
     begins: boolean,
     timeoutMs: int32,
+    /** The ID that this revert's RollBackMetadata request will have. */
+    rollbackId: tagged(0, 0, uuid),
   },
   response: {
     throttleTimeMs: int32,

@@ -32,6 +32,11 @@ export const rollBackMetadata = api({
     /** For a revert: existing topics stay, and only missing ones are created. */
     isRevert: tagged(0, 0, boolean),
     ranges: tagged(1, 0, savedRanges),
+    /**
+     * The brokers to which the client is connected. A controller among them refuses the request
+     * once that connection is closed.
+     */
+    connectedIds: tagged(2, 0, array(int32)),
   },
   response: {
     throttleTimeMs: int32,

@@ -61,7 +61,12 @@ export const saveCheckpoint = api({
     timeoutMs: int32,
     topics: structs({
       name: string,
-      partitions: structs({ partitionIndex: int32, endOffset: int64 }),
+      partitions: structs({
+        partitionIndex: int32,
+        endOffset: int64,
+        /** The epoch of the leader that has named the offset. */
+        leaderEpoch: tagged(0, 0, int32, -1),
+      }),
     }),
     groups: savedGroups,
     /** With it, only `takenAt` counts. */

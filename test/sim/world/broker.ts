@@ -64,6 +64,8 @@ export class SimBroker {
   refusal: KafkaError | null = null
   /** True from the request to stop until the broker has stopped. */
   isStopping = false
+  /** The messages of all its warnings. */
+  readonly warnings: string[] = []
   #isRetired = false
 
   constructor(options: BrokerOptions) {
@@ -115,23 +117,21 @@ export class SimBroker {
         formatDirectory(host, node, { clusterId, voters: [] })
       }
     }
-    BrokerNode.open({ host, loggers: new Loggers(silentLogger, 'info'), properties }).then(
-      (node) => {
-        if (life.dead) return
-        this.node = node
-        node.failed.then(fail)
-        node.start().then(() => {
-          if (isLikeApache) {
-            node.quorum.peerGone = () => {}
-            node.leaderCatchUp.append = (_, append) => append()
-            node.handOver.successorReady = () => null
-          }
-          this.isReady = !life.dead
-          if (this.isReady) this.#trace('is ready')
-        }, fail)
-      },
-      fail,
-    )
+    const logger = { ...silentLogger, warn: (_: object, text: string) => this.warnings.push(text) }
+    BrokerNode.open({ host, loggers: new Loggers(logger, 'info'), properties }).then((node) => {
+      if (life.dead) return
+      this.node = node
+      node.failed.then(fail)
+      node.start().then(() => {
+        if (isLikeApache) {
+          node.quorum.peerGone = () => {}
+          node.leaderCatchUp.append = (_, append) => append()
+          node.handOver.successorReady = () => null
+        }
+        this.isReady = !life.dead
+        if (this.isReady) this.#trace('is ready')
+      }, fail)
+    }, fail)
   }
 
   /** Kills the process, as `kill -9` does. The disk keeps all that was written. */

@@ -5,7 +5,10 @@
  */
 import { int16At, int32At } from '../../../src/base/bytes.ts'
 import type { Address, Net, ServerSocket, Socket, SocketEvents } from '../../../src/host/net.ts'
+import { completeRollback } from '../../../src/protocol/apis/complete-rollback.ts'
 import { apis } from '../../../src/protocol/apis/index.ts'
+import { prepareRollback } from '../../../src/protocol/apis/prepare-rollback.ts'
+import { rollBackMetadata } from '../../../src/protocol/apis/roll-back-metadata.ts'
 import type { SeededRandom } from '../random.ts'
 import type { Trace } from '../trace.ts'
 import type { Life, Machine } from './machine.ts'
@@ -17,7 +20,12 @@ interface Listener {
 }
 
 const heldMs = 40
-const apiNames = new Map(apis.map(({ key, name }) => [key, name]))
+const apiNames = new Map(
+  [...apis, prepareRollback, rollBackMetadata, completeRollback].map(({ key, name }) => [
+    key,
+    name,
+  ]),
+)
 
 export class SimNet {
   readonly trace: Trace
@@ -30,6 +38,8 @@ export class SimNet {
   hiccupMs = 0
   /** Every message takes this much longer. */
   slowMs = 0
+  /** Called when a request is sent. A cut that it makes holds this request back too. */
+  onRequest: ((request: { api: string; from: Machine; to: Machine }) => void) | null = null
 
   constructor(random: SeededRandom, trace: Trace) {
     this.#random = random
@@ -163,6 +173,7 @@ class Pair {
       const what = isRequest ? 'request' : 'response'
       const api = this.#requests.get(correlationId)
       if (!isRequest) this.#requests.delete(correlationId)
+      else this.#net.onRequest?.({ api: api!, from: from.machine, to: from.other.machine })
       this.#net.trace.add(
         from.machine.name,
         '->',

@@ -149,7 +149,7 @@ async function restoredEnds<P extends TopicPartition>(
     const failed = [...ends].find(([, end]) => typeof end === 'string')
     if (failed === undefined) return ends as Map<P, bigint>
     if (broker.clock.monotonic() >= deadline) {
-      const text = `the end of ${nameOf(failed[0])} cannot be found: roll back again`
+      const text = `the end of ${nameOf(failed[0])} cannot be found`
       throw new KafkaError(failed[1] as ErrorName, text)
     }
     await pause(broker.clock, logEndPollMs)

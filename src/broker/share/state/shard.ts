@@ -10,7 +10,7 @@ import {
 } from '../../../shares/state/records.ts'
 import { apply, type ShareState } from '../../../shares/state/state.ts'
 import { coldSnapshots, refuse, type ShareStateEvent, step } from '../../../shares/state/step.ts'
-import { CoordinatorState, reloadDelayMs } from '../../coordinators/coordinator-state.ts'
+import { CoordinatorState } from '../../coordinators/coordinator-state.ts'
 import type { CoordinatorJournal } from '../../coordinators/journal.ts'
 import type { Logger } from '../../logger.ts'
 
@@ -61,14 +61,14 @@ export class ShareStateShard {
       },
       refuse: (_, error) => refused(error),
       tooLarge: () => 'UNKNOWN_SERVER_ERROR',
-      // If replicas are missing, the next write would fail, too.
-      againAfterMs: reloadDelayMs,
+      isRead: ({ kind }) => kind === 'read' || kind === 'summary',
     })
     this.#state.begin()
   }
 
-  entries(): Iterable<Pick<Entry, 'key' | 'state'>> {
-    return this.#entries.values()
+  async list(limit: number): Promise<Pick<Entry, 'key' | 'state'>[]> {
+    const take = (): Entry[] => [...this.#entries.values()].slice(0, limit)
+    return (await this.#state.readReplicated(take)) ?? []
   }
 
   request(key: ShareStateKey, event: ShareStateEvent): Promise<ShareStateOutcome> {
@@ -81,7 +81,10 @@ export class ShareStateShard {
         updatesPerSnapshot,
       })
       const { error, message, record } = decision
-      if (record !== null) this.#write(key, record)
+      if (record !== null) {
+        if (!this.#state.mayWrite({ isOwn: false })) return this.#state.refuseWrite(requestId)
+        this.#write(key, record)
+      }
       const outcome = { error, message, state: error === 'NONE' ? this.#stateOf(key) : null }
       this.#state.writes.afterWrites(() => this.#state.answer(requestId, outcome))
     })
@@ -89,33 +92,32 @@ export class ShareStateShard {
 
   /** Deletes the state of topics that are gone. */
   topicsDeleted(): void {
-    if (!this.#state.isActive) return
+    if (!this.#state.isLoaded) return
     const { topicsById } = this.#options.image()
-    for (const { key } of [...this.#entries.values()]) {
-      if (!topicsById.has(key.topicId)) this.#write(key, { kind: 'snapshot', value: null })
-    }
+    const tombstones = [...this.#entries.values()]
+      .filter(({ key }) => !topicsById.has(key.topicId))
+      .map(({ key }) => [key, { kind: 'snapshot', value: null }] as const)
+    if (this.#writeOwn(tombstones)) return
+    this.#state.retryLater('topics-deleted', () => this.topicsDeleted())
   }
 
   snapshotCold(olderThanMs: number): void {
-    if (!this.#state.isActive) return
+    if (!this.#state.isLoaded) return
     const states = new Map([...this.#entries.values()].map(({ key, state }) => [key, state]))
     const now = this.#options.clock.now()
-    for (const [key, record] of coldSnapshots(states, { now, olderThanMs })) {
-      this.#write(key, record)
-    }
+    if (this.#writeOwn([...coldSnapshots(states, { now, olderThanMs })])) return
+    this.#state.retryLater('snapshots', () => this.snapshotCold(olderThanMs))
   }
 
   /** Deletes the records before the oldest snapshot that is still needed. */
   async prune(): Promise<void> {
     if (!this.#state.isActive) return
-    const isStillActive = this.#state.activeCheck()
     let neededFrom = this.#options.logEndOffset()
     for (const entry of this.#entries.values()) {
       if (entry.neededFrom < neededFrom) neededFrom = entry.neededFrom
     }
     // Older records may only go when the newer ones are replicated.
-    await this.settled()
-    if (isStillActive()) this.#options.deleteRecordsBefore(neededFrom)
+    if (await this.#state.writes.confirm()) this.#options.deleteRecordsBefore(neededFrom)
   }
 
   settled(): Promise<void> {
@@ -128,6 +130,16 @@ export class ShareStateShard {
 
   #stateOf(key: ShareStateKey): ShareState | null {
     return this.#entries.get(coordinatorKey(key))?.state ?? null
+  }
+
+  /** Returns false if the records can't be written now. */
+  #writeOwn(records: readonly (readonly [ShareStateKey, ShareStateRecord])[]): boolean {
+    if (records.length > 0 && !this.#state.mayWrite({ isOwn: true })) {
+      this.#state.refuseWrite(null)
+      return false
+    }
+    for (const [key, record] of records) this.#write(key, record)
+    return true
   }
 
   #write(key: ShareStateKey, record: ShareStateRecord): void {

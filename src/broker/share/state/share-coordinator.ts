@@ -11,7 +11,7 @@ import type { ShareStateKey } from '../../../shares/state/records.ts'
 import type { ShareStateEvent } from '../../../shares/state/step.ts'
 import type { Settings } from '../../configs/settings.ts'
 import { type CoordinatorJournal, coordinatorJournal } from '../../coordinators/journal.ts'
-import type { PartitionOffset } from '../../groups/offset-history.ts'
+import type { GroupOffset } from '../../groups/offset-history.ts'
 import type { Logger } from '../../logger.ts'
 import { shareStateTopic } from '../../metadata/internal-topics.ts'
 import type { Replicas } from '../../replication/replicas.ts'
@@ -67,13 +67,7 @@ export class ShareCoordinator {
       image,
       updatesPerSnapshot: settings.get('share.coordinator.snapshot.update.records.per.snapshot'),
       logEndOffset: () => log()?.logEndOffset ?? 0n,
-      deleteRecordsBefore: (offset) => {
-        const found = log()
-        // A new leader learns only from its followers which of its records are replicated.
-        if (found !== undefined && found.highWatermark >= offset) {
-          found.advanceLogStartOffset(offset)
-        }
-      },
+      deleteRecordsBefore: (offset) => log()?.advanceLogStartOffset(offset),
     })
     this.#shards.set(partition, shard)
   }
@@ -84,17 +78,17 @@ export class ShareCoordinator {
   }
 
   /** The start offset of each share partition, plus the number of later records that are done. */
-  *positions(): Iterable<readonly [groupId: string, offset: PartitionOffset]> {
+  async listPositions(limit: number): Promise<GroupOffset[]> {
+    const lists = await Promise.all([...this.#shards.values()].map((shard) => shard.list(limit)))
     const { topicsById } = this.#options.image()
-    for (const shard of this.#shards.values()) {
-      for (const { key, state } of shard.entries()) {
-        const { groupId, topicId, partition } = key
+    return lists
+      .flat()
+      .flatMap(({ key: { groupId, topicId, partition }, state }): GroupOffset[] => {
         const topic = topicsById.get(topicId)?.name
-        if (topic === undefined || state.startOffset < 0n) continue
+        if (topic === undefined || state.startOffset < 0n) return []
         const offset = Number(state.startOffset) + Math.max(0, state.deliveryCompleteCount)
-        yield [groupId, { topic, topicId, partition, offset }]
-      }
-    }
+        return [[groupId, { topic, topicId, partition, offset }]]
+      })
   }
 
   topicsDeleted(): void {

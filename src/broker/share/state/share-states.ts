@@ -68,8 +68,8 @@ export class ShareStates {
     void this.#coordinator?.then((coordinator) => coordinator.unload(partition))
   }
 
-  positions(): ReturnType<ShareCoordinator['positions']> {
-    return this.#openedCoordinator?.positions() ?? []
+  async listPositions(limit: number): ReturnType<ShareCoordinator['listPositions']> {
+    return this.#openedCoordinator?.listPositions(limit) ?? []
   }
 
   topicsDeleted(): void {

@@ -1,0 +1,47 @@
+/** Steps for tests that script a world instead of playing a seed. */
+import type { SimBroker } from './broker.ts'
+import type { ClusterWorld } from './world.ts'
+
+const withinMs = 120_000
+
+/** Runs the world until the promise is settled. */
+export async function runUntil<T>(world: ClusterWorld, what: string, work: Promise<T>): Promise<T> {
+  let isSettled = false
+  const note = () => {
+    isSettled = true
+  }
+  work.then(note, note)
+  await world.until(withinMs, what, () => isSettled)
+  return work
+}
+
+/** Cuts a broker off from its peers, but not from its clients. Returns the function that heals. */
+export function isolate({ brokers, net }: ClusterWorld, broker: SimBroker): () => void {
+  const peers = brokers.filter((other) => other !== broker)
+  for (const peer of peers) net.cut(broker.machine, peer.machine)
+  return () => {
+    for (const peer of peers) net.heal(broker.machine, peer.machine)
+  }
+}
+
+/** The broker that leads the partition in the latest epoch. */
+export function findLeader({ brokers }: ClusterWorld, topic: string, partition = 0): SimBroker {
+  const epochOn = ({ node }: SimBroker) => {
+    const hosted = node?.replicas.get(topic, partition)
+    return hosted?.leading ? hosted.state.leaderEpoch : -1
+  }
+  return brokers.toSorted((one, other) => epochOn(other) - epochOn(one))[0]!
+}
+
+/** Whether every broker knows that every partition has all of its replicas in sync. */
+export function isWhole({ brokers }: ClusterWorld): boolean {
+  return brokers.every(
+    ({ node, isReady }) =>
+      isReady &&
+      [...node!.image.topicsByName.values()].every(({ partitions }) =>
+        partitions.every(
+          ({ isr, replicas, leader }) => leader > 0 && isr.length === replicas.length,
+        ),
+      ),
+  )
+}
