@@ -45,6 +45,7 @@ export class Leadership {
   readonly #identity: Identity
   #memberId = ''
   #generation = -1
+  #joins = 0
   #isJoined = false
   #isLeader = false
   #joining: Promise<void> | null = null
@@ -80,6 +81,11 @@ export class Leadership {
     }
     this.#leaderKnownUntil = clock.monotonic() + leaderKnownForMs
     return this.#leader
+  }
+
+  /** Changes whenever another registry may have led in between. */
+  get term(): number {
+    return this.#joins
   }
 
   /** The other leader does not answer. */
@@ -163,6 +169,7 @@ export class Leadership {
     ensureNone(errorCode)
     const leader = leaderIn(assignment)
     this.#generation = generationId
+    this.#joins++
     this.#isLeader = leader?.memberId === memberId
     this.#leader = leader?.address ?? null
     this.#isJoined = true

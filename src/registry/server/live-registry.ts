@@ -130,7 +130,7 @@ export class LiveRegistry {
   async #changeAtLeader(request: LiveRequest, leadership: Leadership): Promise<RegistryResponse> {
     for (let isRetry = false; ; isRetry = true) {
       const leader = await leadership.otherLeader()
-      if (leader === null) return this.#change(request)
+      if (leader === null) return this.#change(request, leadership.term)
       if (request.isForwarded) {
         throw new Refusal(50004, `The registry ${leader} leads, and not this one. Try again.`)
       }
@@ -154,15 +154,13 @@ export class LiveRegistry {
     }
   }
 
-  async #change(request: LiveRequest): Promise<RegistryResponse> {
+  async #change(request: LiveRequest, term: number): Promise<RegistryResponse> {
     const topic = this.#topic
-    await topic.prepare()
+    await topic.prepare(term)
     const { records, response, position } = await this.#decide(request)
     if (records.length === 0) return response
-    await topic.write(records)
-    await topic.readToEnd()
-    // The response may then name an id that another schema has got at the same time.
-    if (topic.position !== position + BigInt(records.length)) {
+    // The response may otherwise name an id that another schema has got at the same time.
+    if (!(await topic.writeAt(position, records))) {
       throw new Refusal(50001, 'Another program has just written to _schemas. Try again.')
     }
     return response

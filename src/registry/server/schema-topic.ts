@@ -52,6 +52,12 @@ export class SchemaTopic {
   readonly #producer: Producer
   /** Of the last write. */
   #failure: KafkaError | null = null
+  /**
+   * The leadership term in which `state` is known to have the outcome of every earlier write. A
+   * write that has failed, here or in an earlier process, may still be waiting for its replicas,
+   * where no fetch shows it. Its ID and version would be chosen again, under the same key.
+   */
+  #settledTerm: number | null = null
   /** Null while there is no topic. */
   #id: string | null = null
   /** The topic that has one partition and keeps its schemas. */
@@ -180,14 +186,32 @@ export class SchemaTopic {
     this.#id = null
   }
 
-  /** Creates the topic if there is none. Throws a KafkaError if schemas would not be safe there. */
-  async prepare(): Promise<void> {
+  /**
+   * Creates the topic if there is none, and learns the outcome of earlier writes. Throws a
+   * KafkaError if schemas would not be safe there.
+   */
+  async prepare(term: number): Promise<void> {
     await this.readToEnd()
-    if (this.#id === null) await this.#create()
+    const isNew = this.#id === null && (await this.#create())
     await this.check()
+    if (!isNew && this.#settledTerm !== term) await this.#passBarrier()
+    this.#settledTerm = term
   }
 
-  async #create(): Promise<void> {
+  /** Once a record of ours is replicated, every earlier one is readable or lost for good. */
+  async #passBarrier(): Promise<void> {
+    await this.#write([{ kind: 'NOOP', value: null }])
+    // A new leader names no end until its high watermark covers what its predecessor acknowledged.
+    const latest = { ...place, spec: 'latest' } as const
+    const { offset } = orThrow((await listOffsets(this.#cluster, [latest])).get(latest)!)
+    await this.readToEnd()
+    if (this.#position < offset) {
+      throw new KafkaError('OFFSET_NOT_AVAILABLE', `the end of ${name} can't be read yet`)
+    }
+  }
+
+  /** Returns false if another program has just created it. */
+  async #create(): Promise<boolean> {
     const { nodes } = await describeCluster(this.#cluster)
     const topic = {
       name,
@@ -199,6 +223,7 @@ export class SchemaTopic {
     if (!created.ok && created.error.error !== 'TOPIC_ALREADY_EXISTS') throw created.error
     await awaitTopic(this.#cluster, name)
     await this.readToEnd()
+    return created.ok
   }
 
   /** Throws a KafkaError if there is a topic that loses schemas or their order. */
@@ -220,8 +245,19 @@ export class SchemaTopic {
     this.#checkedId = this.#id
   }
 
+  /** Writes the records and reads them back. Returns false unless they alone follow `position`. */
+  async writeAt(position: bigint, records: readonly RegistryRecord[]): Promise<boolean> {
+    const term = this.#settledTerm
+    this.#settledTerm = null
+    await this.#write(records)
+    await this.readToEnd()
+    if (this.#position !== position + BigInt(records.length)) return false
+    this.#settledTerm = term
+    return true
+  }
+
   /** Resolves when all replicas in sync have the records. */
-  async write(records: readonly RegistryRecord[]): Promise<void> {
+  async #write(records: readonly RegistryRecord[]): Promise<void> {
     this.#failure = null
     const topic = await this.#producer.topic(name)
     const now = this.#cluster.settings.host.clock.now()
