@@ -170,6 +170,22 @@ describe('acquiring', () => {
     expect([await fetched(), await fetched(), await fetched()]).toEqual([[1], [0], [1]])
   })
 
+  test('partitions take turns although an acknowledgement follows each fetch', async () => {
+    const queue = await newQueue({}, 2)
+    const anna = await queue.member('anna')
+    await queue.write([1, 1, 1, 1, 1, 1])
+    const served: number[] = []
+    for (let round = 0; round < 6; round++) {
+      const { partitions } = await anna.fetch({ maxBytes: 1 })
+      const { partitionIndex, acquiredRecords } = partitions.find((p) => p.acquiredRecords[0])!
+      const offset = Number(acquiredRecords[0]!.firstOffset)
+      await anna.acknowledge([[offset, offset, accept]], { partition: partitionIndex })
+      served.push(partitionIndex)
+    }
+    // The first response may come before the second partition has its state.
+    expect(served.slice(2)).toEqual([0, 1, 0, 1])
+  })
+
   test('a fetch waits for MinBytes', async () => {
     const queue = await newQueue()
     const anna = await queue.member('anna')

@@ -198,7 +198,7 @@ async function fetchAll(
   maxWaitMs: number,
 ): Promise<Fetched[]> {
   const { broker, call, session } = context
-  const { maxRecords, maxBytes, minBytes, batchSize, shareSessionEpoch } = request
+  const { maxRecords, maxBytes, minBytes, batchSize } = request
   if (maxRecords <= 0 || maxBytes <= 0) return []
   const { clock, settings, quotas, rollback } = broker
   const { buffers, disconnected } = call
@@ -208,7 +208,7 @@ async function fetchAll(
   }
   const targets = [...session.partitions.values()]
   // Each partition is the first one in turn, because the first may fill the response.
-  const first = shareSessionEpoch % targets.length
+  const first = session.fetchCount++ % targets.length
   const fetched = targets.map((_, index): Fetched => {
     const target = targets[(first + index) % targets.length]!
     return { target, source: sourceOf(context, target), delivery: noDelivery }

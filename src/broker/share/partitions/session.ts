@@ -19,6 +19,8 @@ export interface ShareSession {
   readonly partitions: Map<string, SessionPartition>
   /** The epoch that the next request must have. `finalEpoch`: the session is over. */
   epoch: number
+  /** How often the member has asked for records. Acknowledgements raise only the epoch. */
+  fetchCount: number
 }
 
 export const initialEpoch = 0

@@ -52,6 +52,7 @@ export class ShareLeader {
       connection,
       partitions: new Map(),
       epoch: epochAfter(initialEpoch),
+      fetchCount: 0,
     }
     this.groups.get(groupId)?.closeIdle()
     this.#sessions.add(session)
