@@ -126,15 +126,17 @@ export function isReassigning({
 }
 
 /**
- * A reassignment is complete when all remaining replicas are in sync. Until then the removed ones
- * may be the only copies.
+ * A reassignment is complete when the added replicas are in sync. One that lowers the replication
+ * factor waits for all remaining replicas, because the removed ones may be the only copies
+ * (KAFKA-19975).
  */
 function finishReassignment(draft: Draft): Draft {
   const { adding, removing } = draft
   if (!isReassigning({ addingReplicas: adding, removingReplicas: removing })) return draft
   const isr = draft.isr.filter((id) => !removing.includes(id))
   const replicas = draft.replicas.filter((id) => !removing.includes(id))
-  if (replicas.length === 0 || !replicas.every((id) => isr.includes(id))) return draft
+  const awaited = adding.length < removing.length ? replicas : adding
+  if (replicas.length === 0 || !awaited.every((id) => isr.includes(id))) return draft
   return { ...draft, isr, replicas, adding: [], removing: [] }
 }
 

@@ -413,3 +413,17 @@ test.each<Record<string, string>>([
   cluster.event({ kind: 'sweep' })
   expect(cluster.partition('t')).toMatchObject({ leader: 2, isr: [2], leaderRecoveryState: 1 })
 })
+
+test.each([
+  { to: [4, 2, 3], replicas: [4, 2, 3], why: 'the replication factor stays' },
+  { to: [1, 2, 3, 4], replicas: [1, 2, 3, 4], why: 'it grows' },
+  { to: [4, 3], replicas: [4, 3, 1, 2], why: 'it shrinks, so the move waits' },
+])('a move to $to while broker 3 is out of sync ends with $replicas: $why', ({ to, replicas }) => {
+  const cluster = new Cluster().brokers(4)
+  cluster.create('t', { replicas: [[1, 2, 3]] })
+  inSync(cluster, [1, 2])
+  move(cluster, to)
+  expect(moving(cluster)).toHaveLength(1)
+  inSync(cluster, [1, 2, 4])
+  expect(cluster.partition('t').replicas).toEqual(replicas)
+})
