@@ -35,7 +35,7 @@ export function end(step: Step, event: TransactionRequest<'end'>): void {
     case 'end empty':
       return prepare(step, event, metadata, { isEmpty: verdict === 'end empty' })
     case 'NONE':
-      return reply(step, event.requestId, outcomeOf(metadata))
+      return confirm(step, event, metadata)
     default:
       return reply(step, event.requestId, refusedProducerId(verdict))
   }
@@ -81,7 +81,12 @@ function verdictWithEpochBump(
   const isCurrent = metadata.producerEpoch === producerEpoch && isClientEpoch(producerEpoch)
   if (!isCurrent && !(hasEnded && isRetry)) return 'PRODUCER_FENCED'
   if (state === 'Ongoing') return 'end'
-  if (hasEnded && isRetry) return isOf(metadata, commit) ? 'NONE' : 'INVALID_TXN_STATE'
+  if (hasEnded && isRetry) {
+    if (isOf(metadata, commit)) return 'NONE'
+    // The coordinator has aborted the transaction. Kafka Streams recovers only from this error,
+    // which older clients get too (KAFKA-20785).
+    return commit ? 'PRODUCER_FENCED' : 'INVALID_TXN_STATE'
+  }
   return commit ? 'INVALID_TXN_STATE' : 'end empty'
 }
 
@@ -99,6 +104,27 @@ function isRepeated(
 
 const isOf = ({ state }: TransactionMetadata, commit: boolean): boolean =>
   state === (commit ? 'CompleteCommit' : 'CompleteAbort')
+
+/**
+ * Answers a request for what has already happened. If the coordinator's abort has used up the last
+ * epoch, the client needs a new producer id for its next transaction (KAFKA-20090).
+ */
+function confirm(
+  step: Step,
+  event: TransactionRequest<'end'>,
+  metadata: TransactionMetadata,
+): void {
+  const { requestId, newProducerId } = event
+  if (isClientEpoch(metadata.producerEpoch)) return reply(step, requestId, outcomeOf(metadata))
+  if (newProducerId === null) {
+    step.effects.push({ kind: 'need-producer-id', event })
+    return
+  }
+  const previousProducerId = metadata.producerId
+  const rotated = { ...metadata, previousProducerId, producerId: newProducerId, producerEpoch: 0 }
+  persist(step, rotated)
+  reply(step, requestId, outcomeOf(rotated))
+}
 
 /** Writes the decision and sends the markers. */
 function prepare(

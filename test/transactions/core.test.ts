@@ -205,12 +205,27 @@ describe('timeouts', () => {
       expect(harness.markers).toMatchObject({ commit: false, producerEpoch: 1 })
       harness.marked()
       expect(harness.add(100n, 0)).toBe('PRODUCER_FENCED')
-      expect(harness.end(100n, 0, true, version).error).not.toBe('NONE')
+      expect(harness.end(100n, 0, true, version).error).toBe('PRODUCER_FENCED')
       // The producer can continue with the epoch of the abort.
       const before = { producerId: 100n, producerEpoch: 0 }
       expect(harness.init(before)).toEqual({ error: 'NONE', producerId: 100n, producerEpoch: 1 })
     },
   )
+
+  test('a producer whose last epoch has timed out gets a new producer id from its abort', () => {
+    const harness = new TransactionHarness()
+    harness.init(null, 1000)
+    harness.transaction.metadata = { ...harness.metadata, producerEpoch: 32_766 }
+    harness.add(100n, 32_766)
+    harness.now += 1001
+    harness.play({ kind: 'check-timeout' })
+    harness.marked()
+    const answer = { error: 'NONE', producerId: 101n, producerEpoch: 0 }
+    expect(harness.end(100n, 32_766, false)).toEqual(answer)
+    harness.reload()
+    expect(harness.end(100n, 32_766, false), 'repeated').toEqual(answer)
+    expect(harness.add(101n, 0)).toBe('NONE')
+  })
 
   test('a transaction still times out after the clock was set back', () => {
     const harness = new TransactionHarness()
