@@ -914,3 +914,16 @@ suite('a replay of the records gives the same group', () => {
     expect(harness.replayed()).toMatchObject({ classic: null, consumer: null })
   })
 })
+
+test("a group is upgraded while a new member doesn't support its last assignor", () => {
+  const harness = new GroupHarness()
+  const protocols = ['range', 'roundrobin'].map((name) => ({ name, metadata: bytes(0) }))
+  classic.stableGroup(harness, 1, [{ protocols }])
+  classic.join(harness, { apiVersion: 3, protocols: protocols.slice(1) })
+  expect(join(harness, 'new').error).toBe('NONE')
+  expect(describe(harness).members.map(({ topicNames }) => topicNames)).toEqual([
+    ['t'],
+    ['t'],
+    ['t'],
+  ])
+})

@@ -138,8 +138,12 @@ function withRevocations(classic: ClassicGroup, members: Member[], topics: Topic
   })
 }
 
-const metadataFor = (group: ClassicGroup, member: ClassicMember): Uint8Array =>
-  metadataOf(member, group.protocolName ?? member.protocols[0]?.name ?? '')
+/** A member that has joined during this rebalance may not support the protocol of the last one. */
+function metadataFor({ protocolName }: ClassicGroup, member: ClassicMember): Uint8Array {
+  const { protocols } = member
+  const protocol = protocols.find(({ name }) => name === protocolName) ?? protocols[0]
+  return metadataOf(member, protocol?.name ?? null)
+}
 
 const setOf = (owned: OwnedPartitions) =>
   new Map([...owned].map(([topicId, epochs]) => [topicId, new Set(epochs.keys())]))
