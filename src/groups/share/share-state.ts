@@ -49,8 +49,12 @@ export function initialize(
   topics: SharedTopics,
   startOffset: (topicId: string, partition: number) => bigint,
 ): Initialization {
-  // An earlier call may still be on its way. A new epoch keeps it from resetting the state later.
-  if ([...topics.keys()].some((id) => group.initializing.has(id))) raiseShareEpoch(step, group)
+  // An earlier call, or a leader's write of the present state, may still be on its way. A new epoch
+  // keeps it from changing the state later.
+  const mayHaveState = ([topicId, { partitions }]: readonly [string, SharedTopic]): boolean =>
+    group.initializing.has(topicId) ||
+    [...partitions].some((partition) => group.initialized.get(topicId)?.partitions.has(partition))
+  if ([...topics].some(mayHaveState)) raiseShareEpoch(step, group)
   const stateEpoch = group.epoch
   const deleting = new Map(group.deleting)
   for (const topicId of topics.keys()) {

@@ -123,3 +123,10 @@ test('a member that joins during a reset of some partitions does not undo it', (
   const rest = shareHeartbeat(harness, { memberId: 'a', memberEpoch }).initialize!
   expect(rest.partitions.map(({ partition }) => partition)).toEqual([0, 2])
 })
+
+test('each reset has a new state epoch, which fences the writes from before it', () => {
+  const harness = new GroupHarness()
+  const first = alter(harness, { t: { 0: 10 } }).initialize!
+  answerInitialization(harness, first)
+  expect(alter(harness, { t: { 0: 0 } }).initialize!.stateEpoch).toBeGreaterThan(first.stateEpoch)
+})
