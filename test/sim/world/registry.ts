@@ -54,6 +54,8 @@ export class SimRegistry {
       ...{ method, path, contentType: 'application/json', body: JSON.stringify(body) },
       // A forwarded request is never forwarded again, which would use the real network.
       isForwarded: true,
+      login: null,
+      ownerToken: null,
     })
     return JSON.parse(response.body)
   }
@@ -70,7 +72,7 @@ export class SimRegistry {
       },
       socketConnectionSetupTimeoutMs: 500,
     })
-    const own = { version: 1, host: machine.name, port: 8081, scheme: 'http' }
+    const own = { version: 1, host: machine.name, port: 8081, scheme: 'http' } as const
     return new LiveRegistry(cluster, {
       topic: new SchemaTopic(cluster, (text) => this.warnings.push(text)),
       leadership: new Leadership(cluster, { ...own, master_eligibility: true }),
