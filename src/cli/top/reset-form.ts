@@ -50,7 +50,8 @@ export function resetForm({ cluster, clock }: Console, group: string): FormOptio
         throw refused('There is nothing to reset.')
       }
       await resetOffsets(cluster, seen.preview)
-      return `Reset ${group}: it will ${seen.preview.effect}.`
+      const { effect, problems } = seen.preview
+      return [`Reset ${group}: it will ${effect}.`, ...problems].join(' ')
     },
   }
 }

@@ -17,13 +17,19 @@ const losses: Readonly<Record<string, string>> = {
     'The command below aborts the transaction, which discards its records, and fences its producer, which may crash.',
   abort: 'The command below aborts the transaction, which discards its records.',
   '--reset-offsets':
-    "The command below overwrites the group's offsets in the whole topic, so records that it has processed are delivered again.",
+    "The command below overwrites the group's offsets in those partitions, so records that it has processed are delivered again.",
   '--delete-offsets':
     'The command below deletes those offsets, so the group loses its position in the topic.',
   'topics --alter':
     "The command below can't be undone, and sends existing keys to other partitions, which breaks their order.",
   'features upgrade': "The command below upgrades the cluster's features, which may be permanent.",
 }
+
+const warnings = new Set(Object.values(losses))
+
+/** The line of a finding's evidence that says what its command would destroy. */
+export const findWarning = ({ evidence }: Pick<Finding, 'evidence'>): string | undefined =>
+  evidence.find((line) => warnings.has(line))
 
 /** Shows what the change would have applied to. */
 function findReadingCommand({ command: [name], topic, group }: Finding): string[] {

@@ -47,7 +47,7 @@ export function findOutOfRange(group: GroupCase): Finding[] {
         ...describeReset(group, beyond[0]!),
         'This happens when a log is truncated or a wrong offset is committed. To start over, stop the members and run:',
       ],
-      command: resetToEarliest(group.group, topic),
+      command: resetToEarliest(group, beyond),
     })
   }
   if (lost.length > 0) {
@@ -62,7 +62,7 @@ export function findOutOfRange(group: GroupCase): Finding[] {
         ...adviseOnDeletion(group, topic),
         "Those records can't be recovered. To continue with the rest, stop the members and run:",
       ],
-      command: resetToEarliest(group.group, topic),
+      command: resetToEarliest(group, lost),
     })
   }
   return findings.length > 0 ? findings : findJumps(group)
@@ -314,10 +314,7 @@ export function findStartAtEnd(group: GroupCase): Finding[] {
           ? `Clients like this one were in ${earlier.length} other groups before, such as ${earlier.at(-1)}. If each run has a new group ID, use a fixed one, or start at the beginning. ${remedy}`
           : `A new group can start at the beginning instead. ${remedy} For this one to consume the earlier records, stop its members and ${hasRecords ? 'reset its offsets.' : 'run:'}`,
       ],
-      command:
-        earlier.length > 0
-          ? ['consumer-groups', '--list']
-          : resetToEarliest(group.group, first.topic),
+      command: earlier.length > 0 ? ['consumer-groups', '--list'] : resetToEarliest(group, skips),
       isNote: hasRecords,
     },
   ]
@@ -329,7 +326,19 @@ const toolFor = ({ type }: GroupView): string =>
 const topicOptionFor = ({ type }: GroupView): string =>
   type === 'streams' ? '--input-topic' : '--topic'
 
-const resetToEarliest = (group: GroupView, topic: string): string[] => [
-  ...[toolFor(group), '--reset-offsets', '--group', group.id],
-  ...[topicOptionFor(group), topic, '--to-earliest', '--execute'],
-]
+/** Covers only these partitions, because the group would read the others twice. */
+function resetToEarliest(
+  { group, facts }: GroupCase,
+  affected: readonly PartitionCase[],
+): string[] {
+  const scopes = [...groupBy(affected, ({ topic }) => topic)].map(([topic, own]) => {
+    const count = facts.topics.find(({ name }) => name === topic)?.partitions.length
+    const numbers = own.map(({ partition }) => partition).sort((a, b) => a - b)
+    return numbers.length === count ? topic : `${topic}:${numbers.join(',')}`
+  })
+  return [
+    ...[toolFor(group), '--reset-offsets', '--group', group.id],
+    ...scopes.flatMap((scope) => [topicOptionFor(group), scope]),
+    ...['--to-earliest', '--execute'],
+  ]
+}

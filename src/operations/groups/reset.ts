@@ -10,8 +10,10 @@ import { knowTopics } from '../../client/know-topics.ts'
 import { orThrow } from '../../client/result.ts'
 import { comparePartitions, keyOf, type TopicPartition } from '../../client/topic-partition.ts'
 import { readOffsets } from '../../inspect/lag/offsets.ts'
+import { listUncommitted } from '../../inspect/lag/uncommitted.ts'
 import { findExistingTopic } from '../../inspect/messages/existing-topic.ts'
 import { KafkaError } from '../../protocol/errors.ts'
+import { describeLeftOut } from './left-out.ts'
 import {
   describeEffect,
   describeTotalEffect,
@@ -54,7 +56,7 @@ export interface ResetPreview {
   /** The reason why the offsets cannot be changed now. Null if they can. */
   readonly refusal: string | null
   readonly rows: readonly ResetRow[]
-  /** A sentence for each partition that keeps its offset. */
+  /** Sentences about the partitions that keep their offset, or stay without one. */
   readonly problems: readonly string[]
   /** What the group would do, such as `replay 30 records`. */
   readonly effect: string
@@ -67,7 +69,7 @@ export async function previewReset(cluster: Cluster, request: ResetRequest): Pro
   const shares = description?.type === 'share' ? await readShareStates(cluster, group) : null
   const committed = shares === null ? await readCommitted(cluster, group) : listStarts(shares)
   const wanted = await listPartitions(cluster, request, committed)
-  const problems: string[] = []
+  const problems = explainLeftOut(cluster, request, wanted)
   const led = wanted.filter((at) => {
     const hasLeader = cluster.leaderOf(at.topic, at.partition) !== null
     if (!hasLeader) problems.push(`${keyOf(at)} has no leader.`)
@@ -129,6 +131,21 @@ export async function resetOffsets(
   const offsets = changed.map(({ topic, partition, offset }) => ({ topic, partition, offset }))
   const alter = isShared ? alterShareGroupOffsets : alterGroupOffsets
   for (const result of orThrow(await alter(cluster, group, offsets)).values()) orThrow(result)
+}
+
+function explainLeftOut(
+  { cache }: Cluster,
+  { group, topic = null, partitions, target }: ResetRequest,
+  wanted: readonly TopicPartition[],
+): string[] {
+  if (topic !== null) return []
+  const countPartitions = (name: string) => cache.topics.get(name)?.partitions.length ?? 0
+  const leftOut = listUncommitted(wanted, [], countPartitions).filter(
+    ({ partition }) => partitions?.includes(partition) ?? true,
+  )
+  if (leftOut.length === 0) return []
+  const hint = target.to === 'shift' ? [] : ['Choose a topic to include all of its partitions.']
+  return [describeLeftOut(group, leftOut), ...hint]
 }
 
 const listStarts = (shares: ReadonlyMap<string, UnfinishedRecords>): Map<string, bigint> =>

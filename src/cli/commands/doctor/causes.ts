@@ -5,6 +5,7 @@ import { exactText } from '../../../base/format.ts'
 import { groupBy } from '../../../base/group-by.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import { type ConnectOptions, formatCommand } from '../../../inspect/connect-options.ts'
+import { findWarning } from '../../../inspect/why/advice.ts'
 import type { ShownFinding } from '../../../inspect/why/cause.ts'
 import { KafkaError } from '../../../protocol/errors.ts'
 import { causeLines } from '../../output/cause-lines.ts'
@@ -23,7 +24,8 @@ export async function describeCauses(
   options: ConnectOptions,
 ): Promise<string> {
   const why = formatCommand(['why'], options)
-  const warn = (text: string) => formatFinding({ verdict: 'good', isWarning: true, text }, machine)
+  const warn = (text: string, ...more: string[]) =>
+    formatFinding({ verdict: 'good', isWarning: true, text }, machine, ...more)
   try {
     const count = [...cluster.cache.topics.values()].reduce(
       (sum, { partitions }) => sum + partitions.length,
@@ -33,7 +35,10 @@ export async function describeCauses(
       return formatNotes([`To check the topics and groups too, run "${why}".`], machine)
     const { explain } = await import('../../../inspect/why/explain.ts')
     const { causes } = await explain(cluster, null, { ...options, watchMs: 0 })
-    if (shows('layout', machine)) return summarize(causes, why).map(warn).join('')
+    if (shows('layout', machine))
+      return summarize(causes, why)
+        .map((lines) => warn(...lines))
+        .join('')
     const lines = causes
       .slice(0, shownCausesMax)
       .flatMap((cause) => causeLines(cause, { mark: '!! ', machine }))
@@ -51,11 +56,16 @@ export async function describeCauses(
   }
 }
 
-/** A line for each kind of cause. */
-function summarize(causes: readonly ShownFinding[], why: string): string[] {
+/** A sentence for each kind of cause. A command never comes without its warning. */
+function summarize(causes: readonly ShownFinding[], why: string): [string, ...string[]][] {
   return [...groupBy(causes, ({ kind }) => kind).values()].map((alike) => {
     const [first, ...others] = alike.sort((a, b) => compareNames(a.text, b.text))
-    if (others.length === 0) return `${first!.text} Run "${first!.command}".`
-    return `${first!.text} There ${others.length === 1 ? 'is' : 'are'} ${exactText(others.length)} more like it. Run "${why}".`
+    const { text, command } = first!
+    if (others.length > 0) {
+      const more = `There ${others.length === 1 ? 'is' : 'are'} ${exactText(others.length)} more like it.`
+      return [`${text} ${more} Run "${why}".`]
+    }
+    const warning = findWarning(first!)
+    return warning === undefined ? [`${text} Run "${command}".`] : [text, warning, command]
   })
 }

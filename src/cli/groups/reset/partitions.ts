@@ -3,6 +3,7 @@ import { orThrow } from '../../../client/result.ts'
 import { keyOf, type TopicPartition } from '../../../client/topic-partition.ts'
 import { executionError, runtimeError } from '../../../compat/exceptions.ts'
 import { usageError } from '../../../compat/tool-error.ts'
+import { listUncommitted } from '../../../inspect/lag/uncommitted.ts'
 import { KafkaError } from '../../../protocol/errors.ts'
 import { refuseMissing } from '../../connect/missing-topics.ts'
 import { applies } from '../../run/terminal-rules.ts'
@@ -44,12 +45,12 @@ async function listPartitions(
   )
 }
 
-/** Throws if a partition does not exist or has no leader. */
+/** Throws if a partition does not exist or has no leader. Returns the rest of their topics. */
 export async function ensurePartitions(
   { cluster, timeoutMs }: Admin,
   partitions: readonly TopicPartition[],
-): Promise<void> {
-  if (partitions.length === 0) return
+): Promise<TopicPartition[]> {
+  if (partitions.length === 0) return []
   const topics = [...new Set(partitions.map(({ topic }) => topic))]
   const described = await describeTopics(cluster, topics, { timeoutMs })
   const known = new Map<string, PartitionDescription>()
@@ -75,4 +76,9 @@ export async function ensurePartitions(
       : `; their replicas are on broker ${[...brokers].join(', ')}`
     throw new KafkaError('LEADER_NOT_AVAILABLE', text + place)
   }
+  return listUncommitted(
+    partitions,
+    [],
+    (topic) => orThrow(described.get(topic)!).partitions.length,
+  )
 }

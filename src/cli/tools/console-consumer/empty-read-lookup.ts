@@ -2,6 +2,7 @@
 import { listOffsets } from '../../../client/admin/offsets.ts'
 import type { Consumer } from '../../../client/consumer.ts'
 import { orThrow } from '../../../client/result.ts'
+import { byTopic } from '../../../client/topic-partition.ts'
 import type { Unseen } from './empty-read.ts'
 import type { Ledger, Span } from './ledger.ts'
 import type { ConsumePlan } from './plan.ts'
@@ -43,7 +44,12 @@ export async function findUnseen(
   })
   const ofNewTopics = before.filter(({ topic }) => newTopics.has(topic))
   if (await hasAny(ofNewTopics)) return { kind: 'new group', topics: listTopics(ofNewTopics) }
-  if (await hasAny(before)) return { kind: 'before', topics: listTopics(before) }
+  // A partition without records loses nothing by a reset.
+  const formatScope = ([topic, own]: [string, readonly Span[]]) =>
+    own.length === logs.filter((log) => log.topic === topic).length
+      ? topic
+      : `${topic}:${own.map(({ partition }) => partition).join(',')}`
+  if (await hasAny(before)) return { kind: 'before', topics: [...byTopic(before)].map(formatScope) }
   if (plan.group !== undefined && plan.selection?.until !== undefined) {
     const after = logs.map((log) => ({ ...log, start: ledger.findRange(log).end ?? log.end }))
     if (await hasAny(after)) return { kind: 'after' }

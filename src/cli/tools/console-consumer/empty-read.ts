@@ -15,6 +15,7 @@ import { findOwnStart } from './select/selection.ts'
 export type Unseen =
   /** The group had no committed offsets in these topics, and started at their end. */
   | { readonly kind: 'new group'; readonly topics: readonly string[] }
+  /** A topic is written as `orders:0,2` if only those partitions are affected. */
   | { readonly kind: 'before'; readonly topics: readonly string[] }
   | { readonly kind: 'after' | 'other partitions' | 'uncommitted' }
   /** `empty` means that the topics have no records at all. */

@@ -10,6 +10,7 @@ import { KafkaError } from '../../../protocol/errors.ts'
 import { confirmNewNames } from '../../connect/new-names.ts'
 import type { Run } from '../../groups/requests.ts'
 import { findLiveGroups, whoIsThere } from '../../groups/reset/active-groups.ts'
+import { warnAboutLeftOut } from '../../groups/reset/left-out.ts'
 import { choosePartitions, ensurePartitions } from '../../groups/reset/partitions.ts'
 import { plainPlan, preparePreview } from '../../groups/reset/plan.ts'
 import { exportText, planTargets } from '../../groups/reset/reset.ts'
@@ -27,7 +28,7 @@ export async function resetOffsets(run: Run): Promise<number> {
   const readOffsets = async () =>
     orThrow((await shareGroupOffsets(admin.cluster, [group], admin)).get(group)!)
   const partitions = await choosePartitions(run, readOffsets)
-  await ensurePartitions(admin, partitions)
+  const leftOut = await ensurePartitions(admin, partitions)
   const targets = await planTargets(group, partitions, {
     ...run,
     groupIds: [group],
@@ -49,6 +50,7 @@ export async function resetOffsets(run: Run): Promise<number> {
   const isJson = chosenForm(options, machine) === 'json'
   const text = options.has('export') ? exportText(plan, options) : (preview ?? plainPlan(plan))
   machine.stdout.write(isJson ? jsonLine(plan) : text)
+  warnAboutLeftOut(new Map([[group, leftOut]]), run, 'share-groups')
   return 0
 }
 

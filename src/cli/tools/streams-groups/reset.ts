@@ -3,12 +3,14 @@ import { done } from '../../../client/result.ts'
 import { keyOf, type TopicPartition } from '../../../client/topic-partition.ts'
 import { executionError, textOf } from '../../../compat/exceptions.ts'
 import { refused, usageError } from '../../../compat/tool-error.ts'
+import { listUncommitted } from '../../../inspect/lag/uncommitted.ts'
 import { describeError } from '../../../protocol/describe-error.ts'
 import { javaHashMapOrder } from '../../../protocol/java-hash-map.ts'
 import { confirmNewNames } from '../../connect/new-names.ts'
 import { selectGroups } from '../../groups/list-by-type.ts'
 import { type Describe, type Run, readCommittedOffsets } from '../../groups/requests.ts'
 import { findLiveGroups } from '../../groups/reset/active-groups.ts'
+import { type LeftOut, warnAboutLeftOut } from '../../groups/reset/left-out.ts'
 import { ensurePartitions, namedPartitions } from '../../groups/reset/partitions.ts'
 import { plainPlan, preparePreview } from '../../groups/reset/plan.ts'
 import { commit, exportText, planTargets, refuseLive } from '../../groups/reset/reset.ts'
@@ -59,6 +61,7 @@ export async function resetOffsets(run: Run): Promise<number> {
     if (!(await deleteState(group, run))) isComplete = false
   }
   machine.stdout.write(preview ?? planText(plan, groups.length, run))
+  warnAboutLeftOut(listLeftOut(plans, admin), run, 'streams-groups')
   if (isForPerson(machine) && options.has('execute') && plans.size > 0) reportLocalState(run)
   return isComplete ? 0 : failureCode({ options, machine })
 }
@@ -85,6 +88,17 @@ const describeMembers: Describe = async (cluster, groupIds, timeout) => {
       }))
       return [groupId, done({ ...result.value, assignor: '', members })]
     }),
+  )
+}
+
+/** Looking up the new offsets has cached the topics. */
+function listLeftOut(
+  plans: ReadonlyMap<string, readonly TopicPartition[]>,
+  { cluster }: Run['admin'],
+): LeftOut {
+  const countPartitions = (topic: string) => cluster.cache.topics.get(topic)?.partitions.length ?? 0
+  return new Map(
+    [...plans].map(([group, targets]) => [group, listUncommitted(targets, [], countPartitions)]),
   )
 }
 
