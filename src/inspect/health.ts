@@ -14,6 +14,8 @@ import { partitionKey, type TopicPartition } from '../client/topic-partition.ts'
 import type { BrokerStatus } from '../cluster/brokers.ts'
 import { describeTimeline } from '../protocol/apis/describe-timeline.ts'
 import { KafkaError } from '../protocol/errors.ts'
+import { isRefusedConnection } from './refused-connection.ts'
+import { Tally, Unknown } from './tally.ts'
 
 export interface BrokerHealth {
   readonly id: number
@@ -36,7 +38,8 @@ export interface Partitions {
 }
 
 export interface Health {
-  readonly verdict: 'healthy' | 'degraded' | 'down'
+  /** `unknown` if no problem was found, but an answer that could show one is missing. */
+  readonly verdict: 'healthy' | 'degraded' | 'down' | 'unknown'
   /** The reasons if it is not healthy, one sentence each. */
   readonly problems: readonly string[]
   /** Null if there is no controller, or if no broker names it. */
@@ -45,9 +48,10 @@ export interface Health {
   readonly brokers: readonly BrokerHealth[]
 }
 
-/** The responses of the cluster. `askCluster` returns null if no broker answers. */
+/** The responses of the cluster. */
 export interface Answers {
-  readonly controllerId: number | null
+  /** Null if the quorum has no leader. */
+  readonly controllerId: number | Unknown | null
   readonly topics: readonly TopicDescription[]
   /**
    * The end offsets of each broker's replicas, by `partitionKey`. Brokers that do not answer are
@@ -111,11 +115,17 @@ async function listUncleanTopics(
   )
 }
 
-/** Sends the requests to the running brokers. */
-export async function askCluster(
+/** Null unless the brokers have answered. */
+export async function askCluster(brokers: readonly BrokerStatus[]): Promise<Answers | null> {
+  const answers = await readAnswers(brokers)
+  return answers instanceof Unknown ? null : answers
+}
+
+/** Sends the requests to the running brokers. Null if there is none that accepts a connection. */
+export async function readAnswers(
   brokers: readonly BrokerStatus[],
   { checksAddresses = false } = {},
-): Promise<Answers | null> {
+): Promise<Answers | Unknown | null> {
   const running = brokers.filter(({ state }) => state === 'running')
   const bootstrap = running.flatMap(({ brokerProcess }) =>
     brokerProcess !== null && brokerProcess.socket !== '' ? [{ path: brokerProcess.socket }] : [],
@@ -131,7 +141,7 @@ export async function askCluster(
   try {
     const names = (await listTopics(cluster)).map(({ name }) => name)
     const [controllerId, quorum, described] = await Promise.all([
-      activeController(cluster).catch(() => null),
+      activeController(cluster).catch(toUnknown),
       describeQuorum(cluster, { timeoutMs: endsTimeoutMs }).catch(() => null),
       describeTopics(cluster, names),
     ])
@@ -148,11 +158,16 @@ export async function askCluster(
     ])
     return { controllerId, topics, quorum, ends, addressNotes, uncleanTopics }
   } catch (error) {
-    if (!(error instanceof KafkaError)) throw error
-    return null
+    const unknown = toUnknown(error)
+    return cluster.cache.brokers.size === 0 && isRefusedConnection(error) ? null : unknown
   } finally {
     cluster.close()
   }
+}
+
+function toUnknown(error: unknown): Unknown {
+  if (error instanceof KafkaError) return Unknown.from(error)
+  throw error
 }
 
 /**
@@ -185,7 +200,7 @@ async function readEnds(
  */
 export function healthOf(
   statuses: readonly BrokerStatus[],
-  answers: Answers | null,
+  answers: Answers | Unknown | null,
   fullDisks: readonly string[] = [],
   { hasLoss = false }: { readonly hasLoss?: boolean } = {},
 ): Health {
@@ -201,24 +216,54 @@ export function healthOf(
     const problems = isAnyUp ? [...obvious, 'no broker is reachable'] : obvious
     return { verdict: 'down', problems, controllerId: null, partitions: null, brokers: [] }
   }
+  const findings: Finding[] = obvious.map((problem) => ['degraded', problem])
+  if (answers instanceof Unknown) {
+    findings.push([answers, describeUnknown('the running brokers', answers)])
+    return { ...judge(findings), controllerId: null, partitions: null, brokers: [] }
+  }
   const { controllerId, topics } = answers
   const partitions = counted(topics)
-  const problems = [...obvious]
-  if (controllerId === null) problems.push('the metadata quorum has no leader')
-  if (partitions.offline > 0) problems.push(describeLeaderless(partitions.offline))
+  // A broker holds the request back until there is a leader, so only the processes can tell.
+  if (controllerId === null || (controllerId instanceof Unknown && lacksMajority(statuses)))
+    findings.push(['down', 'the metadata quorum has no leader'])
+  else if (controllerId instanceof Unknown)
+    findings.push([controllerId, describeUnknown('the metadata quorum', controllerId)])
+  if (partitions.offline > 0) findings.push(['down', describeLeaderless(partitions.offline)])
   if (partitions.underReplicated > 0) {
-    problems.push(
-      `${partitions.underReplicated} of ${partitions.total} partitions are under-replicated`,
-    )
+    const { underReplicated, total } = partitions
+    findings.push(['degraded', `${underReplicated} of ${total} partitions are under-replicated`])
   }
-  const isDown = controllerId === null || partitions.offline > 0
   return {
-    verdict: problems.length === 0 ? 'healthy' : isDown ? 'down' : 'degraded',
-    problems,
-    controllerId,
+    ...judge(findings),
+    controllerId: controllerId instanceof Unknown ? null : controllerId,
     partitions,
     brokers: statuses.map(({ id }) => brokerHealth(id, answers)),
   }
+}
+
+type Finding = readonly [severity: 'degraded' | 'down' | Unknown, problem: string]
+
+function judge(findings: readonly Finding[]): Pick<Health, 'verdict' | 'problems'> {
+  const tally = new Tally(
+    findings.map(([severity]) => severity),
+    { isComplete: true },
+  )
+  const worst = (['down', 'degraded'] as const).find((severity) => tally.count(severity) > 0)
+  return {
+    verdict: tally.isNone('down', 'degraded') ? 'healthy' : (worst ?? 'unknown'),
+    problems: findings.map(([, problem]) => problem),
+  }
+}
+
+const describeUnknown = (subject: string, { reason }: Unknown): string =>
+  reason === 'late' ? `no answer yet from ${subject}` : `${subject} couldn't be asked`
+
+/** A broker that isn't running may not have told its roles, and then counts as a voter. */
+function lacksMajority(statuses: readonly BrokerStatus[]): boolean {
+  const voters = statuses.filter(
+    ({ brokerProcess }) => brokerProcess?.roles.includes('controller') ?? true,
+  )
+  return 2 * voters.filter(({ state }) => state === 'running').length <= voters.length
 }
 
 function counted(topics: readonly TopicDescription[]): Partitions {

@@ -82,6 +82,8 @@ export interface TopicView {
   readonly offline: number
   /** The number of partitions whose leader doesn't respond. */
   readonly unreachable?: number
+  /** The number of partitions whose leader hasn't answered, but isn't known to be down. */
+  readonly unconfirmed?: number
   /** The groups that have committed offsets in the topic. */
   readonly groups: readonly string[]
 }

@@ -1,33 +1,51 @@
+/** The words of a verdict about groups. */
 import { exactText, plural } from '../../base/format.ts'
-import type { GroupSummary } from '../../inspect/types.ts'
+import type { Backlog } from '../../inspect/lag/backlog.ts'
+import type { Tally, UnknownReason } from '../../inspect/tally.ts'
 
-/**
- * Says how many groups are behind. A lag that is unknown, or only an upper bound, is neither behind
- * nor caught up. Null if no group has any partition.
- */
+/** The singular and the plural. */
+type Predicate = readonly [one: string, many: string]
+
+const unknownLag = (why: string): Predicate => [
+  `has an unknown lag${why}`,
+  `have an unknown lag${why}`,
+]
+
+const unknownPredicates: Readonly<Record<UnknownReason, Predicate>> = {
+  leaderless: unknownLag(' (no leader)'),
+  late: unknownLag(' (no answer yet)'),
+  denied: unknownLag(' (access denied)'),
+  failed: unknownLag(''),
+  hidden: ['has no offsets that you may see', 'have no offsets that you may see'],
+  unasked: ["wasn't checked", "weren't checked"],
+}
+
+/** Says how many groups are behind, and how many weren't measured. Null if all are idle. */
 export function describeBacklog(
-  groups: readonly GroupSummary[],
+  tally: Tally<Backlog>,
   { namesTotal }: { namesTotal: boolean },
 ): string | null {
-  const measured = groups.filter(({ lag, isLagLowerBound }) => lag !== null || isLagLowerBound)
-  if (measured.length === 0) return null
-  const count = (test: (group: GroupSummary) => unknown) => measured.filter(test).length
-  const behind = count(({ lag, isLagUpperBound }) => lag && !isLagUpperBound)
-  const doubtful = count(({ lag, isLagUpperBound }) => lag && isLagUpperBound)
-  const unknown = count(({ lag }) => lag === null)
-  const total = plural(groups.length, 'group')
-  if (behind + doubtful + unknown === 0)
+  const unlisted = tally.isComplete ? [] : ["Some groups couldn't be listed."]
+  if (tally.isAll('idle')) return null
+  if (tally.isNone('behind', 'doubtful'))
     return namesTotal ? 'No group is behind.' : 'None is behind.'
-  const clauses: [count: number, predicate: string][] = [
-    [behind, `${behind === 1 ? 'is' : 'are'} behind`],
-    [doubtful, 'may be behind'],
-    [unknown, `${unknown === 1 ? 'has' : 'have'} an unknown lag`],
+  const hasLag = tally.count('behind', 'doubtful') > 0
+  const counts: [number, Predicate][] = [
+    [tally.count('behind'), ['is behind', 'are behind']],
+    [tally.count('doubtful'), ['may be behind', 'may be behind']],
+    [hasLag ? 0 : tally.count('caughtUp'), ['is caught up', 'are caught up']],
+    ...Object.entries(unknownPredicates).map(([reason, predicate]): [number, Predicate] => [
+      tally.unknown.get(reason as UnknownReason) ?? 0,
+      predicate,
+    ]),
   ]
-  const said = clauses
-    .filter(([number]) => number > 0)
-    .map(
-      ([number, predicate], index) =>
-        `${exactText(number)}${index === 0 && namesTotal ? ` of ${total}` : ''} ${predicate}`,
-    )
-  return `${said.join(', and ')}.`
+  const clauses = counts
+    .filter(([count]) => count > 0)
+    .map(([count, predicate], index) => {
+      const share = index === 0 && namesTotal ? ` of ${plural(tally.total, 'group')}` : ''
+      return `${exactText(count)}${share} ${predicate[count === 1 ? 0 : 1]}`
+    })
+  const last = clauses.pop()
+  const sentence = clauses.length === 0 ? last : `${clauses.join(', ')}, and ${last}`
+  return [...(last === undefined ? [] : [`${sentence}.`]), ...unlisted].join(' ')
 }

@@ -26,8 +26,8 @@ export async function list(
   const form = chosenForm(options, machine)
   if (groups.length > 0 && isScreen(form, machine)) {
     const { formatGroupList } = await import('./list-table.ts')
-    const how = { cluster: admin.cluster, isFolded: false }
-    machine.stdout.write(await formatGroupList(groups, how, machine))
+    const how = { cluster: admin.cluster, isFolded: false, isComplete: !admin.gaps?.missing.length }
+    machine.stdout.write(await formatGroupList(groups, how, { options, machine }))
     return
   }
   await show(

@@ -2,15 +2,20 @@
 import { compareNames } from '../../base/compare-names.ts'
 import { exactText, plural } from '../../base/format.ts'
 import type { Cluster } from '../../client/cluster.ts'
-import { getKnown } from '../../inspect/lag/figure.ts'
+import { formatCommand } from '../../inspect/connect-options.ts'
+import { classifyBacklog, describePossibleGaps, mayHideOffsets } from '../../inspect/lag/backlog.ts'
+import { type Figure, getKnown } from '../../inspect/lag/figure.ts'
 import { type GroupOverview, readOverview } from '../../inspect/lag/overview.ts'
+import { sumUnread } from '../../inspect/lag/tracker.ts'
+import { Tally, Unknown } from '../../inspect/tally.ts'
 import { isLeftoverGroup } from '../../inspect/tool-groups.ts'
 import type { GroupSummary } from '../../inspect/types.ts'
 import { groupSummaryColumns as columns } from '../../inspect/watch/columns.ts'
+import { readTargetOptions } from '../connect/target.ts'
 import { explainMarks } from '../output/legend.ts'
 import { shareColumn, sheetOf, toned } from '../output/sheet.ts'
 import { formatTable } from '../output/table.ts'
-import type { Machine } from '../run/machine.ts'
+import type { Call } from '../run/invocation.ts'
 import { describeBacklog } from './backlog.ts'
 import type { ListedGroup } from './requests.ts'
 
@@ -18,30 +23,55 @@ import type { ListedGroup } from './requests.ts'
 const timeoutMs = 1800
 
 const markMeanings = {
-  '≤': 'may count offsets that hold nothing to read, or that the group starts after',
+  '≤': 'may count compacted records, or offsets that the group starts after',
   '+': "lacks partitions that couldn't be measured",
-  '?': "has no leader, wasn't answered within two seconds, or needs a permission",
+  '?': "wasn't measured",
 }
 
-/** `isFolded` only counts the groups that console consumers have left behind. */
+interface ListOptions {
+  readonly cluster: Cluster
+  /** Only counts the groups that console consumers have left behind. */
+  readonly isFolded: boolean
+  /** False if some groups couldn't be listed. */
+  readonly isComplete: boolean
+  readonly showsType?: boolean
+  /** The groups with a protocol that reads no topics, such as Kafka Connect's. */
+  readonly otherProtocols?: ReadonlySet<string>
+}
+
 export async function formatGroupList(
   listed: readonly ListedGroup[],
-  {
-    cluster,
-    isFolded,
-    showsType = false,
-  }: { cluster: Cluster; isFolded: boolean; showsType?: boolean },
-  machine: Machine,
+  { cluster, isFolded, isComplete, showsType = false, otherProtocols }: ListOptions,
+  { options, machine }: Call,
 ): Promise<string> {
   const shown = listed
     .filter(({ group, state }) => !isFolded || !isLeftoverGroup(group, state))
     .sort((a, b) => compareNames(a.group, b.group))
-  const overview = await readOverview(
-    cluster,
-    shown.map(({ group }) => group),
-    timeoutMs,
+  const names = shown.map(({ group, type }) => ({
+    group,
+    type,
+    commitsOffsets: type !== 'Share' && !otherProtocols?.has(group),
+  }))
+  const overview = await readOverview(cluster, names, timeoutMs)
+  const mayHide = mayHideOffsets(cluster)
+  const groups = shown.map((group) => summarize(group, overview.get(group.group)!, mayHide))
+  const samples = [...overview.values()].map(({ sampled }) => sampled)
+  const backlog = new Tally(
+    samples.map((sampled) => {
+      if (sampled === null) return 'idle'
+      return sampled instanceof Unknown ? sampled : classifyBacklog(sampled, { mayHide })
+    }),
+    { isComplete },
   )
-  const groups = shown.map((group) => summarize(group, overview.get(group.group)!))
+  const verdict = [
+    describeMembers(groups, isComplete),
+    describeBacklog(backlog, { namesTotal: false }),
+    describePossibleGaps(
+      samples.flatMap((sampled) => (sampled instanceof Unknown ? [] : (sampled ?? []))),
+    ),
+    (backlog.unknown.has('unasked') || backlog.unknown.has('late')) &&
+      `To measure every group, run "${formatCommand(['lag'], readTargetOptions(options))}".`,
+  ]
   const leftovers = listed.length - shown.length
   const folded = `${plural(leftovers, 'empty group')} of console-consumer not shown; --state lists all`
   const figures = groups.flatMap((group) => [columns.members.text(group), columns.lag.text(group)])
@@ -60,7 +90,7 @@ export async function formatGroupList(
         ...explainMarks(figures, markMeanings),
         ...(leftovers > 0 ? [toned(folded, 'dim')] : []),
       ],
-      verdict: judgeGroups(groups),
+      verdict: verdict.filter(Boolean).join(' '),
     },
   )
   return formatTable(sheet, machine)
@@ -68,8 +98,10 @@ export async function formatGroupList(
 
 function summarize(
   { group, type, state }: ListedGroup,
-  { description, lag }: GroupOverview,
+  { description, sampled }: GroupOverview,
+  mayHide: boolean,
 ): GroupSummary {
+  const lag = sumLag(sampled, mayHide)
   // Kafka Connect and schema registries use classic groups for protocols of their own.
   const protocol = description?.type === 'classic' ? description.protocolType : ''
   return {
@@ -85,17 +117,28 @@ function summarize(
   }
 }
 
-function judgeGroups(groups: readonly GroupSummary[]): string {
-  if (groups.length === 0) return 'There are no other groups.'
-  // Without a description, the listed state still says whether a group has members.
-  const isAlive = ({ members, state }: GroupSummary) =>
-    members === null ? state !== 'Unknown' : members > 0
-  const alive = groups.filter(isAlive).length
-  const isOpen = groups.some(({ members, state }) => members === null && state === 'Unknown')
-  const share = `${isOpen ? 'At least ' : ''}${exactText(alive)} of ${plural(groups.length, 'group')}`
-  const members =
-    alive === 0 && !isOpen
-      ? 'No group has members.'
-      : `${share} ${alive === 1 ? 'has' : 'have'} members.`
-  return [members, describeBacklog(groups, { namesTotal: false })].filter(Boolean).join(' ')
+/** Null if the group has no partitions. An unknown lag is a lower bound of 0. */
+function sumLag(sampled: GroupOverview['sampled'], mayHide: boolean): Figure<bigint> | null {
+  if (sampled instanceof Unknown) return { value: 0n, isLowerBound: true }
+  if (sampled === null) return null
+  const { rows, error } = sampled
+  const isPartial = error !== null || (mayHide && rows.length === 0)
+  return rows.length === 0 && !isPartial ? null : sumUnread(rows, { isPartial })
+}
+
+function describeMembers(groups: readonly GroupSummary[], isComplete: boolean): string | null {
+  const tally = new Tally(
+    groups.map(({ members, state }) => {
+      if (members !== null) return members > 0 ? 'alive' : 'empty'
+      // Without a description, the listed state still says whether a group has members.
+      return state === 'Unknown' ? new Unknown('late') : 'alive'
+    }),
+    { isComplete },
+  )
+  if (tally.isNone('alive'))
+    return tally.total === 0 ? 'There are no other groups.' : 'No group has members.'
+  if (tally.total === 0) return null
+  const alive = tally.count('alive')
+  const share = `${exactText(alive)} of ${plural(tally.total, 'group')}`
+  return `${tally.unknownCount > 0 ? 'At least ' : ''}${share} ${alive === 1 ? 'has' : 'have'} members.`
 }

@@ -22,8 +22,14 @@ export async function list({ options, admin, machine }: Run): Promise<undefined>
   else if (form === 'plain') machine.stdout.write(plainList(groups, columns))
   else if (groups.length > 0 && isScreen(form, machine)) {
     const { formatGroupList } = await import('./list-table.ts')
-    const how = { cluster: admin.cluster, isFolded: !isFiltered, showsType: columns.type }
-    machine.stdout.write(await formatGroupList(groups, how, machine))
+    const isComplete = !admin.gaps?.missing.length
+    const how = {
+      cluster: admin.cluster,
+      isFolded: !isFiltered,
+      isComplete,
+      showsType: columns.type,
+    }
+    machine.stdout.write(await formatGroupList(groups, how, { options, machine }))
   } else if (groups.length > 0 && !isFiltered) machine.stdout.write(foldedList(groups))
   else await show(shownList(groups, columns), { form, machine })
 }

@@ -26,13 +26,14 @@ import { isOfAnyType } from './checks.ts'
 import type { GroupView } from './describe/view.ts'
 
 /** The cluster, and the timeout for a request. */
-export type Admin = LagSource & { readonly timeoutMs: number }
+export type Admin = LagSource & { readonly timeoutMs: number; readonly gaps?: Gaps | undefined }
 
 /** If a request fails, it throws the exception of Kafka's tool. Only a report passes `gaps`. */
 export function adminOf(cluster: Cluster, timeoutMs: number, gaps?: Gaps): Admin {
   return {
     cluster,
     timeoutMs,
+    gaps,
     acceptGap: gaps?.accept,
     failure: (error, of) =>
       of === 'groups' ? executionError(error) : runtimeError(executionError(error)),

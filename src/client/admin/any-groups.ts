@@ -1,10 +1,16 @@
 /** Groups of every type, described in the same terms. */
+import { groupBy } from '../../base/group-by.ts'
 import { shareGroupDescribe } from '../../protocol/apis/share-group-describe.ts'
 import { streamsGroupDescribe } from '../../protocol/apis/streams-group-describe.ts'
 import type { Cluster } from '../cluster.ts'
 import { done, type Result } from '../result.ts'
 import { requestAtCoordinators } from './at-coordinators.ts'
-import { type DescribeAt, describeAtCoordinator, type GroupDescription } from './describe-groups.ts'
+import {
+  type DescribeAt,
+  describeAtCoordinator,
+  describeClassicGroups,
+  type GroupDescription,
+} from './describe-groups.ts'
 import { describeShareAtCoordinator } from './share-groups.ts'
 import {
   describeStreamsAtCoordinator,
@@ -13,6 +19,9 @@ import {
   topicsReadBy,
 } from './streams-groups.ts'
 import type { TimeoutOption } from './topics.ts'
+
+/** The types that a list or an earlier description gave. Null if the broker didn't say. */
+export type GroupTypes = ReadonlyMap<string, string | null>
 
 type Descriptions = Map<string, Result<GroupDescription>>
 
@@ -23,12 +32,32 @@ export function describeAnyGroups(
   {
     timeoutMs,
     allowsAnyProtocol = false,
-  }: TimeoutOption & Pick<DescribeAt, 'allowsAnyProtocol'> = {},
+    types,
+  }: TimeoutOption & Pick<DescribeAt, 'allowsAnyProtocol'> & { readonly types?: GroupTypes } = {},
 ): Promise<Descriptions> {
   const call = { callName: 'describeConsumerGroups', api: 'CONSUMER_GROUP_DESCRIBE', timeoutMs }
   return requestAtCoordinators(cluster, call, groupIds, (at) =>
-    describeAnyAtCoordinator({ ...at, allowsAnyProtocol }),
+    describeByType({ ...at, allowsAnyProtocol }, types),
   )
+}
+
+/** A group of a known type is spared the requests for other types, which are bound to fail. */
+async function describeByType(at: DescribeAt, types?: GroupTypes): Promise<Descriptions> {
+  const describers = {
+    classic: describeClassicGroups,
+    share: describeShareAtCoordinator,
+    streams: describeStreams,
+  }
+  const chooseDescriber = (id: string) =>
+    describers[types?.get(id)?.toLowerCase() as keyof typeof describers] ?? describeAnyAtCoordinator
+  const parts = [...groupBy(at.groupIds, chooseDescriber)].map(async ([describe, groupIds]) => {
+    const results = await describe({ ...at, groupIds })
+    // A group can change its type.
+    const changed = groupIds.filter((id) => isMissing(results.get(id)))
+    if (describe === describeAnyAtCoordinator || changed.length === 0) return [...results]
+    return [...results, ...(await describeAnyAtCoordinator({ ...at, groupIds: changed }))]
+  })
+  return new Map((await Promise.all(parts)).flat())
 }
 
 const rareTypes = [

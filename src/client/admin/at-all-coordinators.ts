@@ -26,7 +26,10 @@ export async function requestAtAllCoordinators<T>(
 ): Promise<Map<number, Result<T>>> {
   const { cache, outages } = cluster
   const follows = !cluster.settings.imitatesKafka
-  const readTopic = (on: Connection) => cluster.metadata(follows ? [topic] : [], { on })
+  // Brokers log each denial, and a monitor lists every second.
+  const isDenied = () => cache.topics.get(topic)?.error === 'TOPIC_AUTHORIZATION_FAILED'
+  const readTopic = (on: Connection) =>
+    cluster.metadata(follows && !isDenied() ? [topic] : [], { on })
 
   /** Null if the topic's metadata is unavailable. Without the topic, nothing is coordinated yet. */
   function listPartitions(): readonly PartitionMetadata[] | null {

@@ -132,7 +132,7 @@ export function partitionsOf(assignment: {
   )
 }
 
-async function describeClassicGroups(
+export async function describeClassicGroups(
   at: DescribeAt,
 ): Promise<Map<string, Result<GroupDescription>>> {
   const response = await at.connection.call(describeGroupsApi, { groups: at.groupIds })

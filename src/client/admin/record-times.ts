@@ -25,7 +25,12 @@ const responseBytesMax = 16 * 1024 * 1024
 const fetchesMax = 64
 
 /** Without a record, `timestamp` is null and `offset` is where the search ended. */
-export type FirstRecord = { readonly offset: bigint; readonly timestamp: bigint | null }
+export type FirstRecord = {
+  readonly offset: bigint
+  readonly timestamp: bigint | null
+  /** Set if a transaction wrote the record, so that a marker follows it. */
+  readonly isTransactional?: boolean
+}
 
 /** The timestamp of the first record at or after each offset; null if there is none. */
 export async function recordTimes<P extends RecordPosition>(
@@ -123,6 +128,6 @@ function readFirst(
     new RecordCursor(),
   )
   return run.next()
-    ? { timestamp: run.timestamp(), offset: run.offset() }
+    ? { timestamp: run.timestamp(), offset: run.offset(), isTransactional: run.isTransactional }
     : { timestamp: null, offset: run.position }
 }

@@ -9,6 +9,7 @@ import {
   type RecordPosition,
 } from '../../client/admin/record-times.ts'
 import { keyOf } from '../../client/topic-partition.ts'
+import type { Denials } from '../denials.ts'
 import type { Log } from './logs.ts'
 import type { LagSource } from './offsets.ts'
 
@@ -42,10 +43,12 @@ type Memory = {
 
 export class FirstRecords {
   readonly #source: LagSource
+  readonly #denials: Denials
   readonly #memories = new Map<string, Memory>()
   #prunedAt = 0
 
-  constructor(source: LagSource) {
+  constructor(source: LagSource, denials: Denials) {
+    this.#denials = denials
     this.#source = source
   }
 
@@ -107,6 +110,7 @@ export class FirstRecords {
       for (const [lookup, offset] of offsets) {
         if ((level ?? lookup.isolationLevel) !== isolationLevel) continue
         const { topic, partition } = lookup
+        if (this.#denials.find('fetch', topic) !== null) continue
         const key = `${keyOf(lookup)} ${offset}`
         if (!positions.has(key)) positions.set(key, { topic, partition, offset, lookups: [] })
         positions.get(key)!.lookups.push(lookup)
@@ -114,8 +118,9 @@ export class FirstRecords {
       if (positions.size === 0) return
       const options = { timeoutMs, isolationLevel }
       const results = await findFirstRecords(cluster, [...positions.values()], options)
-      for (const [{ lookups }, result] of results) {
+      for (const [{ topic, lookups }, result] of results) {
         if (result.ok) for (const lookup of lookups) found.set(lookup, result.value)
+        else this.#denials.note(result.error, 'fetch', topic)
       }
     }
     await Promise.all([searchAt('read_committed'), searchAt('read_uncommitted')])

@@ -3,83 +3,143 @@ import { describeAnyGroups } from '../../client/admin/any-groups.ts'
 import type { GroupDescription } from '../../client/admin/describe-groups.ts'
 import { readsTopics } from '../../client/admin/list-groups.ts'
 import type { Cluster } from '../../client/cluster.ts'
-import type { Result } from '../../client/result.ts'
+import { done, type Result } from '../../client/result.ts'
 import { within } from '../../client/within.ts'
 import { isErrorIn, KafkaError } from '../../protocol/errors.ts'
-import { isUpperBound } from './compute.ts'
-import { findDenseTopics } from './dense-topics.ts'
-import { type Figure, sumFigure } from './figure.ts'
-import { type LagRow, LagSampler, type SampledGroup } from './sampler.ts'
+import { Unknown } from '../tally.ts'
+import { mayHideOffsets } from './backlog.ts'
+import { LagSampler, readCommitted, type SampledGroup } from './sampler.ts'
+import { scout } from './scout.ts'
+import { readTopicGaps, type TopicGaps, unknownGaps } from './topic-gaps.ts'
+
+export interface ListedName {
+  readonly group: string
+  /** Null if the broker doesn't say. */
+  readonly type: string | null
+  /** False for a share group, and for protocols such as Kafka Connect's. */
+  readonly commitsOffsets: boolean
+}
 
 export interface GroupOverview {
-  /** Null if it was late or denied. */
+  /** Null if it was late, denied or not requested. */
   readonly description: GroupDescription | null
-  /** Null if the group has no partitions. An unknown lag is a lower bound of 0. */
-  readonly lag: Figure<bigint> | null
+  /** Null if the group's protocol reads no topics. */
+  readonly sampled: SampledGroup | Unknown | null
 }
 
-interface Findings {
-  described?: Map<string, Result<GroupDescription>>
-  sampled?: readonly SampledGroup[]
-  dense?: ReadonlySet<string>
-}
-
-const unknown: Figure<bigint> = { value: 0n, isLowerBound: true }
-
-/** Returns what the brokers have answered within the time. It stops at the first denial. */
+/** Returns what the brokers have answered within the time. */
 export async function readOverview(
   cluster: Cluster,
-  groupIds: readonly string[],
+  groups: readonly ListedName[],
   timeoutMs: number,
 ): Promise<Map<string, GroupOverview>> {
-  const findings: Findings = {}
-  const reading = read(cluster, groupIds, findings).catch((error) => {
+  const reader = new OverviewReader(cluster, groups)
+  // Reading the logs takes the other half.
+  const reading = reader.read(timeoutMs / 2).catch((error) => {
     if (!(error instanceof KafkaError)) throw error
+    reader.rest = Unknown.from(error)
   })
   await within(cluster.settings.host.clock, timeoutMs, reading)
-  const { described, dense = new Set<string>() } = findings
-  const sampled = new Map(findings.sampled?.map((group) => [group.group, group]))
-  return new Map(
-    groupIds.map((id) => {
-      const found = described?.get(id)
-      const description = found?.ok ? found.value : null
-      const hasOffsets = description === null || readsTopics(description)
-      return [id, { description, lag: hasOffsets ? sumLag(sampled.get(id), dense) : null }]
-    }),
-  )
+  return new Map(groups.map(({ group }) => [group, reader.summarize(group)]))
 }
 
-async function read(cluster: Cluster, ids: readonly string[], findings: Findings): Promise<void> {
-  const described = await describeAnyGroups(cluster, ids, { allowsAnyProtocol: true })
-  findings.described = described
-  const results = [...described.values()]
-  if (results.some((result) => !result.ok && isDenial(result.error))) return
-  const readers = results.flatMap((result) =>
-    result.ok && readsTopics(result.value) ? result.value.groupId : [],
-  )
-  const describe = async () => described
-  const sampler = new LagSampler({ cluster }, { describe, readsOnlyOffsets: true })
-  const { groups } = await sampler.sample(readers)
-  findings.sampled = groups
-  const rows = groups.flatMap((group) => group.rows)
-  if ([...groups, ...rows].some(({ error }) => error !== null && isDenial(error))) return
-  const lagging = new Set(rows.flatMap(({ topic, unread }) => (unread ? topic : [])))
-  findings.dense = await findDenseTopics(cluster, [...lagging])
+class OverviewReader {
+  /** Why a group that was requested has no result. */
+  rest = new Unknown('late')
+  readonly #cluster: Cluster
+  readonly #listed: ReadonlyMap<string, ListedName>
+  readonly #offsets: Awaited<ReturnType<typeof readCommitted>> = new Map()
+  readonly #described = new Map<string, Result<GroupDescription>>()
+  readonly #asked = new Set<string>()
+  #hasStopped = false
+  #sampled: ReadonlyMap<string, SampledGroup> = new Map()
+  #gaps: ReadonlyMap<string, TopicGaps> = new Map()
+
+  constructor(cluster: Cluster, groups: readonly ListedName[]) {
+    this.#cluster = cluster
+    this.#listed = new Map(groups.map((listed) => [listed.group, listed]))
+  }
+
+  async read(scoutingMs: number): Promise<void> {
+    const cluster = this.#cluster
+    const { clock } = cluster.settings.host
+    const deadline = clock.monotonic() + scoutingMs
+    const ids = [...this.#listed.keys()]
+    if (mayHideOffsets(cluster)) {
+      const hasTime = () => clock.monotonic() < deadline
+      this.#hasStopped = await scout(ids, (batch) => this.#ask(batch), hasTime)
+    } else await Promise.all([this.#ask(ids), this.#describe(ids.filter(this.#commits))])
+    const allowed = [...this.#asked].filter((id) => !isDenied(this.#findError(id)))
+    const sampler = new LagSampler(
+      { cluster },
+      {
+        describe: async (_, some) => {
+          await this.#describe(some.filter((id) => !this.#described.has(id)))
+          return new Map(some.map((id) => [id, this.#described.get(id)!]))
+        },
+        readCommitted: async (_, some) =>
+          new Map(some.map((id) => [id, this.#offsets.get(id) ?? done([])])),
+        readsOnlyOffsets: true,
+      },
+    )
+    const { groups } = await sampler.sample(allowed)
+    this.#sampled = new Map(groups.map((group) => [group.group, group]))
+    const lagging = groups.flatMap(({ rows }) =>
+      rows.flatMap(({ topic, unread, position }) => (unread && !position ? topic : [])),
+    )
+    this.#gaps = await readTopicGaps(cluster, [...new Set(lagging)])
+  }
+
+  summarize(id: string): GroupOverview {
+    const described = this.#described.get(id)
+    const description = described?.ok ? described.value : null
+    if (description !== null && !readsTopics(description)) return { description, sampled: null }
+    const sampled = this.#sampled.get(id)
+    if (sampled === undefined) return { description, sampled: this.#explain(id) }
+    const rows = sampled.rows.map((row) =>
+      row.unread && !row.position
+        ? { ...row, topicGaps: this.#gaps.get(row.topic) ?? unknownGaps }
+        : row,
+    )
+    return { description, sampled: { ...sampled, rows } }
+  }
+
+  #explain(id: string): Unknown {
+    if (this.#hasStopped && !this.#asked.has(id)) return new Unknown('unasked')
+    const error = this.#findError(id)
+    return error === null ? this.rest : Unknown.from(error)
+  }
+
+  #findError(id: string): KafkaError | null {
+    const result = this.#offsets.get(id) ?? this.#described.get(id)
+    return result?.ok === false ? result.error : null
+  }
+
+  readonly #commits = (id: string): boolean => this.#listed.get(id)!.commitsOffsets
+
+  /** Each group gets one request, so that a denied one is only logged once. */
+  async #ask(ids: readonly string[]): Promise<Map<string, Result<boolean>>> {
+    for (const id of ids) this.#asked.add(id)
+    const [offsets] = await Promise.all([
+      readCommitted({ cluster: this.#cluster }, ids.filter(this.#commits)),
+      this.#describe(ids.filter((id) => !this.#commits(id))),
+    ])
+    for (const [id, found] of offsets) this.#offsets.set(id, found)
+    return new Map(
+      ids.map((id) => {
+        const found = offsets.get(id) ?? this.#described.get(id)!
+        return [id, found.ok ? done(!Array.isArray(found.value) || found.value.length > 0) : found]
+      }),
+    )
+  }
+
+  async #describe(ids: readonly string[]): Promise<void> {
+    const types = new Map(ids.map((id) => [id, this.#listed.get(id)!.type]))
+    const options = { allowsAnyProtocol: true, types }
+    for (const [id, found] of await describeAnyGroups(this.#cluster, ids, options))
+      this.#described.set(id, found)
+  }
 }
 
-const isDenial = ({ error }: KafkaError): boolean => isErrorIn(error, 'denied')
-
-/** Only in a dense topic is a count of offsets sure to be what `jackdaw lag` measures. */
-function sumLag(
-  group: SampledGroup | undefined,
-  dense: ReadonlySet<string>,
-): Figure<bigint> | null {
-  if (group === undefined || group.error !== null) return unknown
-  const { rows } = group
-  if (rows.length === 0) return null
-  const mayBeLess = (row: LagRow) =>
-    isUpperBound(row) || (Boolean(row.unread) && !row.position && !dense.has(row.topic))
-  const all = sumFigure(rows.map(({ unread }) => unread))
-  if (!all.isLowerBound) return { ...all, isUpperBound: rows.some(mayBeLess) }
-  return sumFigure(rows.map((row) => (mayBeLess(row) ? null : row.unread)))
-}
+const isDenied = (error: KafkaError | null): boolean =>
+  error !== null && isErrorIn(error.error, 'denied')

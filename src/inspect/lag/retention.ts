@@ -1,11 +1,12 @@
 /** Reads when retention deletes records of a partition, whether or not they have been read. */
 import { describeCluster } from '../../client/admin/cluster.ts'
-import { describeConfigs } from '../../client/admin/configs.ts'
 import { describeLogDirs } from '../../client/admin/log-dirs.ts'
 import { keyOf, type TopicPartition } from '../../client/topic-partition.ts'
 import { KafkaError } from '../../protocol/errors.ts'
+import { Denials } from '../denials.ts'
 import { hasLostRecords, type LagOffsets } from './compute.ts'
 import type { LagSource } from './offsets.ts'
+import { readTopicConfigs } from './topic-gaps.ts'
 
 export type Retention = {
   /** The age at which records are deleted. Null if age does not matter. */
@@ -30,10 +31,12 @@ const configs = ['retention.ms', 'retention.bytes', 'cleanup.policy']
 export async function readRetentions(
   source: LagSource,
   partitions: readonly TopicPartition[],
+  denials = new Denials(source.cluster.settings.host.clock),
 ): Promise<Map<string, Retention>> {
-  const limits = await readLimits(source, new Set(partitions.map(({ topic }) => topic)))
+  const limits = await readLimits(source, new Set(partitions.map(({ topic }) => topic)), denials)
   const sized = partitions.filter(({ topic }) => limits.get(topic)?.retentionBytes != null)
-  const sizes = sized.length === 0 ? new Map<string, number>() : await readSizes(source, sized)
+  const needsSizes = sized.length > 0 && denials.find('sizes') === null
+  const sizes = needsSizes ? await readSizes(source, sized, denials) : new Map<string, number>()
   return new Map(
     partitions.flatMap((each) => {
       const limit = limits.get(each.topic)
@@ -48,12 +51,13 @@ type Limits = Pick<Retention, 'retentionMs' | 'retentionBytes'>
 async function readLimits(
   { cluster, timeoutMs }: LagSource,
   topics: ReadonlySet<string>,
+  denials: Denials,
 ): Promise<Map<string, Limits>> {
-  const resources = [...topics].map((name) => ({ type: 'topic' as const, name }))
-  if (resources.length === 0) return new Map()
-  const described = await describeConfigs(cluster, resources, { timeoutMs, names: configs })
+  const described = await denials.ask('configs', [...topics], (names) =>
+    readTopicConfigs({ cluster, timeoutMs }, names, configs),
+  )
   const found = new Map<string, Limits>()
-  for (const [{ name }, result] of described) {
+  for (const [name, result] of described) {
     if (!result.ok) continue
     const value = (config: string) => result.value.find((each) => each.name === config)?.value
     const limit = (config: string) => {
@@ -73,6 +77,7 @@ async function readLimits(
 async function readSizes(
   { cluster, timeoutMs }: LagSource,
   of: readonly TopicPartition[],
+  denials: Denials,
 ): Promise<Map<string, number>> {
   const { nodes } = await describeCluster(cluster, { timeoutMs })
   const sizes = new Map<string, number>()
@@ -81,8 +86,9 @@ async function readSizes(
       describeLogDirs(cluster, id, { timeoutMs, of }).catch((error) => {
         // Without an answer from a broker its sizes are unknown. The rest of the report does not
         // need them.
-        if (error instanceof KafkaError) return []
-        throw error
+        if (!(error instanceof KafkaError)) throw error
+        denials.note(error, 'sizes')
+        return []
       }),
     ),
   )

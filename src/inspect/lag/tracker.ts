@@ -4,7 +4,13 @@ import type { OffsetHistory } from '../../client/admin/history.ts'
 import { PartitionMap } from '../../client/partition-map.ts'
 import { comparePartitions, keyOf } from '../../client/topic-partition.ts'
 import type { Trend } from '../types.ts'
-import { awaitsTransaction, isStartUnknown, isUpperBound } from './compute.ts'
+import {
+  awaitsTransaction,
+  hasGaps,
+  isCountBound,
+  isStartUnknown,
+  isUpperBound,
+} from './compute.ts'
 import { type Figure, maxFigure, sumFigure } from './figure.ts'
 import type { Outlook } from './outlook.ts'
 import { findLongestMs, Reader } from './reader.ts'
@@ -139,7 +145,7 @@ export class GroupTracker {
     const unseen = group.error === null ? [] : [null]
     const lag = sumUnread(rows, { isPartial: group.error !== null })
     const counted = lag.isLowerBound ? rows.filter((row) => !isStartUnknown(row)) : rows
-    const bound = lag.isUpperBound ? { isUpperBound: true } : {}
+    const bound = lag.isUpperBound && rows.some(isUpperBound) ? { isUpperBound: true } : {}
     const timeLagMs = maxFigure([...unseen, ...counted.map((row) => row.timeLagMs)])
     const isAgeUncertain =
       !timeLagMs.isLowerBound &&
@@ -170,12 +176,12 @@ export function sumUnread(
 ): Figure<bigint> {
   const isLowerBound = isPartial || rows.some(({ unread }) => unread === null)
   // A lower bound can't include what may be less.
-  const counted = isLowerBound ? rows.filter((row) => !isStartUnknown(row)) : rows
+  const counted = isLowerBound ? rows.filter((row) => !isStartUnknown(row) && !hasGaps(row)) : rows
   const { value } = sumFigure(counted.map(({ unread }) => unread))
   return {
     value,
     isLowerBound,
-    ...(!isLowerBound && rows.some(isUpperBound) && { isUpperBound: true }),
+    ...(!isLowerBound && rows.some(isCountBound) && { isUpperBound: true }),
   }
 }
 

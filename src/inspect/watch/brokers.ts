@@ -4,6 +4,7 @@ import { toGap } from '../../client/unavailable.ts'
 import { within } from '../../client/within.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import type { Connection } from '../../wire/connection.ts'
+import { type Contact, Unknown } from '../tally.ts'
 
 /** How long the screen waits for a response. A later one is still used. */
 const lateMs = 1500
@@ -30,6 +31,12 @@ export class Brokers {
     const { outages } = this.#cluster
     const isUp = !this.stopped.has(id) && !this.#failed.has(id) && outages.isResponsive(id)
     return isUp ? null : outages.explain(id)
+  }
+
+  /** A request that times out or is dropped doesn't make its broker unreachable. */
+  findContact(id: number): Contact {
+    if (this.stopped.has(id) || !this.#cluster.outages.isResponsive(id)) return 'unreachable'
+    return this.#failed.has(id) ? new Unknown('late') : 'answered'
   }
 
   /** Resolves when the work is done, or when the screen should go on without it. */

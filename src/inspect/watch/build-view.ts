@@ -2,6 +2,7 @@
 import type { Cluster } from '../../client/cluster.ts'
 import type { KafkaError } from '../../protocol/errors.ts'
 import { offsetsTopic } from '../../protocol/names.ts'
+import { Unknown } from '../tally.ts'
 import type { BrokerView, ClusterView, GroupView, LocalBroker, TopicView } from '../types.ts'
 import type { Brokers } from './brokers.ts'
 import type { Events } from './events.ts'
@@ -34,7 +35,8 @@ interface Measurements {
 export function buildView(measured: Measurements): ClusterView {
   const { cache, now } = measured
   const isDown = (id: number) => measured.connections.findOutage(id) !== null
-  for (const topic of measured.topics.values()) topic.countUnreachable(isDown)
+  const findContact = (id: number) => measured.connections.findContact(id)
+  for (const topic of measured.topics.values()) topic.countUnanswered(findContact)
   const topics = sortedViews<TopicView>(measured.topics.values(), ({ name }) => name)
   const isSilent = measured.failure !== null && isSilence(measured.failure)
   const controllerId = isSilent ? null : measured.controllerId
@@ -46,6 +48,9 @@ export function buildView(measured: Measurements): ClusterView {
     const error = isDown(id) ? undefined : measured.listingErrors.get(id)
     return error === undefined ? [] : `broker ${id} didn't list its groups: ${error.message}`
   })
+  const late = ids.flatMap((id) =>
+    findContact(id) instanceof Unknown ? `broker ${id} didn't answer a request` : [],
+  )
   const hasOfflineGroups = topics.some(({ name, offline }) => name === offsetsTopic && offline > 0)
   return {
     at: isSilent ? measured.answeredAt : now,
@@ -65,7 +70,7 @@ export function buildView(measured: Measurements): ClusterView {
       hasNoController: controllerId === null && !measured.isControllerUnknown,
       failure: measured.failure,
       isReady: cache.clusterId !== null,
-    }).concat(isSilent ? [] : refusals),
+    }).concat(isSilent ? [] : [...late, ...refusals]),
     events: measured.events.latest,
     stepMs,
   }
@@ -101,7 +106,7 @@ function buildBrokerViews(measured: Measurements, controllerId: number | null): 
       const local = measured.local.find((each) => each.id === id)
       const [, host = known?.host ?? '', port = known?.port ?? 0] =
         /^(.*):(\d+)$/.exec(local?.address ?? '') ?? []
-      const isReachable = known !== undefined && measured.connections.findOutage(id) === null
+      const isReachable = measured.connections.findContact(id) !== 'unreachable'
       return {
         id,
         host,

@@ -31,8 +31,10 @@ export interface Column<Row> {
   readonly text: (row: Row) => string
   /** What `top` prints into a pipe instead, where scripts rely on the words. */
   readonly piped?: (row: Row) => string
-  /** The value by which rows are sorted. Null comes last. */
+  /** The value by which rows are sorted. Null means "none", and comes last. */
   readonly value: (row: Row) => string | number | bigint | null
+  /** Whether the value wasn't measured, or only in part. It may be the worst, so it comes first. */
+  readonly isUnknown?: (row: Row) => boolean
   /** Whether the value is a quantity. It is aligned to the right, and the largest comes first. */
   readonly isNumber?: boolean
   /** Whether the number is an id. The smallest comes first. */
@@ -65,12 +67,17 @@ const text = <Row>(
 const sumOf = (values: readonly (number | null)[]) =>
   values.reduce<number>((sum, each) => sum + (each ?? 0), 0)
 
-export type TopicHealth = Pick<TopicView, 'offline' | 'unreachable' | 'underReplicated'>
+export type TopicHealth = Pick<
+  TopicView,
+  'offline' | 'unreachable' | 'underReplicated' | 'unconfirmed'
+>
 
-function formatTopicState({ offline, unreachable, underReplicated }: TopicHealth): string {
+function formatTopicState(health: TopicHealth): string {
+  const { offline, unreachable, underReplicated, unconfirmed } = health
   if (offline > 0) return `${offline} without a leader`
   if (unreachable) return `${unreachable} unreachable`
-  return underReplicated > 0 ? `${underReplicated} under-replicated` : 'ok'
+  if (underReplicated > 0) return `${underReplicated} under-replicated`
+  return unconfirmed ? `${unconfirmed} unconfirmed` : 'ok'
 }
 
 export const topicStateColumn: Column<TopicHealth> = text('STATE', formatTopicState, {
@@ -79,8 +86,8 @@ export const topicStateColumn: Column<TopicHealth> = text('STATE', formatTopicSt
     formatTopicState(health)
       .replace('without a leader', 'offline')
       .replace('under-replicated', 'behind'),
-  value: ({ offline, unreachable = 0, underReplicated }) =>
-    (offline + unreachable) * 1_000_000 + underReplicated,
+  value: ({ offline, unreachable = 0, underReplicated, unconfirmed = 0 }) =>
+    (offline + unreachable) * 1_000_000 + underReplicated + unconfirmed,
   isNumber: false,
   tone: ({ offline, unreachable, underReplicated }) =>
     offline > 0 || unreachable ? 'bad' : underReplicated > 0 ? 'warning' : 'dim',
@@ -96,6 +103,9 @@ export const topicColumns: readonly Column<TopicView>[] = [
   number('RECORDS', ({ records }) => records, {
     heading: 'Records (max)',
     help: 'An upper bound: it counts offsets, including transaction markers and compacted records.',
+    text: ({ records }) => formatCell(records, false, countText),
+    piped: ({ records }) => countText(records),
+    isUnknown: ({ records }) => records === null,
     rank: 1,
   }),
   number('SIZE', ({ bytes }) => bytes, {
@@ -163,6 +173,7 @@ export const groupSummaryColumns: Readonly<
   lag: number('LAG', ({ lag }) => lag, {
     help: "The number of offsets that the group has yet to consume. With +, some partitions couldn't be measured. With ≤, some have no committed offset.",
     text: (group) => formatGroupLag(group),
+    isUnknown: ({ isLagLowerBound = false }) => isLagLowerBound,
     tone: (group) => (group.notes?.length ? 'bad' : lagTone(group)),
     rank: 0,
   }),
@@ -170,6 +181,7 @@ export const groupSummaryColumns: Readonly<
     help: 'Time lag: the age of the oldest unconsumed record.',
     text: (group) => (group.lag === 0n ? unknown : formatGroupBehind(group)),
     piped: formatGroupBehind,
+    isUnknown: ({ isTimeLagLowerBound = false }) => isTimeLagLowerBound,
     rank: 1,
   }),
   members: number('MEMBERS', ({ members }) => members, {
@@ -341,6 +353,7 @@ export const groupPartitionColumns: readonly Column<GroupPartitionView>[] = [
     help: 'The number of offsets that the group has yet to consume. With ≤, its start is unknown.',
     text: ({ lag, isUpperBound }) =>
       markUpperBound(formatCell(lag, false, countText), isUpperBound),
+    isUnknown: ({ lag }) => lag === null,
     tone: lagTone,
     rank: 0,
   }),
@@ -348,6 +361,7 @@ export const groupPartitionColumns: readonly Column<GroupPartitionView>[] = [
     help: 'Time lag: the age of the oldest unconsumed record.',
     text: ({ timeLagMs, isUpperBound }) =>
       markUpperBound(formatCell(timeLagMs, false, timeText), isUpperBound && timeLagMs !== null),
+    isUnknown: ({ timeLagMs }) => timeLagMs === null,
     rank: 2,
   }),
   number('WRITTEN', ({ written }) => written, {
@@ -495,16 +509,16 @@ export function isDescending<Row>({ column, isReversed }: Sorting<Row>): boolean
   return (isNumber && !isId) !== isReversed
 }
 
-/** Sorts numbers from the largest on, and texts from A on. Unknown values come last. */
+/** Sorts numbers from the largest on, and texts from A on. Unknown values come first. */
 export function sorted<Row>(rows: readonly Row[], sorting: Sorting<Row>): Row[] {
-  const { value } = sorting.column
+  const { value, isUnknown = () => false } = sorting.column
   const direction = isDescending(sorting) ? -1 : 1
   // The sort is stable, so rows with equal values keep their order.
   return [...rows].sort((a, b) => {
+    if (isUnknown(a) !== isUnknown(b)) return isUnknown(a) ? -1 : 1
     const [left, right] = [value(a), value(b)]
     if (left === right) return 0
-    if (left === null) return 1
-    if (right === null) return -1
+    if (left === null || right === null) return (left === null) === isUnknown(a) ? -1 : 1
     if (typeof left === 'string' && typeof right === 'string') {
       return direction * compareNames(left, right)
     }

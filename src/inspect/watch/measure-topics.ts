@@ -1,7 +1,10 @@
 import type { Cluster } from '../../client/cluster.ts'
 import { within } from '../../client/within.ts'
+import { KafkaError } from '../../protocol/errors.ts'
 import { countOffsets } from '../lag/compute.ts'
-import { findDenseTopics } from '../lag/dense-topics.ts'
+import { readTopicGaps, type TopicGaps, unknownGaps } from '../lag/topic-gaps.ts'
+import { isRefusedConnection } from '../refused-connection.ts'
+import { type Contact, Unknown } from '../tally.ts'
 import { earliest, latest, ledBy, readOffsetsOn } from './read-offsets.ts'
 import { type ReplicaSizes, readSizesOn } from './read-sizes.ts'
 import { TopicSamples } from './topic-samples.ts'
@@ -16,15 +19,15 @@ export interface TopicAmount extends Amount {
   /** By partition. A partition's size is that of its largest replica; the topic's includes all. */
   readonly partitions: readonly Amount[]
   /** Records are counted by offsets, which also count compacted records and transaction markers. */
-  readonly isUpperBound: boolean
+  readonly gaps: TopicGaps
   /** Whether `bytes` lacks a replica. */
   readonly isLowerBound: boolean
 }
 
 export interface Measurement {
   readonly topics: ReadonlyMap<string, TopicAmount>
-  /** The brokers that the metadata lists, but that didn't answer in time. */
-  readonly silentBrokers: readonly number[]
+  /** For each broker that the metadata lists. */
+  readonly contacts: ReadonlyMap<number, Contact>
 }
 
 /** Returns what the brokers have answered in time, for the topics that `cluster.cache` has. */
@@ -39,62 +42,74 @@ export async function measureTopics(
       return metadata === undefined ? [] : [[name, new TopicSamples(metadata)] as const]
     }),
   )
-  if (topics.size === 0) return { topics: new Map(), silentBrokers: [] }
+  if (topics.size === 0) return { topics: new Map(), contacts: new Map() }
   const sizes = new Map<number, ReplicaSizes>()
-  const silent = new Set(cluster.cache.brokers.keys())
-  let dense: ReadonlySet<string> = new Set()
+  const ids = [...cluster.cache.brokers.keys()]
+  const contacts = new Map<number, Contact>(ids.map((id) => [id, new Unknown('late')]))
+  let gaps: ReadonlyMap<string, TopicGaps> = new Map()
   const requests = [
-    ...[...silent].map((id) => measureBroker(cluster, id, { topics, sizes, silent })),
-    findDenseTopics(cluster, [...topics.keys()]).then((found) => {
-      dense = found
+    ...ids.map((id) => measureBroker(cluster, id, { topics, sizes, contacts })),
+    readTopicGaps(cluster, [...topics.keys()]).then((found) => {
+      gaps = found
     }),
   ]
   await within(cluster.settings.host.clock, timeoutMs, Promise.allSettled(requests))
   return {
     topics: new Map(
-      [...topics].map(([name, topic]) => [name, summarize(topic, sizes, dense.has(name))]),
+      [...topics].map(([name, topic]) => [
+        name,
+        summarize(topic, sizes, gaps.get(name) ?? unknownGaps),
+      ]),
     ),
-    silentBrokers: [...silent],
+    contacts: new Map(contacts),
   }
 }
 
 interface Findings {
   readonly topics: ReadonlyMap<string, TopicSamples>
   readonly sizes: Map<number, ReplicaSizes>
-  readonly silent: Set<number>
+  readonly contacts: Map<number, Contact>
 }
 
 async function measureBroker(
   cluster: Cluster,
   id: number,
-  { topics, sizes, silent }: Findings,
+  { topics, sizes, contacts }: Findings,
 ): Promise<void> {
-  const connection = await cluster.broker(id)
+  const noteFailure = (error: unknown) => {
+    if (!(error instanceof KafkaError)) throw error
+    if (contacts.get(id) !== 'answered')
+      contacts.set(id, isRefusedConnection(error) ? 'unreachable' : Unknown.from(error))
+    return null
+  }
+  const connection = await cluster.broker(id).catch(noteFailure)
+  if (connection === null) return
   const led = ledBy(topics.values(), id)
   const wanted = [...topics].map(([topic, { metadata }]) => ({
     topic,
     partitions: metadata.partitions.map(({ partition }) => partition),
   }))
   // A broker answers in order, and the sizes take longest.
-  await Promise.allSettled([
+  const requests = [
     readOffsetsOn(connection, led, earliest).then((found) => {
       for (const [name, starts] of found) topics.get(name)?.setStarts(starts)
-      if (led.size > 0) silent.delete(id)
+      if (led.size > 0) contacts.set(id, 'answered')
     }),
     readOffsetsOn(connection, led, latest).then((found) => {
       for (const [name, ends] of found) topics.get(name)?.setEnds(0, ends, { isDetailed: false })
     }),
     readSizesOn(connection, wanted).then((found) => {
       if (found !== null) sizes.set(id, found)
-      silent.delete(id)
+      contacts.set(id, 'answered')
     }),
-  ])
+  ]
+  await Promise.all(requests.map((request) => request.catch(noteFailure)))
 }
 
 function summarize(
   topic: TopicSamples,
   sizes: ReadonlyMap<number, ReplicaSizes>,
-  isDense: boolean,
+  gaps: TopicGaps,
 ): TopicAmount {
   topic.setSizes([...sizes.values()])
   const { name, partitions } = topic.metadata
@@ -113,7 +128,7 @@ function summarize(
     records,
     bytes,
     partitions: amounts,
-    isUpperBound: !isDense,
+    gaps,
     isLowerBound: partitions.some(({ partition, replicas }) =>
       replicas.some((id) => !isMeasured(id, partition)),
     ),

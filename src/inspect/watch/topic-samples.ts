@@ -2,6 +2,7 @@
 
 import type { TopicMetadata } from '../../client/metadata-cache.ts'
 import { countOffsets } from '../lag/compute.ts'
+import { type Contact, Unknown } from '../tally.ts'
 import type { PartitionView, TopicView } from '../types.ts'
 import type { ReplicaSizes } from './read-sizes.ts'
 import { Flow } from './series.ts'
@@ -28,6 +29,7 @@ export class TopicSamples {
   /** The rate of each partition. Only measured while the partitions are on the screen. */
   readonly writtenTo: Flow[] = []
   #unreachable = 0
+  #unconfirmed = 0
   #view: TopicView | null = null
 
   constructor(metadata: TopicMetadata) {
@@ -76,11 +78,12 @@ export class TopicSamples {
     this.bytes = bytes
   }
 
-  countUnreachable(isDown: (brokerId: number) => boolean): void {
-    const { partitions } = this.metadata
-    this.#unreachable = partitions.filter(
-      ({ leaderId }) => leaderId >= 0 && isDown(leaderId),
-    ).length
+  countUnanswered(findContact: (brokerId: number) => Contact): void {
+    const contacts = this.metadata.partitions.flatMap(({ leaderId }) =>
+      leaderId < 0 ? [] : findContact(leaderId),
+    )
+    this.#unreachable = contacts.filter((contact) => contact === 'unreachable').length
+    this.#unconfirmed = contacts.filter((contact) => contact instanceof Unknown).length
   }
 
   /** Returns the same object as before if nothing has changed. */
@@ -99,6 +102,7 @@ export class TopicSamples {
         .length,
       offline: partitions.filter(({ leaderId }) => leaderId < 0).length,
       unreachable: this.#unreachable,
+      unconfirmed: this.#unconfirmed,
       groups: this.groups,
     }
     if (this.#view === null || !isSame(this.#view, next)) this.#view = next

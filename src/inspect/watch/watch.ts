@@ -13,6 +13,7 @@ import { describeQuorum } from '../../protocol/apis/describe-quorum.ts'
 import { code, KafkaError } from '../../protocol/errors.ts'
 import { debuggingConsumer } from '../../protocol/replica-ids.ts'
 import type { Connection } from '../../wire/connection.ts'
+import { Denials } from '../denials.ts'
 import { LagSampler } from '../lag/sampler.ts'
 import { isToolGroup } from '../tool-groups.ts'
 import type {
@@ -68,6 +69,7 @@ export class Watch {
   /** Why a broker's last listing of its groups failed. */
   readonly #listingErrors = new Map<number, KafkaError>()
   readonly #listeners = new Set<() => void>()
+  readonly #denials: Denials
   readonly #sampler: LagSampler
   /** The measurement of groups that is still running. */
   #sampling: Promise<void> | null = null
@@ -103,7 +105,9 @@ export class Watch {
     this.#clock = cluster.settings.host.clock
     this.#answeredAt = this.#clock.now()
     this.#brokers = new Brokers(this.#cluster)
-    this.#sampler = new LagSampler({ cluster: this.#cluster }, { hasMetadata: true })
+    const denials = new Denials(this.#clock)
+    this.#denials = denials
+    this.#sampler = new LagSampler({ cluster: this.#cluster }, { hasMetadata: true, denials })
     this.#options = { name, local }
     this.#view = this.#build()
     void this.#run()
@@ -151,8 +155,9 @@ export class Watch {
 
   /** Measures immediately, for example after the console has changed something. */
   refresh(): void {
-    // Records may have been deleted.
+    // Records may have been deleted, or a permission granted.
     this.#due.starts = 0
+    this.#denials.clear()
     this.#measureNow()
   }
 
@@ -294,6 +299,7 @@ export class Watch {
       this.#controllerId = cache.controllerId < 0 ? null : cache.controllerId
       return
     }
+    if (this.#denials.find('quorum') !== null) return
     try {
       const { topics, errorCode } = await this.#brokers.any((connection) =>
         connection.call(describeQuorum, { topics: metadataTopic }),
@@ -302,6 +308,7 @@ export class Watch {
       const leaderId = partition?.errorCode === 0 ? partition.leaderId : -1
       this.#controllerId = leaderId < 0 ? null : leaderId
       this.#isControllerUnknown = errorCode === code('CLUSTER_AUTHORIZATION_FAILED')
+      if (this.#isControllerUnknown) this.#denials.noteClusterDenial('quorum')
     } catch (error) {
       if (!(error instanceof KafkaError)) throw error
       // Brokers before Kafka 3.0 and clusters with ZooKeeper have no quorum.
@@ -411,6 +418,7 @@ export class Watch {
     const { at, groups: sampled } = await this.#sampler.sample(ids, {
       findOutage,
       emptyGroups,
+      types: new Map(ids.map((id) => [id, this.#groups.get(id)!.listing.type])),
       isShown: (id) => isEverything || shown.has(id),
       rangesMax: deliveryRangesMax,
       rangesOf: detailed ?? null,
@@ -433,11 +441,12 @@ export class Watch {
 
   async #readSizes(ids: readonly number[]): Promise<void> {
     const now = this.#clock.monotonic()
-    if (now < this.#due.sizes) return
+    if (now < this.#due.sizes || this.#denials.find('sizes') !== null) return
     this.#due.sizes = now + slowMs
     await this.#brokers.each(ids, async (connection, id) => {
       const sizes = await readSizesOn(connection)
-      if (sizes !== null) this.#sizes.set(id, sizes)
+      if (sizes === null) this.#denials.noteClusterDenial('sizes')
+      else this.#sizes.set(id, sizes)
     })
     for (const topic of this.#topics.values()) topic.setSizes([...this.#sizes.values()])
   }

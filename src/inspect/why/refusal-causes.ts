@@ -22,6 +22,9 @@ type Described = Finding & { readonly isFenced?: boolean | undefined }
 const recentMs = 5 * 60_000
 const throttledMinMs = 1000
 
+const isLookup = ({ api }: Refusal): boolean =>
+  /^(Metadata|FindCoordinator|OffsetFetch|Fetch|List\w+|\w*Describe\w*)$/.test(api)
+
 /** All of the cluster, most recent first. */
 export function findRefusals(facts: Facts, clients: Clients): RefusalFinding[] {
   const findings = new Map<string, RefusalFinding>()
@@ -34,10 +37,11 @@ export function findRefusals(facts: Facts, clients: Clients): RefusalFinding[] {
       (refusal.error === 'NONE' || refusal.connection?.isUnixSocket !== false)
     )
       continue
-    // They and the registry also look up topics to learn what a user may do.
+    // They and the registry also look things up to learn what a user may see.
     const isOwn = refusal.connection !== undefined && isOwnTool(refusal.connection)
-    if (isOwn && refusal.api === 'Metadata' && refusal.error === 'TOPIC_AUTHORIZATION_FAILED')
-      continue
+    if (isOwn && isLookup(refusal) && refusal.error.endsWith('_AUTHORIZATION_FAILED')) continue
+    // Any tool that asks for the offsets of a share group gets this answer.
+    if (refusal.api === 'OffsetFetch' && refusal.error === 'GROUP_ID_NOT_FOUND') continue
     const finding: Described | null =
       refusal.error === 'NONE'
         ? describeThrottling(refusal, facts, clients)

@@ -4,9 +4,8 @@ import { plural } from '../../base/format.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { keyOf, type TopicPartition } from '../../client/topic-partition.ts'
 import { countOffsets } from '../../inspect/lag/compute.ts'
-import { findDenseTopics } from '../../inspect/lag/dense-topics.ts'
 import { countReverted, type Reverted, readReverted } from '../../inspect/lag/reverted.ts'
-import { KafkaError } from '../../protocol/errors.ts'
+import { isDense, readTopicGaps, unknownGaps } from '../../inspect/lag/topic-gaps.ts'
 
 /** The offsets of a partition that still exist, and which of them have no record. */
 export interface LogRange {
@@ -50,14 +49,14 @@ export async function readLogGaps(
   cluster: Cluster,
   partitions: readonly TopicPartition[],
 ): Promise<FindGaps> {
-  const [dense, reverted] = await Promise.all([
-    findDenseTopics(cluster, [...new Set(partitions.map(({ topic }) => topic))]).catch((error) => {
-      if (error instanceof KafkaError) return null
-      throw error
-    }),
+  const [gaps, reverted] = await Promise.all([
+    readTopicGaps(cluster, [...new Set(partitions.map(({ topic }) => topic))]),
     readReverted(cluster),
   ])
-  return (at) => ({ reverted: reverted.get(keyOf(at)), isDense: dense?.has(at.topic) ?? false })
+  return (at) => ({
+    reverted: reverted.get(keyOf(at)),
+    isDense: isDense(gaps.get(at.topic) ?? unknownGaps),
+  })
 }
 
 export const unchanged = 'stays'

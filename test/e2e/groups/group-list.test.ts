@@ -59,7 +59,7 @@ test.skipIf(!hasTerminals)(
       broken: { index: 0, how: 'silent', from: 'ListOffsets' },
     })
     expect(text).toMatch(/^g0 +Empty +0 +\?$/m)
-    expect(text).toContain('9 have an unknown lag.')
+    expect(text).toContain('9 have an unknown lag (no answer yet).')
     expect(code).toBe(0)
   },
 )
@@ -74,15 +74,15 @@ test.skipIf(!hasTerminals)('a reset runs although its figures never come', async
   expect((await session.sh('jackdaw lag g1 --json')).stdout).toContain('"currentOffset":7')
 })
 
-test.skipIf(!hasTerminals)('after a denial, the list asks for nothing more', async () => {
+test.skipIf(!hasTerminals)('denied groups get one request each, and nothing more', async () => {
   const authorizer = 'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer'
   const { session, run } = await begin(`--override ${authorizer}`)
   await session.sh('acls --add --allow-principal User:ANONYMOUS --operation Describe --cluster')
   const { text, code, requests } = await until(async () => {
     const listed = await run('jackdaw groups @')
-    expect(listed.requests).toContain('ConsumerGroupDescribe')
+    expect(listed.text).toContain('9 have an unknown lag (access denied).')
     return listed
   })
   expect(text).toMatch(/^g0 +Empty +0 +\?$/m)
-  expect({ code, requests }).toEqual({ code: 0, requests: ['ListGroups', 'ConsumerGroupDescribe'] })
+  expect({ code, requests }).toEqual({ code: 0, requests: ['ListGroups', 'OffsetFetch'] })
 })

@@ -61,7 +61,7 @@ test.skipIf(!hasTerminals)('the figures of a broker that hangs are question mark
   try {
     await expectScreen(
       `jackdaw topics list -b ${brokers[0]!.address}`,
-      /\norders 2 1 \? [\d.]+ KiB\+ 1 (unreachable|without a leader)\n/,
+      /\norders 2 1 \? [\d.]+ KiB\+ 1 (unconfirmed|without a leader)\n/,
     )
   } finally {
     await succeed('jackdaw resume 2')
@@ -89,12 +89,18 @@ test('alter changes the replication factor, and keeps the records', async () => 
   ])
 })
 
-test.skipIf(!hasTerminals)('after a transaction, every count is an upper bound', async () => {
-  await succeed(
-    'producer-perf-test --topic orders --num-records 1 --record-size 1 --throughput -1 --transactional-id t',
-  )
-  await expectScreen('jackdaw topics list', /\norders 3 1 ≤1,203 /)
-})
+test.skipIf(!hasTerminals)(
+  'after a transaction, one line says that counts may include markers',
+  async () => {
+    await succeed(
+      'producer-perf-test --topic orders --num-records 1 --record-size 1 --throughput -1 --transactional-id t',
+    )
+    await expectScreen(
+      'jackdaw topics list',
+      /\norders 3 1 1,203 [^$]*\nCounts may include transaction markers\.\n/,
+    )
+  },
+)
 
 test.skipIf(!hasTerminals)('sizes that are denied are question marks', async () => {
   await succeed(`acls --add --allow-principal 'User:*' --operation ClusterAction --cluster`)

@@ -34,17 +34,21 @@ interface Facts {
   readonly notes: readonly string[]
 }
 
+const tones = { healthy: 'good', unknown: 'plain', degraded: 'bad', down: 'bad' } as const
+
 export function formatStatus(facts: Facts, context: Context): string {
   const { brokers, health, registryUrl, moving, notes } = facts
   const { machine, home } = context
   const shorten = (path: string) =>
     path.startsWith(home.root + sep) ? path.slice(home.root.length + 1) : path
+  const isLaidOut = shows('layout', machine)
   const count = (title: string, field: keyof BrokerHealth): SheetColumn<BrokerRow> => [
     title,
     'count',
-    (row) => health.brokers.find(({ id }) => id === row.id)?.[field]?.toString() ?? null,
+    (row) =>
+      health.brokers.find(({ id }) => id === row.id)?.[field]?.toString() ??
+      (isLaidOut && row.state === 'running' ? '?' : null),
   ]
-  const isLaidOut = shows('layout', machine)
   const verdict = isLaidOut ? describeHealth(facts, context) : formatPipedVerdict(health)
   const sheet = sheetOf(
     brokers,
@@ -69,7 +73,7 @@ export function formatStatus(facts: Facts, context: Context): string {
         ...(registryUrl === null ? [] : [`schemas on ${registryUrl}`]),
         ...(moving?.split('\n') ?? []),
         ...notes.map((note) => toned(`note: ${terminalText(note)}`, 'warning')),
-        toned(verdict, health.verdict === 'healthy' ? 'good' : 'bad'),
+        toned(verdict, tones[health.verdict]),
       ],
     },
   )
@@ -94,9 +98,13 @@ function describeHealth({ brokers, health, internal }: Facts, { machine, home }:
       isDefault ? undefined : home.root,
     )
     const state = verdict === 'down' && controllerId !== null ? 'partly down' : verdict
-    return [`The cluster is ${state}: ${problems.join(', ')}.`, ...remedies].join(' ')
+    const subject = verdict === 'unknown' ? "The cluster's health" : 'The cluster'
+    return [`${subject} is ${state}: ${problems.join(', ')}.`, ...remedies].join(' ')
   }
   const total = plural(partitions.total, 'partition')
   const own = internal > 0 ? ` (${exactText(internal)} internal)` : ''
-  return `The cluster is ${verdict}: ${total}${own}, controller ${controllerId}.`
+  const facts = `${total}${own}, controller ${controllerId}.`
+  const late = health.brokers.flatMap(({ id, lag }) => (lag === null ? String(id) : []))
+  if (late.length === 0) return `The cluster is ${verdict}: ${facts}`
+  return `The metadata shows no problem: ${facts} No answer yet from broker ${late.join(', ')}.`
 }

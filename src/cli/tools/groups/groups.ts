@@ -1,5 +1,5 @@
 import { widestOf } from '../../../base/widest.ts'
-import { type GroupListing, listGroups } from '../../../client/admin/list-groups.ts'
+import { type GroupListing, listGroups, readsTopics } from '../../../client/admin/list-groups.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import { exceptionOf, executionError, illegalArgument } from '../../../compat/exceptions.ts'
 import { groupsInOrder } from '../../../compat/java/group-order.ts'
@@ -34,7 +34,7 @@ export const tool = adminTool(groupsDeclaration, {
     const filter: Filter = (group) => isOfKind(group) && isInState(group)
     return { filter, showsState: options.has('state') }
   },
-  async act({ cluster, wanted: { filter, showsState }, form, machine, gaps }) {
+  async act({ options, cluster, wanted: { filter, showsState }, form, machine, gaps }) {
     const found = await listMatching(cluster, filter, gaps)
     if (found.length === 0 || !isScreen(form, machine))
       return show(shown(found, showsState), { form, machine })
@@ -42,8 +42,13 @@ export const tool = adminTool(groupsDeclaration, {
       import('../../groups/list-table.ts'),
       import('../../groups/requests.ts'),
     ])
-    const how = { cluster, isFolded: !showsState }
-    machine.stdout.write(await formatGroupList(found.map(listed), how, machine))
+    const how = {
+      cluster,
+      isFolded: !showsState,
+      isComplete: gaps.missing.length === 0,
+      otherProtocols: new Set(found.flatMap((group) => (readsTopics(group) ? [] : group.groupId))),
+    }
+    machine.stdout.write(await formatGroupList(found.map(listed), how, { options, machine }))
   },
   failure,
   parserFailure: withHelp,

@@ -5,12 +5,11 @@ import { topicStateColumn } from '../../../inspect/watch/columns.ts'
 import type { Measurement } from '../../../inspect/watch/measure-topics.ts'
 import { isInternalTopic } from '../../../inspect/watch/topic-samples.ts'
 import { formatConfigValue } from '../../output/config-value.ts'
-import { explainMarks } from '../../output/legend.ts'
 import { type Cell, type Sheet, type SheetColumn, sheetOf, toned } from '../../output/sheet.ts'
 import { formatNotes, formatTable } from '../../output/table.ts'
 import type { Run } from '../../run/admin-tool.ts'
 import type { TopicsOption } from './declaration.ts'
-import { formatRecords, formatSize, markMeanings, readAmounts } from './figures.ts'
+import { explainFigures, formatRecords, formatSize, readAmounts } from './figures.ts'
 import { countProblems, judgeHealth, listOutOfSync } from './health.ts'
 import { compareTopics } from './list-table.ts'
 import { internalTopics } from './selection.ts'
@@ -48,7 +47,7 @@ export async function formatDescriptions(
   if (topics.length === 0) return isFiltered ? 'No matching partitions.\n' : 'No matching topics.\n'
   const names = topics.map(({ name }) => name)
   const amounts = isFiltered || report.overrides ? null : await readAmounts(cluster, names)
-  const silentBrokers = amounts?.silentBrokers ?? null
+  const contacts: Measurement['contacts'] = amounts?.contacts ?? new Map()
   const named = options.has('topic-id') ? names : (options.text('topic')?.split(',') ?? [])
   const folded = new Set(
     topics.filter(({ name, isInternal }) => isInternal && !named.includes(name)),
@@ -56,16 +55,15 @@ export async function formatDescriptions(
   const listed = topics.filter((topic) => !folded.has(topic))
   const blocks = [
     ...listed.map((topic) => formatTable(toSheet(topic, report, amounts), machine)),
-    [...folded].map((topic) => formatTable(foldTopic(topic, silentBrokers), machine)).join(''),
+    [...folded].map((topic) => formatTable(foldTopic(topic, contacts), machine)).join(''),
   ]
-  const figures = listed.flatMap(({ name }) =>
-    amounts === null ? [] : [formatRecords(amounts, name), formatSize(amounts, name)],
-  )
+  const listedNames = listed.map(({ name }) => name)
+  const isComplete = run.gaps.missing.every(({ part }) => part !== undefined)
   const partitions = all.flatMap((topic) => topic.partitions)
   const notes = [
-    ...explainMarks(figures, markMeanings),
+    ...(amounts === null ? [] : explainFigures(amounts, listedNames)),
     ...describeRefusedWrites(all),
-    await judgeHealth(partitions, { silentBrokers }, run),
+    await judgeHealth(partitions, { contacts, isComplete }, run),
   ]
   return blocks.filter((block) => block !== '').join('\n') + formatNotes(notes, machine)
 }
@@ -73,8 +71,8 @@ export async function formatDescriptions(
 const formatPartitionCount = ({ partitions, total }: Topic): string =>
   `${partitions.length < total ? `${exactText(partitions.length)} of ` : ''}${plural(total, 'partition')}`
 
-function foldTopic(topic: Topic, silentBrokers: readonly number[] | null): Sheet {
-  const problems = countProblems(topic.partitions, silentBrokers ?? [])
+function foldTopic(topic: Topic, contacts: Measurement['contacts']): Sheet {
+  const problems = countProblems(topic.partitions, contacts)
   const details = `${formatPartitionCount(topic)}, ${topicStateColumn.text(problems)}`
   return { title: { name: topic.name, details }, head: [], rows: [], shapes: [] }
 }

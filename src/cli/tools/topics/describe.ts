@@ -2,6 +2,7 @@ import { zeroUuid } from '../../../base/uuid.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import { illegalArgument } from '../../../compat/exceptions.ts'
 import { parseUuid } from '../../../compat/java/uuid.ts'
+import { isDense } from '../../../inspect/lag/topic-gaps.ts'
 import type { Measurement } from '../../../inspect/watch/measure-topics.ts'
 import type { Options } from '../../options/options.ts'
 import { isScreen } from '../../output/form.ts'
@@ -87,7 +88,7 @@ function jsonTopic(topic: TopicView, amounts: Measurement['topics']) {
       topic.configs.filter(({ isDefault }) => !isDefault).map(({ name, value }) => [name, value]),
     ),
     records: amount?.records ?? null,
-    isRecordsUpperBound: amount?.isUpperBound ?? true,
+    isRecordsUpperBound: amount === undefined || !isDense(amount.gaps),
     sizeBytes: amount?.bytes ?? null,
     isSizeLowerBound: amount?.isLowerBound ?? true,
     partitions: topic.partitions.map((each) => ({

@@ -4,12 +4,15 @@
 import { bytesText, exactText } from '../../../base/format.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import { formatCell, getKnown, markUpperBound } from '../../../inspect/lag/figure.ts'
+import { listPossibleGaps } from '../../../inspect/lag/topic-gaps.ts'
 import { type Measurement, measureTopics } from '../../../inspect/watch/measure-topics.ts'
+import { explainMarks } from '../../output/legend.ts'
+import { type Cell, toned } from '../../output/sheet.ts'
 
 /** The figures are an extra, so they must not delay the answer for long. */
 const timeoutMs = 1000
 
-export const markMeanings = {
+const markMeanings = {
   '≤': 'counts offsets, which may include compacted records and transaction markers',
   '+': "lacks the replicas of a broker that didn't answer",
   '?': "has no leader, wasn't answered within a second, or needs a permission",
@@ -22,7 +25,24 @@ export const readAmounts = (cluster: Cluster, names: readonly string[]): Promise
 export function formatRecords({ topics }: Measurement, name: string, partition?: number): string {
   const topic = topics.get(name)
   const count = (partition === undefined ? topic : topic?.partitions[partition])?.records ?? null
-  return markUpperBound(formatCell(count, false, exactText), Boolean(count) && topic!.isUpperBound)
+  const isUpperBound = Boolean(count) && topic!.gaps.isCompacted === true
+  return markUpperBound(formatCell(count, false, exactText), isUpperBound)
+}
+
+/** The legend of these topics' figures, and what their counts may include without a mark. */
+export function explainFigures(amounts: Measurement, names: readonly string[]): Cell[] {
+  const figures = names.flatMap((name) => [formatRecords(amounts, name), formatSize(amounts, name)])
+  const possible = listPossibleGaps(
+    names.flatMap((name) => {
+      const topic = amounts.topics.get(name)
+      const hasCount = topic?.partitions.some(({ records }) => records)
+      return hasCount && !topic!.gaps.isCompacted ? topic!.gaps : []
+    }),
+  )
+  return [
+    ...explainMarks(figures, markMeanings),
+    ...(possible === null ? [] : [toned(`Counts may include ${possible}.`, 'dim')]),
+  ]
 }
 
 /** Without a partition, the size of all replicas. */

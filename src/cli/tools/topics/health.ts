@@ -1,6 +1,8 @@
 /** Says in words whether partitions are healthy, and why they aren't. */
 import { exactText, joinWords, plural } from '../../../base/format.ts'
+import { Tally, Unknown } from '../../../inspect/tally.ts'
 import type { TopicHealth } from '../../../inspect/watch/columns.ts'
+import type { Measurement } from '../../../inspect/watch/measure-topics.ts'
 import { type Cell, toned } from '../../output/sheet.ts'
 import type { Run } from '../../run/admin-tool.ts'
 import type { PartitionView } from './topic-view.ts'
@@ -11,77 +13,120 @@ export type Replicas = Pick<PartitionView, 'leader' | 'replicas' | 'isr' | 'reas
 export const listOutOfSync = ({ replicas, isr, reassignment }: Replicas): number[] =>
   replicas.filter((id) => !isr.includes(id) && !reassignment?.adding.includes(id))
 
-/** Each partition counts for its worst problem. */
-export function countProblems(
-  partitions: readonly Replicas[],
-  silentBrokers: readonly number[],
-): Required<TopicHealth> {
-  const counts = { offline: 0, unreachable: 0, underReplicated: 0 }
-  for (const partition of partitions) {
-    if (partition.leader === null) counts.offline++
-    else if (silentBrokers.includes(partition.leader)) counts.unreachable++
-    else if (listOutOfSync(partition).length > 0) counts.underReplicated++
-  }
-  return counts
+type State = 'offline' | 'unreachable' | 'underReplicated' | 'healthy'
+
+/** Empty if no broker was asked, so that the metadata alone decides. */
+type Contacts = Measurement['contacts']
+
+/** Each partition counts for its worst problem. A frozen leader stays in the metadata for a while. */
+function classify(partition: Replicas, contacts: Contacts): State | Unknown {
+  if (partition.leader === null) return 'offline'
+  const contact = contacts.get(partition.leader)
+  if (contact === 'unreachable') return 'unreachable'
+  if (listOutOfSync(partition).length > 0) return 'underReplicated'
+  return contact instanceof Unknown ? contact : 'healthy'
 }
 
-/** `lead` precedes the verdict. `silentBrokers` is null if no broker was asked. */
+const tallyPartitions = (partitions: readonly Replicas[], contacts: Contacts, isComplete = true) =>
+  new Tally(
+    partitions.map((partition) => classify(partition, contacts)),
+    { isComplete },
+  )
+
+export function countProblems(
+  partitions: readonly Replicas[],
+  contacts: Contacts,
+): Required<TopicHealth> {
+  const tally = tallyPartitions(partitions, contacts)
+  return {
+    offline: tally.count('offline'),
+    unreachable: tally.count('unreachable'),
+    underReplicated: tally.count('underReplicated'),
+    unconfirmed: tally.unknownCount,
+  }
+}
+
+interface Evidence {
+  /** The sentences before the verdict. */
+  readonly lead?: readonly string[]
+  readonly contacts: Contacts
+  /** False if some topic's partitions are unknown. */
+  readonly isComplete: boolean
+}
+
 export async function judgeHealth(
   partitions: readonly Replicas[],
-  {
-    lead = [],
-    silentBrokers,
-  }: { lead?: readonly string[]; silentBrokers: readonly number[] | null },
+  { lead = [], contacts, isComplete }: Evidence,
   run: Run,
 ): Promise<Cell> {
-  const holders = [...new Set(partitions.flatMap(({ replicas }) => replicas))].sort((a, b) => a - b)
-  const offline = holders.filter((id) => !run.cluster.cache.brokers.has(id))
-  const silent = holders.filter((id) => silentBrokers?.includes(id) && !offline.includes(id))
-  // The metadata may list a broker for some seconds after it has stopped.
+  const tally = tallyPartitions(partitions, contacts, isComplete)
   const outOfSync = new Set(partitions.flatMap(listOutOfSync))
-  const lagging = holders.filter(
-    (id) => outOfSync.has(id) && !offline.includes(id) && !silent.includes(id),
-  )
-  const counts = countProblems(partitions, silentBrokers ?? [])
-  const problems = [
-    ...describeCounts(counts, partitions.length),
-    ...describeBrokers(offline, ['is offline', 'are offline']),
-    ...describeBrokers(silent, ["didn't answer within a second"]),
-    ...describeBrokers(lagging, ['is out of sync', 'are out of sync']),
-  ]
-  if (problems.length === 0) {
+  const findTrouble = (id: number): Trouble | null => {
+    if (!run.cluster.cache.brokers.has(id)) return 'offline'
+    const contact = contacts.get(id)
+    if (contact === 'unreachable') return 'refusing'
+    if (contact instanceof Unknown) return contact.reason === 'late' ? 'late' : 'failed'
+    // The metadata may list a broker for some seconds after it has stopped.
+    return outOfSync.has(id) ? 'lagging' : null
+  }
+  const holders = [...new Set(partitions.flatMap(({ replicas }) => replicas))].sort((a, b) => a - b)
+  const troubled = holders.filter((id) => findTrouble(id) !== null)
+  if (tally.isAll('healthy') && troubled.length === 0) {
     const subject = partitions.length === 1 ? 'The partition has' : 'Every partition has'
     return toned([...lead, `${subject} a leader and is in sync.`].join(' '), 'good')
   }
-  const remedies = await listRemedies([...offline, ...silent, ...lagging], run)
-  const tone = counts.offline + counts.unreachable > 0 ? 'bad' : 'warning'
-  return toned([...lead, ...problems, ...remedies].join(' '), tone)
+  const sentences = [
+    ...lead,
+    ...describeCounts(tally),
+    ...Object.entries(troubles).flatMap(([trouble, words]) =>
+      describeBrokers(
+        troubled.filter((id) => findTrouble(id) === trouble),
+        words,
+      ),
+    ),
+    ...(isComplete ? [] : ["Some topics couldn't be described."]),
+    ...(await listRemedies(troubled, run)),
+  ]
+  const isBad = tally.count('offline', 'unreachable') > 0
+  const isImpaired = tally.count('underReplicated') > 0
+  return toned(sentences.join(' '), isBad ? 'bad' : isImpaired ? 'warning' : 'plain')
 }
 
-const phrases = {
-  offline: ['has no leader', 'have no leader'],
-  unreachable: ['is unreachable', 'are unreachable'],
-  underReplicated: ['is under-replicated', 'are under-replicated'],
-} as const
+/** The singular and the plural. */
+type Predicate = readonly [one: string, many: string]
 
-function describeCounts(counts: Required<TopicHealth>, total: number): string[] {
-  const kinds = (['offline', 'unreachable', 'underReplicated'] as const).filter(
-    (kind) => counts[kind] > 0,
-  )
-  const clauses = kinds.map((kind, index) => {
-    const count = counts[kind]
-    const subject = index === 0 ? formatShare(count, total) : `${exactText(count)} more`
-    return `${subject} ${phrases[kind][count === 1 ? 0 : 1]}`
-  })
+const troubles = {
+  offline: ['is offline', 'are offline'],
+  refusing: ['refuses connections', 'refuse connections'],
+  late: ["hasn't answered yet", "haven't answered yet"],
+  failed: ["couldn't be asked", "couldn't be asked"],
+  lagging: ['is out of sync', 'are out of sync'],
+} as const satisfies Record<string, Predicate>
+
+type Trouble = keyof typeof troubles
+
+function describeCounts(tally: Tally<State>): string[] {
+  const counts: [number, Predicate][] = [
+    [tally.count('offline'), ['has no leader', 'have no leader']],
+    [tally.count('unreachable'), ['is unreachable', 'are unreachable']],
+    [tally.count('underReplicated'), ['is under-replicated', 'are under-replicated']],
+    [tally.unknownCount, ['is unconfirmed', 'are unconfirmed']],
+  ]
+  const clauses = counts
+    .filter(([count]) => count > 0)
+    .map(([count, predicate], index) => {
+      const subject = index === 0 ? formatShare(count, tally) : `${exactText(count)} more`
+      return `${subject} ${predicate[count === 1 ? 0 : 1]}`
+    })
   return clauses.length === 0 ? [] : [`${clauses.join(', and ')}.`]
 }
 
-function formatShare(count: number, total: number): string {
-  if (count < total) return `${exactText(count)} of ${plural(total, 'partition')}`
+function formatShare(count: number, { total, isComplete }: Tally<State>): string {
+  if (count < total || !isComplete) return `${exactText(count)} of ${plural(total, 'partition')}`
   return total === 1 ? 'The partition' : `All ${plural(total, 'partition')}`
 }
 
-function describeBrokers(ids: readonly number[], [one, many = one]: [string, string?]): string[] {
+function describeBrokers(ids: readonly number[], [one, many]: Predicate): string[] {
   if (ids.length === 0) return []
   return [
     ids.length === 1

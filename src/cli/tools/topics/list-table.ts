@@ -5,11 +5,10 @@ import { formatBound, sumFigure } from '../../../inspect/lag/figure.ts'
 import { topicStateColumn } from '../../../inspect/watch/columns.ts'
 import type { Measurement } from '../../../inspect/watch/measure-topics.ts'
 import { isInternalTopic } from '../../../inspect/watch/topic-samples.ts'
-import { explainMarks } from '../../output/legend.ts'
 import { shareColumn, sheetOf, toned } from '../../output/sheet.ts'
 import { formatTable } from '../../output/table.ts'
 import type { Run } from '../../run/admin-tool.ts'
-import { formatRecords, formatSize, markMeanings, readAmounts } from './figures.ts'
+import { explainFigures, formatRecords, formatSize, readAmounts } from './figures.ts'
 import { countProblems, judgeHealth } from './health.ts'
 
 type Named = { readonly name: string; readonly isInternal: boolean }
@@ -23,7 +22,7 @@ export async function formatTopicList(names: readonly string[], run: Run): Promi
   // The requests for the figures may refresh the cache.
   const known = new Map(cluster.cache.topics)
   const amounts = await readAmounts(cluster, names)
-  const { silentBrokers } = amounts
+  const { contacts } = amounts
   const topics = names
     .map((name) => {
       const { isInternal = false, partitions: listed = [] } = known.get(name) ?? {}
@@ -38,13 +37,14 @@ export async function formatTopicList(names: readonly string[], run: Run): Promi
         partitions,
         records: formatRecords(amounts, name),
         size: formatSize(amounts, name),
-        ...countProblems(partitions, silentBrokers),
+        ...countProblems(partitions, contacts),
       }
     })
     .sort(compareTopics)
   const own = topics.filter(({ isInternal }) => !isInternal).map(({ name }) => name)
   const lead = own.length === 0 ? [] : [describeTotal(own, amounts)]
   const partitions = topics.flatMap((topic) => topic.partitions)
+  const isComplete = topics.every((topic) => topic.partitions.length > 0)
   const sheet = sheetOf(
     topics,
     [
@@ -57,11 +57,8 @@ export async function formatTopicList(names: readonly string[], run: Run): Promi
     ],
     {
       expendable: ['REPLICAS', 'SIZE', 'PARTITIONS'],
-      notes: explainMarks(
-        topics.flatMap(({ records, size }) => [records, size]),
-        markMeanings,
-      ),
-      verdict: await judgeHealth(partitions, { lead, silentBrokers }, run),
+      notes: explainFigures(amounts, names),
+      verdict: await judgeHealth(partitions, { lead, contacts, isComplete }, run),
     },
   )
   return formatTable(sheet, machine)
@@ -74,7 +71,7 @@ function describeTotal(names: readonly string[], { topics }: Measurement): strin
   const bytes = sumFigure(
     amounts.map((amount) => (amount?.isLowerBound ? null : (amount?.bytes ?? null))),
   )
-  const isUpperBound = amounts.some((amount) => amount?.isUpperBound && amount.records)
+  const isUpperBound = amounts.some((amount) => amount?.gaps.isCompacted && amount.records)
   const parts = [
     plural(names.length, 'topic'),
     !records.isLowerBound &&

@@ -48,7 +48,7 @@ function measure(
 }
 
 const show = (group: ReturnType<typeof measure>, isBrief = true) =>
-  formatGroupLag(group, { isBrief, machine }).trimEnd().split('\n')
+  formatGroupLag(group, { isBrief, mayHide: false, machine }).trimEnd().split('\n')
 
 test.each([
   { rows: [behind(0)], verdict: 'g is caught up. It has no members.' },
@@ -114,7 +114,11 @@ test('an unknown lag sorts first, keeps its marks and notes, and never counts as
     measure('unknown', [behind(0), leaderless]),
   ]
   const scope = { groupIds: [], topics: [], includes: () => true, isTopicName: false, unlisted: [] }
-  const text = formatLagOverview(groups, scope, { options: new Options(new Map(), []), machine })
+  const text = formatLagOverview(groups, scope, {
+    options: new Options(new Map(), []),
+    machine,
+    mayHide: false,
+  })
   expect(text.trimEnd().split('\n')).toEqual([
     'GROUP      LAG  BEHIND  MEMBERS  TOPICS',
     'unknown      ?       ?        0  orders',
@@ -123,6 +127,6 @@ test('an unknown lag sorts first, keeps its marks and notes, and never counts as
     'new        ≤70     ≤1m        0  orders',
     'done         0       -        0  orders',
     'group new: orders-0: no committed offset, so the lag counts from the start of the log',
-    '2 of 5 groups are behind, and 1 may be behind, and 1 has an unknown lag. For partitions, run "jackdaw lag GROUP".',
+    '2 of 5 groups are behind, 1 may be behind, and 1 has an unknown lag (no leader). For partitions, run "jackdaw lag GROUP".',
   ])
 })

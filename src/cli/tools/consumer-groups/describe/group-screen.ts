@@ -3,7 +3,8 @@ import { durationText } from '../../../../base/duration.ts'
 import { exactText, plural } from '../../../../base/format.ts'
 import { comparePartitions } from '../../../../client/topic-partition.ts'
 import { countsText } from '../../../../inspect/groups/deliveries.ts'
-import { isUpperBound } from '../../../../inspect/lag/compute.ts'
+import { classifyBacklog, describePossibleGaps } from '../../../../inspect/lag/backlog.ts'
+import { hasGaps, isCountBound, isUpperBound } from '../../../../inspect/lag/compute.ts'
 import {
   type Figure,
   formatBehind,
@@ -20,6 +21,7 @@ import {
 } from '../../../../inspect/lag/notes.ts'
 import type { LagRow } from '../../../../inspect/lag/sampler.ts'
 import type { GroupLag } from '../../../../inspect/lag/tracker.ts'
+import { Unknown } from '../../../../inspect/tally.ts'
 import {
   listMemberLags,
   type MemberLag,
@@ -35,7 +37,7 @@ const listedPartitionsMax = 20
 
 export function formatGroupLag(
   group: GroupLag,
-  { isBrief, machine }: { isBrief: boolean; machine: Machine },
+  { isBrief, mayHide, machine }: { isBrief: boolean; mayHide: boolean; machine: Machine },
 ): string {
   const members = listMemberLags(group)
   const hasMemberTable = isBrief && group.type !== 'share' && members.length > 1
@@ -44,7 +46,17 @@ export function formatGroupLag(
     hasMemberTable ? formatTable(toMemberSheet(members), machine) : '',
   ]
   const tables = blocks.filter((block) => block !== '').join('\n')
-  return tables + formatNotes([judgeGroup(group)], machine)
+  return tables + formatNotes([...explainGaps([group]), judgeGroup(group, { mayHide })], machine)
+}
+
+/** The lines about offsets without a record: those that are marked, and those that are possible. */
+export function explainGaps(groups: readonly GroupLag[]): Cell[] {
+  const isMarked = groups.some(({ rows }) => rows.some(hasGaps))
+  const lines = [
+    isMarked && '≤ counts offsets, which may include compacted records or transaction markers',
+    describePossibleGaps(groups),
+  ]
+  return lines.flatMap((line) => (line ? toned(line, 'dim') : []))
 }
 
 /** Every sentence that qualifies a group's figures. */
@@ -68,7 +80,7 @@ function toPartitionSheet(group: GroupLag, members: readonly MemberLag[], isBrie
   const hasOwners = all.some(({ consumerId }) => consumerId !== null)
   const formatLag = (row: LagRow) =>
     toned(
-      markUpperBound(formatCell(row.unread, false, exactText), isUpperBound(row)),
+      markUpperBound(formatCell(row.unread, false, exactText), isCountBound(row)),
       row.unread === 0n ? 'good' : 'warning',
     )
   const formatAge = (row: LagRow) => {
@@ -116,16 +128,17 @@ const toMemberSheet = (members: readonly MemberLag[]): Sheet =>
 const formatRecords = (lag: Figure<bigint>): string =>
   `${formatBound(lag)}${plural(lag.value, 'record')}`
 
-export function judgeGroup(measured: GroupLag): Cell {
-  const { group, state, rows, error, lag, timeLagMs, deliveries } = measured
+export function judgeGroup(measured: GroupLag, view: { readonly mayHide: boolean }): Cell {
+  const { group, state, lag, timeLagMs, deliveries } = measured
   if (state === 'Dead') return toned(`There is no group ${group}.`, 'bad')
-  const isKnown = getKnown(lag) !== null
+  const backlog = classifyBacklog(measured, view)
   const behind = formatBehind(timeLagMs)
   const describeLag = () => {
-    if (!isKnown) return `The lag of ${group} is unknown.`
-    if (rows.length === 0 && error === null)
-      return `${group} has no committed offsets or assigned partitions.`
-    if (lag.value === 0n) return `${group} is caught up.`
+    if (backlog === 'caughtUp') return `${group} is caught up.`
+    if (backlog === 'idle') return `${group} has no committed offsets or assigned partitions.`
+    if (backlog instanceof Unknown && backlog.reason === 'hidden')
+      return `${group} has no offsets that you may see.`
+    if (getKnown(lag) === null) return `The lag of ${group} is unknown.`
     return `${group} has a lag of ${formatRecords(lag)}${behind === null ? '' : `, and is ${behind}`}.`
   }
   const sentences = [
@@ -135,7 +148,7 @@ export function judgeGroup(measured: GroupLag): Cell {
     lag.value > 0n && describeSlowest(measured),
   ]
   // Some lag is normal, and a whole sentence in yellow is hard to read on a light background.
-  const tone = !isKnown ? 'bad' : rows.length > 0 && lag.value === 0n ? 'good' : 'plain'
+  const tone = backlog === 'caughtUp' ? 'good' : 'plain'
   return toned(sentences.filter(Boolean).join(' '), tone)
 }
 

@@ -4,6 +4,7 @@ import { terminalText } from '../../../../base/terminal-text.ts'
 import { describeGroups } from '../../../../client/admin/describe-groups.ts'
 import { refused } from '../../../../compat/tool-error.ts'
 import { countsText } from '../../../../inspect/groups/deliveries.ts'
+import { mayHideOffsets } from '../../../../inspect/lag/backlog.ts'
 import { formatLag } from '../../../../inspect/lag/figure.ts'
 import { formatRowNote, listHeld, listNotes } from '../../../../inspect/lag/notes.ts'
 import { failureOf } from '../../../../inspect/lag/offsets.ts'
@@ -21,7 +22,13 @@ import { formatTable } from '../../../output/table.ts'
 import { commandName, type Machine } from '../../../run/machine.ts'
 import { buildRowBound, buildTotals } from '../lag/json.ts'
 import { listMissing } from '../lag/missing.ts'
-import { formatNoGroups, formatNoPartitions, type Measurement, sampleScope } from '../lag/scope.ts'
+import {
+  formatNoGroups,
+  formatNoPartitions,
+  type LagScope,
+  type Measurement,
+  sampleScope,
+} from '../lag/scope.ts'
 import { formatGroupLag } from './group-screen.ts'
 import { plainOffsets } from './offsets.ts'
 import { formatLagOverview } from './overview-screen.ts'
@@ -29,7 +36,10 @@ import { formatLagOverview } from './overview-screen.ts'
 /** Returns the exit code, which is 1 if some lag is unknown. */
 export async function showLag(run: Run, how: Show): Promise<number> {
   const { admin, options, machine } = run
-  const sampler = new LagSampler(admin, options.has('any-type') ? {} : { describe: describeGroups })
+  const sampler = new LagSampler(admin, {
+    readsGaps: isScreen(how.form, machine),
+    ...(!options.has('any-type') && { describe: describeGroups }),
+  })
   const measurement = await sampleScope(run, sampler)
   const { scope, sample } = measurement
   const isNothingRead = sample.groups.every(({ error }) => error !== null)
@@ -39,14 +49,8 @@ export async function showLag(run: Run, how: Show): Promise<number> {
   }
   if (scope.topics.length > 0) await checkScope(admin, measurement, machine)
   if (isScreen(how.form, machine)) {
-    const isBrief = options.has('any-type') && !how.verbose
-    const isOverview = isBrief && (options.has('all-groups') || scope.isTopicName)
     const groups = sample.groups.map((group) => new GroupTracker().add(0, group))
-    machine.stdout.write(
-      isOverview
-        ? formatLagOverview(groups, scope, run)
-        : groups.map((group) => formatGroupLag(group, { isBrief, machine })).join('\n'),
-    )
+    machine.stdout.write(formatLagScreen(groups, scope, run))
   } else printLag(sample.groups, how)
   const missing = [...scope.unlisted, ...sample.groups.flatMap(listMissing)]
   const code = reportMissing(machine, commandName('consumer-groups', machine), missing)
@@ -57,6 +61,16 @@ export async function showLag(run: Run, how: Show): Promise<number> {
       machine.stderr.write(`${remedy}\n`)
   }
   return code
+}
+
+/** A terminal gets a row for each group, or the partitions of the groups that were named. */
+export function formatLagScreen(groups: readonly GroupLag[], scope: LagScope, run: Run): string {
+  const { admin, options, machine } = run
+  const mayHide = mayHideOffsets(admin.cluster)
+  const isBrief = options.has('any-type') && !options.has('verbose')
+  return isBrief && (options.has('all-groups') || scope.isTopicName)
+    ? formatLagOverview(groups, scope, { options, machine, mayHide })
+    : groups.map((group) => formatGroupLag(group, { isBrief, mayHide, machine })).join('\n')
 }
 
 /** The formats for scripts. */

@@ -1,3 +1,4 @@
+import { mayHideOffsets } from '../../../../inspect/lag/backlog.ts'
 import { LagSampler } from '../../../../inspect/lag/sampler.ts'
 import { type GroupLag, GroupTracker } from '../../../../inspect/lag/tracker.ts'
 import { KafkaError } from '../../../../protocol/errors.ts'
@@ -7,7 +8,7 @@ import type { GroupView } from '../../../groups/describe/view.ts'
 import type { Run } from '../../../groups/requests.ts'
 import { formatNotes } from '../../../output/table.ts'
 import type { LagScope } from '../lag/scope.ts'
-import { judgeGroup } from './group-screen.ts'
+import { explainGaps, judgeGroup } from './group-screen.ts'
 
 export async function showMemberLags(
   groups: readonly GroupView[],
@@ -16,6 +17,7 @@ export async function showMemberLags(
 ): Promise<void> {
   const { options, machine } = run
   const measured = await measure(groups, scope, run)
+  const mayHide = mayHideOffsets(run.admin.cluster)
   const blocks = groups.map(async (view) => {
     const group = measured.get(view.group)
     const lags = group === undefined ? [] : listMemberLags(group)
@@ -29,8 +31,12 @@ export async function showMemberLags(
       machine,
       lags: cells,
     })
-    const verdict = group === undefined ? `The lag of ${view.group} is unknown.` : judgeGroup(group)
-    return (view.members.length === 0 ? '' : table) + formatNotes([verdict], machine)
+    const verdict =
+      group === undefined ? `The lag of ${view.group} is unknown.` : judgeGroup(group, { mayHide })
+    return (
+      (view.members.length === 0 ? '' : table) +
+      formatNotes([...explainGaps(group ? [group] : []), verdict], machine)
+    )
   })
   machine.stdout.write((await Promise.all(blocks)).join('\n'))
 }
@@ -43,7 +49,8 @@ async function measure(
 ): Promise<Map<string, GroupLag>> {
   try {
     const ids = groups.map(({ group }) => group)
-    const sample = await new LagSampler({ cluster, timeoutMs }).sample(ids, { includes })
+    const sampler = new LagSampler({ cluster, timeoutMs }, { readsGaps: true })
+    const sample = await sampler.sample(ids, { includes })
     return new Map(sample.groups.map((group) => [group.group, new GroupTracker().add(0, group)]))
   } catch (error) {
     if (error instanceof KafkaError) return new Map()

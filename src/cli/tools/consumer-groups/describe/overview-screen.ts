@@ -1,9 +1,11 @@
 /** `jackdaw lag` and `jackdaw lag TOPIC` at a terminal: one row for each group, the worst first. */
 import { compareNames } from '../../../../base/compare-names.ts'
 import { formatCommand } from '../../../../inspect/connect-options.ts'
+import { classifyBacklog } from '../../../../inspect/lag/backlog.ts'
 import { formatGroupNotes } from '../../../../inspect/lag/notes.ts'
 import { summarizeLag } from '../../../../inspect/lag/summary.ts'
 import type { GroupLag } from '../../../../inspect/lag/tracker.ts'
+import { Tally } from '../../../../inspect/tally.ts'
 import type { GroupSummary } from '../../../../inspect/types.ts'
 import { groupSummaryColumns as columns } from '../../../../inspect/watch/columns.ts'
 import { readTargetOptions } from '../../../connect/target.ts'
@@ -13,27 +15,30 @@ import { shareColumn, sheetOf } from '../../../output/sheet.ts'
 import { formatTable } from '../../../output/table.ts'
 import type { Call } from '../../../run/invocation.ts'
 import type { LagScope } from '../lag/scope.ts'
-import { listGroupNotes } from './group-screen.ts'
+import { explainGaps, listGroupNotes } from './group-screen.ts'
 
 export function formatLagOverview(
   measured: readonly GroupLag[],
   scope: LagScope,
-  call: Call,
+  call: Call & { readonly mayHide: boolean },
 ): string {
   const isComplete = scope.unlisted.length === 0
   // Standard error says that a topic has no groups, or why none could be listed.
   if (measured.length === 0)
     return isComplete && scope.topics.length === 0 ? 'There are no groups yet.\n' : ''
-  const groups = measured.map(summarize).sort(compareWorst)
+  const groups = measured.map((group) => summarize(group, call.mayHide)).sort(compareWorst)
+  const backlog = new Tally(
+    measured.map((group) => classifyBacklog(group, call)),
+    { isComplete },
+  )
   const notes = measured.flatMap((group) => {
     const state = group.state === 'Empty' ? null : describeState(group.state)
     const texts = [...(state === null ? [] : [`it ${state}`]), ...listGroupNotes(group)]
     return texts.map((text) => ({ id: group.group, text }))
   })
   const verdict = [
-    describeBacklog(groups, { namesTotal: true }) ??
+    describeBacklog(backlog, { namesTotal: true }) ??
       'No group has committed offsets or assigned partitions.',
-    !isComplete && "Some groups couldn't be listed.",
     groups.some(({ lag }) => lag !== 0n) &&
       `For partitions, run "${formatCommand(['lag', 'GROUP'], readTargetOptions(call.options))}".`,
   ]
@@ -49,14 +54,14 @@ export function formatLagOverview(
     {
       ...(scope.topics.length === 1 && { title: { name: scope.topics[0]! } }),
       expendable: ['TOPICS'],
-      notes: formatGroupNotes(notes, Number.POSITIVE_INFINITY),
+      notes: [...formatGroupNotes(notes, Number.POSITIVE_INFINITY), ...explainGaps(measured)],
       verdict: verdict.filter(Boolean).join(' '),
     },
   )
   return formatTable(sheet, call.machine)
 }
 
-function summarize(measured: GroupLag): GroupSummary {
+function summarize(measured: GroupLag, mayHide: boolean): GroupSummary {
   const { group, type, state, description, rows } = measured
   return {
     id: group,
@@ -65,6 +70,7 @@ function summarize(measured: GroupLag): GroupSummary {
     members: description?.members.length ?? null,
     topics: [...new Set(rows.map(({ topic }) => topic))].sort(compareNames),
     ...summarizeLag(measured),
+    ...(mayHide && rows.length === 0 && { isLagLowerBound: true, isTimeLagLowerBound: true }),
   }
 }
 

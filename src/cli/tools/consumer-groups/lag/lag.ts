@@ -28,6 +28,7 @@ import { lagJson } from './json.ts'
 import { listMissing } from './missing.ts'
 import { prometheusText } from './prometheus.ts'
 import {
+  confirmScope,
   formatNoGroups,
   formatNoPartitions,
   isGate,
@@ -38,6 +39,7 @@ import {
 import { formatWarnings, lagText, lagTextWithin } from './text.ts'
 
 type Measurement = { readonly report: LagReport; readonly scope: LagScope }
+/** A confirmed measurement stands alone, so it has no rates. */
 type Measure = (options: { mustConfirm: boolean }) => Promise<Measurement>
 
 export async function lag(request: Run): Promise<number> {
@@ -74,8 +76,9 @@ function warn(lines: readonly string[], machine: Machine): void {
 /** Selects the groups each time, because they can appear while the command waits. */
 function createMeasure(request: Run): Measure {
   const { admin, machine } = request
-  const sampler = new LagSampler(admin, { readsRetention: true })
-  const tracker = new LagTracker()
+  const readsGaps = isInPlace(request.options, machine)
+  const sampler = new LagSampler(admin, { readsRetention: true, readsGaps })
+  let tracker = new LagTracker()
   let hasReportedTopic = false
   return async (options) => {
     const { scope, sample } = await sampleScope(request, sampler, options)
@@ -92,6 +95,7 @@ function createMeasure(request: Run): Measure {
     }
     // The user may be waiting for a group that is named after its topic.
     const isAwaited = isTopicName && groupIds.length === 0
+    if (options.mustConfirm) tracker = new LagTracker()
     return { scope, report: tracker.add(isAwaited ? await sampler.sample(topics) : sample) }
   }
 }
@@ -198,7 +202,7 @@ async function watch(request: Run, measure: Measure): Promise<number> {
   const drawn = isInPlace(options, machine) ? redrawn() : inTurn
   let reported: readonly string[] = []
   for (;;) {
-    const look = await untilSignal(lookOnce(measure))
+    const look = await untilSignal(lookOnce(() => measure({ mustConfirm: false })))
     if (typeof look === 'string') return exitCodeOf[look]
     if (look.ok) {
       // One write for the whole screen prevents flicker.
@@ -241,9 +245,9 @@ function listenForSignal({ onSignal }: Machine): <T>(work: Promise<T>) => Promis
 type Look = ({ readonly ok: true } & Measurement) | { readonly ok: false; readonly why: string }
 
 /** A retriable error, such as a broker that is down, does not end `--watch` and `--until-lag`. */
-async function lookOnce(measure: Measure, { mustConfirm = false } = {}): Promise<Look> {
+async function lookOnce(measure: () => Promise<Measurement>): Promise<Look> {
   try {
-    return { ok: true, ...(await measure({ mustConfirm })) }
+    return { ok: true, ...(await measure()) }
   } catch (error) {
     for (let cause = error; cause instanceof Error; cause = cause.cause) {
       if (cause instanceof KafkaError && cause.fate !== 'final') {
@@ -261,25 +265,27 @@ async function until(request: Run, measure: Measure): Promise<number> {
   const intervalMs = intervalOf(options)
   const deadline = clock.monotonic() + admin.timeoutMs
   const untilSignal = listenForSignal(machine)
+  const listObstacles = (measurement: Measurement) => [
+    ...listViolations(measurement, limits, request),
+    ...listStartingGroups(measurement.report),
+    ...listGaps(measurement),
+  ]
   // Confirming costs a name for each partition of the offsets topic, so the polls do without.
-  let mustConfirm = false
+  const poll = async (): Promise<Measurement> => {
+    const measurement = await measure({ mustConfirm: false })
+    if (listObstacles(measurement).length > 0) return measurement
+    const scope = await confirmScope(request, measurement.scope)
+    return scope === null ? measure({ mustConfirm: true }) : { ...measurement, scope }
+  }
   for (;;) {
-    const look: Look | Signal = await untilSignal(lookOnce(measure, { mustConfirm }))
+    const look = await untilSignal(lookOnce(poll))
     if (typeof look === 'string') return exitCodeOf[look]
     // Waiting doesn't help against a denied permission.
     const errors = look.ok ? look.report.groups.flatMap((group) => [group, ...group.rows]) : []
     const denial = errors.find(({ error }) => error && isErrorIn(error.error, 'denied'))?.error
     if (denial) throw failureOf(admin, denial, 'offsets')
     const left = deadline - clock.monotonic()
-    const found: string[] = look.ok
-      ? [
-          ...listViolations(look, limits, request),
-          ...listStartingGroups(look.report),
-          ...listGaps(look),
-        ]
-      : [look.why]
-    mustConfirm = found.length === 0 && look.ok && look.scope.isProvisional === true
-    if (mustConfirm) continue
+    const found = look.ok ? listObstacles(look) : [look.why]
     if (found.length === 0 || left <= 0) {
       if (look.ok) stdout.write(shown(look, request))
       warn(found, machine)

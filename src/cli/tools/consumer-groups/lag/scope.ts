@@ -24,8 +24,8 @@ export type LagScope = {
   readonly unlisted: readonly Missing[]
   /** Why the list of all groups couldn't be confirmed. */
   readonly doubt?: string | null
-  /** The groups were listed without `mustConfirm`, so no gate may pass on them. */
-  readonly isProvisional?: boolean
+  /** The groups of a list without `mustConfirm`. No gate may pass on them before `confirmScope`. */
+  readonly provisionalIds?: ReadonlySet<string>
 }
 
 export type Measurement = { readonly scope: LagScope; readonly sample: LagSample }
@@ -73,8 +73,28 @@ export async function selectScope(run: Run): Promise<LagScope> {
   return scope
 }
 
+/** Lists the groups again, with every check. Null if the sample's list has lacked one. */
+export async function confirmScope(run: Run, scope: LagScope): Promise<LagScope | null> {
+  const { provisionalIds, ...rest } = scope
+  if (provisionalIds === undefined) return scope
+  const { listed, unlisted, doubt } = await listWanted(run, { mustConfirm: true })
+  const hasAll = listed.every(({ groupId }) => provisionalIds.has(groupId))
+  return hasAll ? { ...rest, unlisted, doubt } : null
+}
+
+async function listWanted({ options, admin }: Run, { mustConfirm }: { mustConfirm: boolean }) {
+  const { cluster, timeoutMs } = admin
+  const { groups, errors, doubt } = await listGroups(cluster, { timeoutMs, mustConfirm })
+  const isWanted = (group: GroupListing) => {
+    if (options.has('any-type')) return readsTopics(group) && !isToolGroup(group)
+    return isOfAnyType(options) ? readsTopics(group) : isConsumerGroup(group)
+  }
+  const unlisted = errors.map((error) => toMissing({ part: 'some groups' }, error))
+  return { listed: groups.filter(isWanted), unlisted, doubt }
+}
+
 async function sampleAll(
-  { options, admin }: Run,
+  run: Run,
   sampler: LagSampler,
   {
     topics,
@@ -82,13 +102,7 @@ async function sampleAll(
     mustConfirm = false,
   }: Pick<LagScope, 'topics' | 'isTopicName'> & { readonly mustConfirm?: boolean },
 ): Promise<Measurement> {
-  const { cluster, timeoutMs } = admin
-  const { groups, errors, doubt } = await listGroups(cluster, { timeoutMs, mustConfirm })
-  const isWanted = (group: GroupListing) => {
-    if (options.has('any-type')) return readsTopics(group) && !isToolGroup(group)
-    return isOfAnyType(options) ? readsTopics(group) : isConsumerGroup(group)
-  }
-  const listed = groups.filter(isWanted)
+  const { listed, unlisted, doubt } = await listWanted(run, { mustConfirm })
   const includes = buildFilter(topics)
   const isByTopic = topics.length > 0
   const all = await sampler.sample(
@@ -96,6 +110,7 @@ async function sampleAll(
     {
       includes,
       topics: isByTopic ? topics.map((text) => text.split(':')[0]!) : undefined,
+      types: new Map(listed.map(({ groupId, type }) => [groupId, type])),
       emptyGroups: new Set(
         listed.flatMap(({ groupId, state }) => (state === 'Empty' ? groupId : [])),
       ),
@@ -103,7 +118,6 @@ async function sampleAll(
   )
   const sampled = all.groups.filter(({ rows, error }) => !isByTopic || rows.length > 0 || error)
   const groupIds = sampled.map(({ group }) => group)
-  const unlisted = errors.map((error) => toMissing({ part: 'some groups' }, error))
   return {
     sample: { ...all, groups: sampled },
     scope: {
@@ -113,7 +127,7 @@ async function sampleAll(
       isTopicName,
       unlisted,
       doubt,
-      isProvisional: !mustConfirm,
+      ...(!mustConfirm && { provisionalIds: new Set(listed.map(({ groupId }) => groupId)) }),
     },
   }
 }

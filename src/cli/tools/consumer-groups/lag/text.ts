@@ -6,7 +6,7 @@ import { durationText } from '../../../../base/duration.ts'
 import { groupDigits } from '../../../../base/format.ts'
 import { terminalText } from '../../../../base/terminal-text.ts'
 import { countsText } from '../../../../inspect/groups/deliveries.ts'
-import { hasLostRecords, isUpperBound } from '../../../../inspect/lag/compute.ts'
+import { hasGaps, hasLostRecords, isUpperBound } from '../../../../inspect/lag/compute.ts'
 import { formatBehind, formatLag, markUpperBound } from '../../../../inspect/lag/figure.ts'
 import { formatGroupNotes, listHeld, listWarnings } from '../../../../inspect/lag/notes.ts'
 import { compareByLag, type GroupLag, type RatedRow } from '../../../../inspect/lag/tracker.ts'
@@ -131,6 +131,10 @@ function toSheet(rows: readonly RatedRow[], machine: Machine): Sheet {
   const unknown = isLaidOut ? '?' : '-'
   // Scripts may rely on plain numbers in the columns.
   const mark = (text: string, row: RatedRow) => markUpperBound(text, isLaidOut && isUpperBound(row))
+  const markCount = (row: RatedRow) => {
+    const text = String(row.unread ?? unknown)
+    return hasGaps(row) ? markUpperBound(text, true) : mark(text, row)
+  }
   const findTone = ({ isEndangered, unread, trend }: RatedRow): Tone => {
     if (isEndangered) return 'bad'
     return unread === 0n ? 'good' : trend === 'growing' ? 'bad' : 'warning'
@@ -150,7 +154,7 @@ function toSheet(rows: readonly RatedRow[], machine: Machine): Sheet {
       hasGroups && ['GROUP', 'left', ({ group }) => terminalText(group)],
       ['TOPIC', hasOneTopic ? 'heading' : 'left', ({ topic }) => topic],
       ['PARTITION', 'right', ({ partition }) => partition],
-      ['LAG', 'count', (row) => toned(mark(String(row.unread ?? unknown), row), findTone(row))],
+      ['LAG', 'count', (row) => toned(markCount(row), findTone(row))],
       ['BEHIND', 'right', formatAge],
       ['WRITTEN', 'count', ({ produced }) => (produced === null ? null : rateText(produced))],
       ['READ', 'count', ({ consumed }) => (consumed === null ? null : rateText(consumed))],

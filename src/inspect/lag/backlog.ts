@@ -1,0 +1,38 @@
+/** Decides whether a group is behind, for the verdicts about groups. */
+import type { Cluster } from '../../client/cluster.ts'
+import { Unknown } from '../tally.ts'
+import { hasGaps, isUpperBound } from './compute.ts'
+import type { LagRow, SampledGroup } from './sampler.ts'
+import { listPossibleGaps } from './topic-gaps.ts'
+
+/** A `doubtful` group's lag is only an upper bound, and an `idle` one has no partitions. */
+export type Backlog = 'behind' | 'doubtful' | 'caughtUp' | 'idle'
+
+/** Brokers leave out the offsets in topics that the user may not describe, except on a socket. */
+export const mayHideOffsets = ({ settings }: Cluster): boolean =>
+  !settings.bootstrap.every((address) => 'path' in address)
+
+export function classifyBacklog(
+  { rows, error }: SampledGroup,
+  { mayHide }: { readonly mayHide: boolean },
+): Backlog | Unknown {
+  if (rows.some(isSurelyBehind)) return 'behind'
+  const failure = error ?? rows.find((row) => row.error !== null)?.error
+  if (failure) return Unknown.from(failure)
+  if (rows.length === 0) return mayHide ? new Unknown('hidden') : 'idle'
+  return rows.some(({ unread }) => unread) ? 'doubtful' : 'caughtUp'
+}
+
+/** Among offsets that may be empty, only a record that was read proves a lag. */
+const isSurelyBehind = (row: LagRow): boolean =>
+  Boolean(row.unread) && !isUpperBound(row) && (!hasGaps(row) || row.gap?.isBounded === true)
+
+/** A sentence about what the lags without a `≤` may count. Null if they are exact. */
+export function describePossibleGaps(groups: readonly SampledGroup[]): string | null {
+  const possible = listPossibleGaps(
+    groups.flatMap(({ rows }) =>
+      rows.flatMap((row) => (row.unread && !hasGaps(row) ? (row.topicGaps ?? []) : [])),
+    ),
+  )
+  return possible && `${possible[0]!.toUpperCase()}${possible.slice(1)} may count as lag.`
+}
