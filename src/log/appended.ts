@@ -39,8 +39,6 @@ export interface AppendOptions {
    * (KIP-890).
    */
   readonly transactionVersion?: number
-  /** Whether this producer can't have written to the partition, and so must start at sequence 0. */
-  readonly isNewTo?: (producerId: bigint) => boolean
 }
 
 export function refused({

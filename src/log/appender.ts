@@ -15,7 +15,7 @@ import type { Flushing } from './flushing/flushing.ts'
 import type { LeaderEpochs } from './leader-epochs.ts'
 import type { LogConfig } from './log-config.ts'
 import type { LogOffsets } from './log-offsets.ts'
-import { checkFirstBatch } from './producers/check.ts'
+import type { Origin } from './producers/check.ts'
 import type { EndedTransaction, ProducerState } from './producers/producer-state.ts'
 import { recallBatches } from './recovery/recovery.ts'
 import * as fields from './segments/batch-fields.ts'
@@ -116,11 +116,14 @@ export class Appender {
   }
 
   /** Appends one batch as the leader, which assigns its offsets. */
-  #appendBatch(batch: Uint8Array, options: AppendOptions, appendTime: bigint): Appended | Refused {
-    const { origin, leaderEpoch, now } = options
+  #appendBatch(
+    batch: Uint8Array,
+    { origin, leaderEpoch, now, transactionVersion = 0 }: AppendOptions,
+    appendTime: bigint,
+  ): Appended | Refused {
     const baseOffset = this.#offsets.logEndOffset
     if (layout.producerIdOf(batch) >= 0n) {
-      const result = this.#checkProducer(batch, options)
+      const result = this.#checkProducer(batch, { origin, transactionVersion })
       if (result !== null) return result
     }
     assignOffsets(batch, { baseOffset, leaderEpoch })
@@ -144,15 +147,12 @@ export class Appender {
    */
   #checkProducer(
     batch: Uint8Array,
-    { origin, transactionVersion = 0, isNewTo }: AppendOptions,
+    { origin, transactionVersion }: { origin: Origin; transactionVersion: number },
   ): Appended | Refused | null {
     const duplicate = origin === 'client' ? this.#duplicateOf(batch) : null
     if (duplicate !== null) return duplicate
     const place = { topicPartition: this.#name, offset: this.#offsets.logEndOffset, origin }
-    const isFirst = origin === 'client' && isNewTo?.(layout.producerIdOf(batch)) === true
-    const fault =
-      this.#producers.fault(batch, 0, { ...place, transactionVersion }) ??
-      (isFirst ? checkFirstBatch(batch, place) : null)
+    const fault = this.#producers.fault(batch, 0, { ...place, transactionVersion })
     if (fault === null) return null
     if (fault.error !== 'OUT_OF_ORDER_SEQUENCE_NUMBER') return refused(fault)
     return this.#duplicateOr(refused(fault), batch)

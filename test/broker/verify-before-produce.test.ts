@@ -35,6 +35,7 @@ test.each([
         return { ok: true, appended: { baseOffset: 0n, appendTime: -1n, logStartOffset: 0n } }
       },
       acknowledged: () => 'NONE',
+      firstBatches: { note() {} },
     }
     const answer = deferred<ErrorName>()
     const verification = new Verification({

@@ -51,7 +51,7 @@ export default handler(produce, (broker, request, call) => {
     const partitionResponses = partitionData.map((data) =>
       lacksId
         ? produceError(data.index, 'TRANSACTIONAL_ID_AUTHORIZATION_FAILED')
-        : append(broker, request, call, topic, data),
+        : append(broker, request, call, { topic, topicId }, data),
     )
     responses.push({ name, topicId, partitionResponses })
   }
@@ -113,12 +113,14 @@ function append(
   broker: Broker,
   request: ProduceRequest,
   call: Call,
-  topic: string | null,
+  { topic, topicId }: { topic: string | null; topicId: string },
   { index, records }: PartitionData,
 ): PartitionResponse | Promise<PartitionResponse> {
-  if (topic === null) return produceError(index, 'UNKNOWN_TOPIC_ID')
-  const known = broker.image.topicsByName.get(topic)?.partitions[index]
-  if (known === undefined) return produceError(index, 'UNKNOWN_TOPIC_OR_PARTITION')
+  if (topic === null || broker.image.topicsByName.get(topic)?.partitions[index] === undefined) {
+    const error = topic === null ? 'UNKNOWN_TOPIC_ID' : 'UNKNOWN_TOPIC_OR_PARTITION'
+    if (records !== null) broker.replicas.firstBatches.note(topic ?? topicId, index, records, error)
+    return produceError(index, error)
+  }
   assert(records !== null, 'ensureRecords has checked every known partition')
   const { acks } = request
   if (acks !== 0 && acks !== 1 && acks !== -1) return produceError(index, 'INVALID_REQUIRED_ACKS')
@@ -179,6 +181,7 @@ function appendNow(
   const { apiVersion } = call
   const index = at.partition
   const outcome = broker.replicas.append(at, records, { acks, origin: 'client', apiVersion })
+  broker.replicas.firstBatches.note(at.topic, index, records, outcome.ok ? 'NONE' : outcome.error)
   if (!outcome.ok) return afterHandOver(broker, at, refused(index, outcome))
   const { appended } = outcome
   broker.timeline.recordProduce(call, request, at, records, appended)

@@ -40,7 +40,6 @@ export function applyChanges(
   for (const name of deleted) {
     settings.topicChanged(name)
     replicas.topicDeleted(name)
-    replicas.newPartitions.noteDeleted(name)
   }
   if (deleted.length > 0) {
     groups.onTopicsDeleted(deleted)
@@ -69,7 +68,6 @@ export function applyAll(users: MetadataUsers, image: MetadataImage): void {
   refreshSettings(users)
   configWarnings.checkAll(image)
   groups.onMetadata(null)
-  replicas.newPartitions.forgetHistory()
   const deleted = [...replicas.topics()].filter((name) => !image.topicsByName.has(name))
   for (const name of deleted) replicas.topicDeleted(name)
   // `deleted` lacks topics without a replica here, and topics that were recreated.

@@ -20,8 +20,6 @@ export class HostedReplica {
   move: DirectoryMove | null = null
   /** How often `notify` was called. */
   changes = 0
-  /** An empty log says nothing about the past after a rollback or a reassignment. */
-  mayHaveHeldRecords = false
   #log: PartitionLog
   readonly #listeners = new Set<() => void>()
 
@@ -52,7 +50,6 @@ export class HostedReplica {
     step(this.state, { kind: 'rolling-back' }, now)
     this.notify()
     this.#log = this.#watch(restore(this.#log))
-    this.mayHaveHeldRecords = true
     this.move = null
     step(this.state, { kind: 'rolled-back', logEndOffset: this.#log.logEndOffset }, now)
   }

@@ -59,19 +59,6 @@ export function checkBatch(
   )
 }
 
-/** Checks the batch of a producer that can't have any earlier ones in the partition. */
-export function checkFirstBatch(
-  batch: Uint8Array,
-  { offset, topicPartition }: Place,
-): Fault | null {
-  const first = layout.baseSequenceOf(batch)
-  if (first === 0) return null
-  return outOfOrder(
-    `Out of order sequence number for producer ${layout.producerIdOf(batch)} at offset ${offset} in partition ${topicPartition}: ` +
-      `${first} (incoming seq. number), 0 (the first one of a new partition)`,
-  )
-}
-
 /** Checks a commit or abort marker. */
 export function checkMarker(
   entry: ProducerEntry | undefined,

@@ -9,10 +9,17 @@ import { newSession } from '../session.ts'
 
 // librdkafka is the one that treats an unexpected sequence error as fatal.
 const names = ['confluent-kafka', ...(runsAll ? ['java-client-4.3', 'franz-go', 'kafkajs'] : [])]
+const startLine = 'jackdaw start --override auto.create.topics.enable=false'
 const changes = [
   ['a rollback', 'jackdaw rollback'],
   ['a revert', 'jackdaw revert'],
   ['a recreated topic', 'jackdaw topics --delete --topic t && jackdaw topics create t -p 1'],
+  [
+    'a reset with another writer first',
+    // The writer is paused, so that the other one is certain to get the first producer ID.
+    `kill -STOP $writer && jackdaw reset --yes && ${startLine} && jackdaw topics create seed &&
+      jackdaw produce seed v && jackdaw topics create t -p 1 && kill -CONT $writer`,
+  ],
 ] as const
 
 const commands = new Map<string, Available<Command>>()
@@ -29,8 +36,7 @@ test.for(names.flatMap((name) => changes.map(([change, line]) => ({ name, change
     if (!client.ok) return context.skip(client.reason)
     const session = newSession()
     context.onTestFinished(() => session.end())
-    const setUp =
-      'jackdaw start --override auto.create.topics.enable=false && jackdaw topics create t -p 1 && jackdaw checkpoint'
+    const setUp = `${startLine} && jackdaw topics create t -p 1 && jackdaw checkpoint`
     expect(await session.sh(setUp)).toMatchObject({ code: 0 })
     const writer = otherProgram(client.value, 'writer')
     const args = [...writer.args, (await session.status()).brokers[0]!.address, 't']
@@ -42,7 +48,7 @@ test.for(names.flatMap((name) => changes.map(([change, line]) => ({ name, change
       await until(() => expect(countAcked(), String(running.stderr())).toBeGreaterThan(before + 20))
     }
     await awaitRecords()
-    expect(await session.sh(line)).toMatchObject({ code: 0 })
+    expect(await session.sh(`writer=${running.child.pid}; ${line}`)).toMatchObject({ code: 0 })
     await awaitRecords()
   },
 )
