@@ -352,18 +352,26 @@ export class ReplicaRecovery {
     const { topic, topicId, partition, highWatermark, recoveryPoint, logStartOffset } = log
     const replica = { topic, topicId, partition }
     const from = larger(offset, logStartOffset)
+    const reportLoss = (records: string, cause: string, keptCopy: string | null) => {
+      const text = `${records}: ${cause}${keptCopy === null ? '' : `; ${keptCopy}`}`
+      incidents.add({ kind: 'loss', replica, text })
+      incidents.save()
+    }
+    // Only committed records are deleted, so a leader that lacks the offsets before this log's
+    // start has lost its log. That holds even if no checkpoint shows what else was committed.
+    if (offset < from && from >= highWatermark && from < log.logEndOffset) {
+      const records = `records in offsets ${from} to ${log.logEndOffset - 1n} may be lost`
+      const cause = `the new leader's copy of this log ends at offset ${offset}`
+      return reportLoss(records, cause, log.setAside(from))
+    }
     if (from >= larger(highWatermark, recoveryPoint)) return
     // A leader from a clean election has every committed record, so these never were.
     const cleanSinceEpoch = this.#findAssignment(replica)?.cleanSinceEpoch ?? Infinity
     if (from >= highWatermark && log.epochs.epochAt(from) >= cleanSinceEpoch) return
     const keptCopy = log.setAside(from)
     if (from >= highWatermark) return
-    incidents.add({
-      kind: 'loss',
-      replica,
-      text: `records in offsets ${from} to ${highWatermark - 1n} are lost: the new leader doesn't have them${keptCopy === null ? '' : `; ${keptCopy}`}`,
-    })
-    incidents.save()
+    const records = `records in offsets ${from} to ${highWatermark - 1n} are lost`
+    reportLoss(records, "the new leader doesn't have them", keptCopy)
   }
 
   #setRefill(refill: Omit<Refill, 'at'>): void {

@@ -279,6 +279,25 @@ test.each([
   },
 )
 
+test.each([
+  ['has lost its log', 6n, 0n, 1],
+  ['only lacks the uncommitted records', 6n, 6n, 0],
+  ['has lost its log, but so has the follower its records', 8n, 0n, 0],
+])(
+  'a follower with deleted records keeps a copy of the rest only if needed: its leader %s',
+  async (_, startOffset, offset, copies) => {
+    const broker = await DamagedBroker.create({ cleanSinceEpoch: 0 })
+    const { log } = broker
+    append(log, { records: ['k=6', 'k=7'] }, { leaderEpoch: 2 })
+    log.advanceHighWatermark(startOffset)
+    log.advanceLogStartOffset(startOffset)
+    broker.recovery.beforeTruncation(log, offset)
+    expect(broker.listStrays()).toHaveLength(copies)
+    const report = expect.stringMatching(/^records in offsets 6 to 7 may be lost: .*-stray$/)
+    expect(broker.listTexts()).toEqual(Array(copies).fill(report))
+  },
+)
+
 /** Offsets 4 to 9 were found missing in epoch 5, after a crash. The log ends in epoch 2. */
 const missing: MissingRange = {
   from: '4',

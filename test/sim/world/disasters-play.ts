@@ -26,6 +26,7 @@ const findFolder = (partition: number) => `/data/${topic}-${partition}`
 
 class DisastersWorld extends ElectionsWorld {
   #outage: Outage = 'stop'
+  #twist: Twist | undefined
   readonly #damaged = new Map<SimBroker, string[]>()
   readonly #disasters: string[] = []
   /** The disks as they were after the damage. */
@@ -34,6 +35,7 @@ class DisastersWorld extends ElectionsWorld {
   async tell(plot: Plot): Promise<void> {
     const { random, history } = this
     const { hasDamage, hasElr = true, twist } = plot
+    this.#twist = twist
     await this.setUp(plot)
     const isGentle = random.chance(0.25) || !hasElr || plot.ending !== undefined
     const steps = hasDamage || plot.ending ? random.below(5) : 10 + random.below(10)
@@ -340,6 +342,7 @@ class DisastersWorld extends ElectionsWorld {
     if (!hasDamage) ensure(missing.length === 0 || (this.hasUncleanElection && isReported), what)
     if (!hasDamage) return this.#judgeCopies(partition, missing)
     if (missing.length === 0) return
+    if (this.#hasUnnoticedEmptyLeader(partition)) return this.#judgeCopies(partition, missing)
     const lostStart = this.#findLostStart(partition)
     const mayGoOnWithout = isReported || this.#outage === 'power failure'
     for (const broker of this.#hasOldMajority() ? [] : this.brokers) {
@@ -367,6 +370,12 @@ class DisastersWorld extends ElectionsWorld {
         ),
       `${what}, and no loss is reported`,
     )
+  }
+
+  /** After a stop with full disks, only the followers can tell that their leader has lost its log. */
+  #hasUnnoticedEmptyLeader(partition: number): boolean {
+    const isNoticed = (text: string) => text.includes('copy of this log ends at offset 0;')
+    return this.#twist === 'full disk' && this.#listIncidents('loss', partition).some(isNoticed)
   }
 
   /** What a follower gives up after an unclean election may be the last copy. */
