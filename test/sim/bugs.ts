@@ -568,7 +568,7 @@ export const bugs: readonly Bug[] = [
     name: 'a follower truncates its log to its high watermark',
     sim: 'replicas',
     file: 'src/broker/replication/replica-fetcher.ts',
-    from: 'own.endOffset < 0n ? log.highWatermark : smaller(own.endOffset, leader.endOffset)',
+    from: 'smaller(own.endOffset < 0n ? log.highWatermark : own.endOffset, leader.endOffset)',
     to: 'smaller(log.highWatermark, own.endOffset)',
   },
   {

@@ -121,7 +121,7 @@ export class FollowerSession {
         partition,
         currentLeaderEpoch: leaderEpoch,
         fetchOffset,
-        lastFetchedEpoch: fetchOffset > 0n ? log.epochs.epochAt(fetchOffset - 1n) : -1,
+        lastFetchedEpoch: findLastFetchedEpoch(hosted),
         logStartOffset,
         partitionMaxBytes,
         replicaDirectoryId: zeroUuid,
@@ -147,6 +147,18 @@ export class FollowerSession {
     }
     return [...topics.values()]
   }
+}
+
+/**
+ * A log whose records were all deleted has no last epoch, and with −1 the leader doesn't compare
+ * the logs. After an unclean election it may have new records before this log's start. Claiming the
+ * first epoch takes the replica back to the earliest offset at which they can begin.
+ */
+function findLastFetchedEpoch({ log, mayHaveDiverged }: HostedReplica): number {
+  if (log.logEndOffset === 0n) return -1
+  const epoch = log.epochs.epochAt(log.logEndOffset - 1n)
+  const isEmpty = log.logStartOffset === log.logEndOffset
+  return epoch < 0 && isEmpty && mayHaveDiverged ? 0 : epoch
 }
 
 function isCurrent(requested: RequestedReplica | undefined, { log, state }: HostedReplica) {

@@ -20,6 +20,8 @@ export class HostedReplica {
   move: DirectoryMove | null = null
   /** How often `notify` was called. */
   changes = 0
+  /** This replica may have missed an unclean election, and its leader hasn't confirmed its log yet. */
+  mayHaveDiverged = false
   #log: PartitionLog
   readonly #listeners = new Set<() => void>()
 
