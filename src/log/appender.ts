@@ -132,6 +132,7 @@ export class Appender {
     try {
       this.#context.claimSpace(this.#topic, batch.length, origin === 'client' ? 'records' : 'state')
       const incoming = { size: batch.length, maxTimestamp, firstOffset: baseOffset, lastOffset }
+      this.#ensureFitsSegment(batch.length)
       this.#rollIfNeeded(incoming, now)
       if (this.#epochs.latest !== leaderEpoch) this.#epochs.assign(leaderEpoch, baseOffset)
       this.#write(batch)
@@ -253,14 +254,18 @@ export class Appender {
     }
   }
 
+  /** Only for a leader. A follower copies whatever its leader has accepted (KAFKA-17375). */
+  #ensureFitsSegment(size: number): void {
+    const { segmentBytes } = this.#config
+    if (size <= segmentBytes) return
+    throw new KafkaError(
+      'RECORD_LIST_TOO_LARGE',
+      `Message batch size is ${size} bytes in append to partition ${this.#name}, which exceeds the maximum configured segment size of ${segmentBytes}.`,
+    )
+  }
+
   #rollIfNeeded(incoming: Incoming, now: number): void {
     const config = this.#config
-    if (incoming.size > config.segmentBytes) {
-      throw new KafkaError(
-        'RECORD_LIST_TOO_LARGE',
-        `Message batch size is ${incoming.size} bytes in append to partition ${this.#name}, which exceeds the maximum configured segment size of ${config.segmentBytes}.`,
-      )
-    }
     const options = { config, now, jitterMs: this.#jitterMs }
     if (!shouldRoll(this.#store.segments.active, incoming, options)) return
     // Start the segment at the log end offset if the new offsets fit into it. Segments then follow

@@ -357,6 +357,29 @@ test('a follower that receives a corrupt batch backs off and fetches it again', 
   expect(contents(log, 3n)).toEqual(['3 new=v'])
 })
 
+test('a follower copies a batch that is larger than its segments', async () => {
+  const { requests, log } = await follower()
+  log.config = { ...log.config, segmentBytes: 20 }
+  requests[0]!.answer(fetchedWith({ records: batchAt(3n) }))
+  await settled()
+  expect(contents(log, 3n)).toEqual(['3 new=v'])
+})
+
+test.each([
+  ['once about a corrupt batch', fetchedWith({ records: batchAt(3n).fill(0, 17, 21) }), 1],
+  ["once about its leader's disk", fetched('KAFKA_STORAGE_ERROR'), 1],
+  ['of nothing that an election explains', fetched('FENCED_LEADER_EPOCH'), 0],
+])('a follower that keeps failing warns %s', async (_why, response, warnings) => {
+  const { requests, clock, logger } = await follower()
+  for (let failures = 0; failures < 7; failures++) {
+    requests[failures]!.answer(response)
+    await settled()
+    clock.advance(1000)
+    await settled()
+  }
+  expect(logger.lines.filter((line) => line.startsWith('warn'))).toHaveLength(warnings)
+})
+
 test.each([
   ['keeps its log if the leader has the next record', 3n, [0n, 3n]],
   ['starts again if the leader has deleted the next record', 4n, [4n, 4n]],

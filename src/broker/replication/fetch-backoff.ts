@@ -8,20 +8,32 @@ const transientErrors: readonly ErrorName[] = [
   'UNKNOWN_TOPIC_ID',
   'UNKNOWN_TOPIC_OR_PARTITION',
 ]
+/** This broker doesn't have the latest metadata yet. */
+const outdatedErrors: readonly ErrorName[] = ['FENCED_LEADER_EPOCH', 'INCONSISTENT_TOPIC_ID']
 const firstDelayMs = 20
+/** A replica counts as stuck after this many failures that no election explains. */
+const stuckAfterFailures = 3
 
 export class FetchBackoff {
-  readonly #waiting = new Map<string, { until: number; failures: number }>()
+  readonly #waiting = new Map<string, { until: number; failures: number; faults: number }>()
 
   /**
    * Delays the next fetch by `backoffMs`. After a transient error the first delay is short and
-   * doubles with each failure.
+   * doubles with each failure. `hasGotStuck` is true once, until the next `reset`.
    */
-  failed(name: string, error: ErrorName, { now, backoffMs }: { now: number; backoffMs: number }) {
-    const failures = (this.#waiting.get(name)?.failures ?? 0) + 1
+  failed(
+    name: string,
+    error: ErrorName,
+    { now, backoffMs }: { now: number; backoffMs: number },
+  ): { hasGotStuck: boolean } {
+    const before = this.#waiting.get(name)
+    const failures = (before?.failures ?? 0) + 1
+    const isFault = !transientErrors.includes(error) && !outdatedErrors.includes(error)
+    const faults = (before?.faults ?? 0) + Number(isFault)
     const growingMs = firstDelayMs * 2 ** Math.min(failures - 1, 16)
     const delayMs = transientErrors.includes(error) ? Math.min(growingMs, backoffMs) : backoffMs
-    this.#waiting.set(name, { until: now + delayMs, failures })
+    this.#waiting.set(name, { until: now + delayMs, failures, faults })
+    return { hasGotStuck: isFault && faults === stuckAfterFailures }
   }
 
   /** Called after a successful fetch, or when the replica gets another leader. */
