@@ -15,10 +15,20 @@ export type RevertedRange = {
   readonly takenAt: bigint
 }
 
+/** A place in the list of ranges, and the same place in the file. */
+type Place = { readonly index: number; readonly position: number }
+
+const fileStart: Place = { index: 0, position: 0 }
+
+/** The file ends with the ranges of the latest checkpoint, and a revert only replaces those. */
 export class RevertedRanges {
   readonly #disk: Disk
   readonly #path: string
-  #ranges: readonly RevertedRange[] | null = null
+  #ranges: RevertedRange[] | null = null
+  /** Where the latest checkpoint's ranges are. Null if the whole file has to be written. */
+  #latest: { takenAt: bigint; start: Place; end: Place } | null = null
+  /** Deleted topics are dropped whenever the list has doubled, which bounds the cost per range. */
+  #purgeAtIndex = 0
 
   constructor(disk: Disk, path: string) {
     this.#disk = disk
@@ -26,31 +36,66 @@ export class RevertedRanges {
   }
 
   list(): readonly RevertedRange[] {
-    this.#ranges ??= this.#read()
-    return this.#ranges
+    return this.#load()
   }
 
-  /** A new range of a partition includes those of earlier reverts to the same checkpoint. */
-  add(ranges: readonly RevertedRange[], { topicsById }: MetadataImage): void {
-    const keyOf = ({ topicId, partition, takenAt }: RevertedRange) =>
-      `${topicId} ${partition} ${takenAt}`
-    const known = this.list().filter(({ topicId }) => topicsById.has(topicId))
-    this.#write([...new Map([...known, ...ranges].map((range) => [keyOf(range), range])).values()])
+  /**
+   * The ranges belong to one checkpoint. A new range of a partition includes those of earlier
+   * reverts to it.
+   */
+  add(added: readonly RevertedRange[], { topicsById }: MetadataImage): void {
+    const { takenAt } = added[0]!
+    const from = this.#findOutdated(takenAt)
+    const known = this.#load()
+      .slice(from.index)
+      .filter(({ topicId }) => topicsById.has(topicId))
+    const earlier = known.filter((range) => range.takenAt !== takenAt)
+    const same = [...known.filter((range) => range.takenAt === takenAt), ...added]
+    const keyOf = ({ topicId, partition }: RevertedRange) => `${topicId} ${partition}`
+    const latest = [...new Map(same.map((range) => [keyOf(range), range])).values()]
+    const end = this.#replaceFrom(from, [...earlier, ...latest])
+    const start = {
+      index: end.index - latest.length,
+      position: end.position - formatLines(latest).length,
+    }
+    this.#latest = { takenAt, start, end }
+    if (from.index === 0) this.#purgeAtIndex = 2 * end.index
   }
 
   /** After a rollback to this checkpoint, the later offsets are used again. */
   forget(takenAt: bigint): void {
     const kept = this.list().filter((range) => range.takenAt !== takenAt)
-    if (kept.length < this.list().length) this.#write(kept)
+    if (kept.length < this.list().length) this.#replaceFrom(fileStart, kept)
   }
 
-  #write(ranges: readonly RevertedRange[]): void {
-    this.#ranges = ranges
-    const lines = ranges.map(
-      ({ topicId, partition, from, to, takenAt }) =>
-        `${topicId} ${partition} ${from} ${to} ${takenAt}\n`,
-    )
-    this.#disk.writeFile(this.#path, Buffer.from(lines.join('')))
+  /** From where a revert to this checkpoint has to write the file. */
+  #findOutdated(takenAt: bigint): Place {
+    const latest = this.#latest
+    if (latest === null || takenAt < latest.takenAt) return fileStart
+    if (takenAt === latest.takenAt) return latest.start
+    return latest.end.index > this.#purgeAtIndex ? fileStart : latest.end
+  }
+
+  /** Returns the new end. */
+  #replaceFrom({ index, position }: Place, ranges: readonly RevertedRange[]): Place {
+    const all = this.#load()
+    all.length = index
+    for (const range of ranges) all.push(range)
+    this.#latest = null
+    const bytes = formatLines(ranges)
+    const file = this.#disk.open(this.#path, 'create')
+    try {
+      file.truncate(position)
+      file.write(bytes, position)
+    } finally {
+      file.close()
+    }
+    return { index: all.length, position: position + bytes.length }
+  }
+
+  #load(): RevertedRange[] {
+    this.#ranges ??= this.#read()
+    return this.#ranges
   }
 
   #read(): RevertedRange[] {
@@ -66,4 +111,12 @@ export class RevertedRanges {
       }),
     )
   }
+}
+
+function formatLines(ranges: readonly RevertedRange[]): Buffer {
+  const lines = ranges.map(
+    ({ topicId, partition, from, to, takenAt }) =>
+      `${topicId} ${partition} ${from} ${to} ${takenAt}\n`,
+  )
+  return Buffer.from(lines.join(''))
 }
