@@ -1,7 +1,9 @@
 /** Reads records of a partition: whole batches, as they are in the segment file. */
-import { magicOf, sizeOf, sizePrefix } from '../protocol/batch/layout.ts'
+import { uint32At } from '../base/bytes.ts'
+import { baseOffsetOf, magicOf, sizeOf, sizePrefix } from '../protocol/batch/layout.ts'
 import { lastOffsetOf } from './segments/batch-fields.ts'
 import { type BatchPosition, batchLengthMin } from './segments/batch-scan.ts'
+import { checkEnd, MisplacedBatch } from './segments/damage.ts'
 import type { Segment } from './segments/segment.ts'
 import type { Segments } from './segments/segments.ts'
 
@@ -37,10 +39,28 @@ export function readBatches(
   // segment then.
   for (let segment = segments.at(index); segment !== undefined; segment = segments.at(++index)) {
     if (segment.baseOffset >= options.upTo) return empty
-    const found = segment.size === 0 ? null : segment.find(offset)
+    const found = segment.size === 0 ? null : findBatch(segment, offset, logEndOffset)
     if (found !== null) return readFrom(segment, found, options, logEndOffset)
   }
   return empty
+}
+
+/** Like `Segment.find`, but throws if the offset may be in a batch that is beyond the log's end. */
+function findBatch(segment: Segment, offset: bigint, logEndOffset: bigint): BatchPosition | null {
+  const scan = segment.scanTowards(offset)
+  let misplaced: MisplacedBatch | null = null
+  while (scan.next()) {
+    const baseOffset = baseOffsetOf(scan.bytes, scan.at)
+    // A damaged last offset must not hide a batch from the reader's checksum.
+    if (baseOffset < offset && lastOffsetOf(scan.bytes, scan.at) < offset) misplaced = null
+    else if (baseOffset >= logEndOffset) {
+      misplaced ??= new MisplacedBatch(segment, scan.position, baseOffset)
+    } else if (misplaced === null || baseOffset <= offset) return scan
+    else break
+  }
+  if (misplaced !== null) throw misplaced
+  checkEnd(segment, scan)
+  return null
 }
 
 function readFrom(
@@ -55,8 +75,8 @@ function readFrom(
   const wanted = Math.min(Math.max(size, bytesMax), endMax - position)
   const bytes = room(wanted)
   const read = segment.log.read(bytes, position)
-  const last =
-    upTo >= logEndOffset ? lastWholeBatch(bytes, read) : lastBatchBelow(bytes, read, upTo)
+  const lastWhole = lastWholeBatch(bytes, read, logEndOffset)
+  const last = upTo >= logEndOffset ? lastWhole : lastBatchBelow(bytes, lastWhole, upTo)
   if (last < 0) return empty
   const end = last + sizeOf(bytes, last)
   segment.hint(lastOffsetOf(bytes, last) + 1n, position + end)
@@ -64,13 +84,17 @@ function readFrom(
 }
 
 /** Where the last whole batch of the first `end` bytes starts; −1 if there is none. */
-function lastWholeBatch(bytes: Uint8Array, end: number): number {
+function lastWholeBatch(bytes: Uint8Array, end: number, logEndOffset: bigint): number {
+  // In two halves, because a bigint for each batch would slow down reads of small ones.
+  const [endHigh, endLow] = [Number(logEndOffset >> 32n), Number(logEndOffset & 0xffffffffn)]
   let last = -1
   let at = 0
   while (end - at >= sizePrefix) {
     const size = sizeOf(bytes, at)
     // Stop at bytes that are not a batch. A fetch that starts there gets CORRUPT_MESSAGE.
     if (size < sizePrefix + batchLengthMin || size > end - at || !hasKnownMagic(bytes, at)) break
+    const high = uint32At(bytes, at)
+    if (high > endHigh || (high === endHigh && uint32At(bytes, at + 4) >= endLow)) break
     last = at
     at += size
   }
@@ -83,8 +107,7 @@ function hasKnownMagic(bytes: Uint8Array, at: number): boolean {
 }
 
 /** Where the last whole batch starts that ends before the offset `upTo`; −1 if there is none. */
-function lastBatchBelow(bytes: Uint8Array, end: number, upTo: bigint): number {
-  const lastWhole = lastWholeBatch(bytes, end)
+function lastBatchBelow(bytes: Uint8Array, lastWhole: number, upTo: bigint): number {
   if (lastWhole < 0 || lastOffsetOf(bytes, lastWhole) < upTo) return lastWhole
   let last = -1
   for (let at = 0; lastOffsetOf(bytes, at) < upTo; at += sizeOf(bytes, at)) last = at

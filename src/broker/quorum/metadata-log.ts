@@ -1,5 +1,5 @@
 /** The log of `__cluster_metadata-0`: what the quorum needs of it, and how its batches are read. */
-import { DamagedMetadata } from '../../log/segments/damage.ts'
+import { DamagedMetadata, MisplacedBatch } from '../../log/segments/damage.ts'
 import { isIntact } from '../../protocol/batch/integrity.ts'
 import { baseOffsetOf, batches } from '../../protocol/batch/layout.ts'
 import { type ErrorName, KafkaError } from '../../protocol/errors.ts'
@@ -55,7 +55,9 @@ export function readIntact(
     return bytes
   } catch (cause) {
     if (!(cause instanceof KafkaError && cause.error === 'CORRUPT_MESSAGE')) throw cause
-    throw new DamagedMetadata(cause.message, { cause })
+    // Recovery wouldn't cut the log at a wrong offset, so the node couldn't start before it.
+    const hasIntactStart = !(cause instanceof MisplacedBatch)
+    throw new DamagedMetadata(cause.message, { cause, hasIntactStart })
   }
 }
 

@@ -4,7 +4,7 @@
  * position is the offset after it.
  */
 import type { RecordCursor } from '../../protocol/batch/cursor.ts'
-import { ensureIntact } from '../../protocol/batch/integrity.ts'
+import { ensureIntact, isIntact } from '../../protocol/batch/integrity.ts'
 import * as layout from '../../protocol/batch/layout.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import type { AbortedTransactions } from './aborted-transactions.ts'
@@ -162,7 +162,7 @@ export class RecordRun {
       const name = `${this.topic}-${this.partition}`
       throw new KafkaError(
         cause.error,
-        `${name} on broker ${brokerId}, offset ${this.#nextOffset}: ${cause.message}. If another replica is in sync, refill this one: stop broker ${brokerId}, wait for a new leader, move ${name} out of the broker's log directory, and start it again`,
+        `${name} on broker ${brokerId}, offset ${this.#nextOffset}: ${cause.message}. The next readable offset is ${findReadableOffset(bytes, at)}. If another replica is in sync, refill this one: stop broker ${brokerId}, wait for a new leader, move ${name} out of the broker's log directory, and start it again`,
         { cause, javaText: cause.message },
       )
     }
@@ -201,4 +201,20 @@ export class RecordRun {
     this.#isInBatch = true
     return true
   }
+}
+
+/** Where reading can go on after the damaged batch. Its own header is only the last resort. */
+function findReadableOffset(bytes: Uint8Array, damagedAt: number): bigint {
+  let last = damagedAt
+  try {
+    for (const at of layout.batches(bytes, damagedAt)) {
+      if (layout.magicOf(bytes, at) >= 2 && isIntact(bytes, at))
+        return layout.baseOffsetOf(bytes, at)
+      if (isIntact(bytes, at)) break
+      last = at
+    }
+  } catch (error) {
+    if (!(error instanceof KafkaError)) throw error
+  }
+  return layout.findNextOffset(bytes.subarray(last, last + layout.sizeOf(bytes, last)))!
 }

@@ -17,6 +17,13 @@ export class DamagedRecords extends KafkaError {
   }
 }
 
+/** No checksum covers a batch's offset, so only one beyond the end of its log shows damage. */
+export class MisplacedBatch extends DamagedRecords {
+  constructor(segment: Segment, position: number, offset: bigint) {
+    super(segment, position, `a batch with offset ${offset}, beyond the end of the log`)
+  }
+}
+
 /** The metadata log or its snapshot lacks something that was flushed. Nothing was changed. */
 export class DamagedMetadata extends KafkaError {
   /** Whether a node could start with the metadata before the damage. */

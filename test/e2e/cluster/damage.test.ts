@@ -254,6 +254,55 @@ test('a loss fails status and why until it is dismissed, and its records can be 
   await waitUntilWhole()
 })
 
+test.each([
+  ['is empty', () => ''],
+  ['has another directory ID', (text: string) => text.replace(/(?<=directory\.id=).{4}/, 'AAAA')],
+])('a sole broker whose meta.properties %s prints the lines to restore', async (_, damage) => {
+  await fill(1)
+  await run('jackdaw stop')
+  const path = inHome('data/1/meta.properties')
+  let text = damage(readFileSync(path, 'utf8'))
+  writeFileSync(path, text)
+  const { code, stderr } = await session.sh('jackdaw start')
+  expect(code).toBe(1)
+  for (const [, name, value] of stderr.matchAll(/"([a-z.]+)=(\S+)"/g)) {
+    text = withProperty(text, name!, value!)
+  }
+  writeFileSync(path, text)
+  expect((await run('jackdaw start')).stderr).not.toContain('lost')
+  await waitUntilWhole()
+})
+
+/** Flips a bit in the second batch of a stopped broker's partition. */
+function flipBit(partition: string, { byte, bit }: { byte: number; bit: number }): void {
+  const path = inHome(`data/1/${partition}/00000000000000000000.log`)
+  const bytes = readFileSync(path)
+  bytes[12 + bytes.readInt32BE(8) + byte]! ^= bit
+  writeFileSync(path, bytes)
+}
+
+test('consume fails at a damaged batch, and can go on after it', async () => {
+  await run('jackdaw start --no-registry')
+  for (const topic of ['offset', 'value']) {
+    await run(`for batch in 1 2 3; do seq 3 | jackdaw produce ${topic}; done`)
+  }
+  await run('jackdaw stop')
+  flipBit('offset-0', { byte: 6, bit: 4 })
+  flipBit('value-0', { byte: 70, bit: 1 })
+  await run('jackdaw start')
+  const consume = (words: string) => session.sh(`jackdaw consume ${words} --to end -q -f '%o '`)
+  expect(await consume('offset')).toMatchObject({
+    code: 1,
+    stdout: '0 1 2 ',
+    stderr: expect.stringContaining('corrupt message when fetching offset 3'),
+  })
+  expect(await consume('offset -p 0 -o 6')).toMatchObject({ code: 0, stdout: '6 7 8 ' })
+  const { code, stdout, stderr } = await consume('value')
+  expect({ code, stdout }).toEqual({ code: 1, stdout: '0 1 2 ' })
+  const [, next] = /next readable offset is (\d+)/.exec(stderr)!
+  expect(await consume(`value -p 0 -o ${next}`)).toMatchObject({ code: 0, stdout: '6 7 8 ' })
+})
+
 test('status names the replaced file that made a broker exit', async () => {
   await run('jackdaw start --no-registry')
   const path = inHome('data/1/meta.properties')
