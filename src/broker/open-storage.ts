@@ -2,6 +2,7 @@
 
 import { resolve } from 'node:path'
 import type { Cancel } from '../host/clock.ts'
+import { UnidentifiedDirectory } from '../log/directories/directory-files.ts'
 import { LogManager } from '../log/log-manager.ts'
 import { emptyImage, type MetadataImage } from '../metadata/image.ts'
 import type { Properties } from '../protocol/configs/effective.ts'
@@ -30,6 +31,7 @@ export async function openStorage(options: NodeOptions): Promise<Storage> {
   const remote = readRemoteAccess(host.disk, properties)
   if (remote !== null) settings.remote = remote
   const metadataDirectory = settings.get('metadata.log.dir')
+  const clusterId = own(properties, 'jackdaw.cluster.id')
   const logs = await LogManager.open({
     ...host,
     logger: loggers.get('logs'),
@@ -37,10 +39,14 @@ export async function openStorage(options: NodeOptions): Promise<Storage> {
     directories: (settings.get('log.dirs') ?? settings.get('log.dir')).map((path) => resolve(path)),
     metadataDirectory: metadataDirectory && resolve(metadataDirectory),
     nodeId: brokerId,
-    clusterId: own(properties, 'jackdaw.cluster.id'),
+    clusterId,
     settings: settings.broker,
     keepsReserve: options.keepsReserve ?? false,
     ...(options.logFilesMax !== undefined && { openFilesMax: options.logFilesMax }),
+  }).catch(async (error) => {
+    if (!(error instanceof UnidentifiedDirectory)) throw error
+    const { adviseOnIdentity } = await import('./recovery/lost-identity.ts')
+    throw adviseOnIdentity(host.disk, error, { nodeId: brokerId, clusterId })
   })
   return { brokerId, settings, logs, metadata }
 }

@@ -66,17 +66,17 @@ describe('a start is refused because it finds', () => {
     {
       what: 'a meta.properties with garbage',
       damage: metaSays('\0\0\0\0'),
-      says: /^\/data\/meta\.properties is damaged: it has no version; restore node\.id and cluster\.id/,
+      says: /^\/data\/meta\.properties is damaged: it has no version; restore that file/,
     },
     {
       what: 'a meta.properties without a cluster id',
       damage: metaSays('version=1\nnode.id=1\n'),
-      says: /^\/data\/meta\.properties is damaged: it has no cluster\.id; restore node\.id/,
+      says: /^\/data\/meta\.properties is damaged: it has no cluster\.id; restore that file/,
     },
     {
       what: 'a node id that is not a number',
       damage: metaSays('version=1\ncluster.id=ours\nnode.id=one\n'),
-      says: /^\/data\/meta\.properties is damaged: node\.id is "one"; restore node\.id/,
+      says: /^\/data\/meta\.properties is damaged: node\.id is "one"; restore that file/,
     },
     {
       what: 'a folder that does not belong to a partition',

@@ -12,7 +12,7 @@ import { smaller } from '../../base/bigint.ts'
 import { zeroUuid } from '../../base/uuid.ts'
 import type { Clock } from '../../host/clock.ts'
 import type { Disk } from '../../host/disk.ts'
-import { cleanShutdownFile } from '../../log/directories/directory-files.ts'
+import { cleanShutdownFile, metaPropertiesFile } from '../../log/directories/directory-files.ts'
 import { metadataTopic, parseFolder } from '../../log/directories/names.ts'
 import type { LogManager } from '../../log/log-manager.ts'
 import type { PartitionLog } from '../../log/partition-log.ts'
@@ -20,7 +20,7 @@ import { DamagedMetadata } from '../../log/segments/damage.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import type { LogView } from '../../raft/log-view.ts'
 import { otherVoters, type RaftNode } from '../../raft/node.ts'
-import type { Voter } from '../../raft/voters.ts'
+import { isVoter, type Voter } from '../../raft/voters.ts'
 import type { MetadataLog } from '../quorum/metadata-log.ts'
 import type { IncidentLog } from './incident-log.ts'
 import {
@@ -261,6 +261,7 @@ export class MetadataRecovery {
   check(node: RaftNode, { hasLostState }: { hasLostState: boolean }): void {
     const { logs, incidents } = this.#options
     const witness = this.#witness
+    this.#checkSoleVoter(node)
     if (witness !== null) checkLog(node.log, witness, logs.metadataLog().directory)
     const { epoch, leaderId } = node
     const loaded = { epoch, leaderId, otherVoters: otherVoters(node).length, hasLostState }
@@ -280,6 +281,19 @@ export class MetadataRecovery {
       incidents.add({ kind: decision.otherVoters === 0 ? 'loss' : 'refill', text })
     }
     incidents.save()
+  }
+
+  /** With another directory ID, the only controller would wait for a leader for ever. */
+  #checkSoleVoter({ key, voters }: RaftNode): void {
+    const { logs, others } = this.#options
+    const [voter] = voters
+    if (others !== undefined || voters.length !== 1 || voter!.id !== key.id) return
+    if (isVoter(voters, key)) return
+    logs.restoreCleanMarks()
+    throw new KafkaError(
+      'KAFKA_STORAGE_ERROR',
+      `${logs.metadataPath}/${metaPropertiesFile} has the directory.id ${key.directoryId}, which isn't that of the cluster's only voter; restore the line "directory.id=${voter!.directoryId}" in that file`,
+    )
   }
 
   /** The quorum has gone on without records that this node has applied. Returns advice. */

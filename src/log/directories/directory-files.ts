@@ -18,19 +18,42 @@ export interface MetaProperties {
   readonly directoryId: string
 }
 
+/** A directory whose `meta.properties` is damaged. `lines` are what the file should contain. */
+export class UnidentifiedDirectory extends KafkaError {
+  readonly directory: string
+  readonly fault: string
+
+  constructor(directory: string, fault: string, lines?: readonly string[]) {
+    const how = lines
+      ? `with the lines ${lines.map((line) => `"${line}"`).join(', ')}`
+      : 'from a backup'
+    const advice = `restore that file ${how}, or set log.dirs to another directory`
+    super('INCONSISTENT_CLUSTER_ID', `${fault}; ${advice}`)
+    this.directory = directory
+    this.fault = fault
+  }
+}
+
 /** Null if the directory is new. */
 export function readMetaProperties(disk: Disk, directory: string): MetaProperties | null {
   const path = `${directory}/${metaPropertiesFile}`
   if (disk.stat(path) === null) return null
   const properties = parseProperties(Buffer.from(disk.readFile(path)).toString())
-  const version = properties.get('version')
-  if (version !== '1') throw refused(`${path} ${versionFault(version)}`)
-  const nodeId = readRequired(properties, 'node.id', path)
-  if (!/^\d+$/.test(nodeId)) {
-    throw refused(`${path} is damaged: node.id is "${nodeId}"; ${correction}`)
+  const damaged = (fault: string) =>
+    new UnidentifiedDirectory(directory, `${path} is damaged: ${fault}`)
+  const readRequired = (name: string): string => {
+    const value = properties.get(name)
+    if (value === undefined) throw damaged(`it has no ${name}`)
+    return value
   }
+  const version = readRequired('version')
+  if (version !== '1') {
+    throw new KafkaError('INCONSISTENT_CLUSTER_ID', `${path} ${versionFault(version)}`)
+  }
+  const nodeId = readRequired('node.id')
+  if (!/^\d+$/.test(nodeId)) throw damaged(`node.id is "${nodeId}"`)
   return {
-    clusterId: readRequired(properties, 'cluster.id', path),
+    clusterId: readRequired('cluster.id'),
     nodeId: Number(nodeId),
     directoryId: normalizeUuid(properties.get('directory.id') ?? ''),
   }
@@ -42,18 +65,12 @@ function normalizeUuid(text: string): string {
   return writeUuid(bytes, 0, text) ? uuidText(bytes) : text
 }
 
-const correction =
-  'restore node.id and cluster.id in that file, or set log.dirs to another directory'
-
-function versionFault(version: string | undefined): string {
-  if (version === undefined) return `is damaged: it has no version; ${correction}`
+function versionFault(version: string): string {
   const known = `has version ${version}; only version 1 is supported`
   return version === '0'
     ? `${known}: it belongs to a ZooKeeper-based cluster, so migrate it to KRaft with an older Kafka release first`
     : `${known}: a newer Kafka release wrote it; set log.dirs to another directory`
 }
-
-const refused = (message: string) => new KafkaError('INCONSISTENT_CLUSTER_ID', message)
 
 export function formatMetaProperties(
   { clusterId, nodeId, directoryId }: MetaProperties,
@@ -66,12 +83,6 @@ export function formatMetaProperties(
     ['cluster.id', clusterId],
   ]
   return `#\n#${javaDate(now)}\n${formatProperties(properties)}`
-}
-
-function readRequired(properties: Map<string, string>, name: string, path: string): string {
-  const value = properties.get(name)
-  if (value !== undefined) return value
-  throw refused(`${path} is damaged: it has no ${name}; ${correction}`)
 }
 
 /** Formats a date as Java does: `Tue Nov 24 01:50:00 UTC 2026`. */
