@@ -7,7 +7,7 @@ import type { BrokerStatus } from './brokers.ts'
 import { type Home, historyPath, logPath } from './home.ts'
 
 export interface Report {
-  readonly kind: Incident['kind'] | 'exit'
+  readonly kind: Incident['kind'] | 'exit' | 'damage'
   readonly topic: string | null
   /** A clause without a full stop. */
   readonly text: string
@@ -54,7 +54,9 @@ function readDismissed(disk: Disk, home: Home, id: number): Set<string> {
   return new Set(Buffer.from(disk.readFile(path)).toString().split('\n'))
 }
 
-function describeIncident(id: number, { kind, replica, text }: Incident): Report {
+function describeIncident(id: number, incident: Incident): Report {
+  const { replica, text } = incident
+  const kind = incident.isUnloaded ? 'damage' : incident.kind
   const subject = replica ? `${replica.topic}-${replica.partition} on broker ${id}` : `broker ${id}`
   const what = kind === 'refill' ? `waiting to be refilled: ${text}` : text
   return { kind, topic: replica?.topic ?? null, text: `${subject}: ${what}` }

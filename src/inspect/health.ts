@@ -202,7 +202,7 @@ export function healthOf(
   statuses: readonly BrokerStatus[],
   answers: Answers | Unknown | null,
   fullDisks: readonly string[] = [],
-  { hasLoss = false }: { readonly hasLoss?: boolean } = {},
+  { hasLoss, hasUnloadedLog }: { hasLoss?: boolean; hasUnloadedLog?: boolean } = {},
 ): Health {
   const obvious = [
     ...statuses
@@ -210,6 +210,7 @@ export function healthOf(
       .map(({ id, state }) => `broker ${id} is ${state}`),
     ...fullDisks.map((path) => `the disk that holds ${path} is full`),
     ...(hasLoss ? ['data was lost'] : []),
+    ...(hasUnloadedLog ? ["a coordinator's log is damaged"] : []),
   ]
   if (answers === null) {
     const isAnyUp = statuses.some(({ state }) => state === 'running')

@@ -31,7 +31,12 @@ async function createBroker(options: Partial<ReplicasOptions> = {}) {
     logger,
     settings: new Settings({ brokerId: 1, fixed: new Map(), image }),
     rollback: { beforeNewEpoch() {}, fill() {}, isRestoring: () => false },
-    recovery: { noteAssignment() {}, prepare() {}, findRollbackEnd: () => undefined },
+    recovery: {
+      noteAssignment() {},
+      prepare() {},
+      findRollbackEnd: () => undefined,
+      journals: {} as never,
+    },
     onLeadership: (_topic, _partition, leaderEpoch) => leadership.push(leaderEpoch),
     onEffects() {},
     onAssigned() {},
@@ -342,6 +347,7 @@ test("a replica in a failed log directory isn't replaced by an empty one", async
 
 function createRecovery() {
   const recovery = {
+    journals: {} as never,
     noteAssignment() {},
     prepare() {},
     findRollbackEnd: (): bigint | undefined => undefined,

@@ -7,16 +7,11 @@ import type { Cancel, Clock } from '../../host/clock.ts'
 import { endTxnMarkerOf } from '../../log/producers/marker.ts'
 import type { Compression } from '../../protocol/batch/compression/codecs.ts'
 import { encodeBatch } from '../../protocol/batch/encode.ts'
-import {
-  batches,
-  isControl,
-  isTransactional,
-  lastOffsetOf,
-  producerIdOf,
-} from '../../protocol/batch/layout.ts'
+import { batches, isControl, isTransactional, producerIdOf } from '../../protocol/batch/layout.ts'
 import { records } from '../../protocol/batch/reader.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import type { Replicas, TopicPartition } from '../replication/replicas.ts'
+import { readJournal } from './read-journal.ts'
 
 export interface JournalRecord {
   readonly key: Uint8Array
@@ -82,8 +77,6 @@ export interface JournalOptions {
   readonly replicationTimeoutMs?: number
 }
 
-// Large enough for few reads, small enough for many of them between two pauses.
-const replayBytesMax = 1 << 18
 /** A replay pauses after this time, so that other work is not delayed. */
 const replayPauseEveryMs = 10
 
@@ -156,12 +149,8 @@ async function replay(
   // The high watermark of a new leader lags behind. The previous leader may have acknowledged
   // records after it.
   const upTo = log.logEndOffset
-  for (let offset = log.logStartOffset; offset < upTo; ) {
-    await pauseIfDue()
-    const { bytes } = log.read(offset, { bytesMax: replayBytesMax, upTo, atLeastOneBatch: true })
-    if (bytes.length === 0) break
-    offset = replayBatches(bytes, onRecord, onMarker)
-  }
+  const onBatches = (bytes: Uint8Array) => replayBatches(bytes, onRecord, onMarker)
+  await readJournal(hosted, { upTo, onBatches, pauseIfDue, damage: replicas.damagedJournals })
   return upTo
 }
 
@@ -179,15 +168,12 @@ function regularPauses(clock: Clock): () => Promise<void> | null {
   }
 }
 
-/** Returns the offset after the last batch. */
 function replayBatches(
   bytes: Uint8Array,
   onRecord: RecordListener,
   onMarker: (marker: JournalMarker) => void,
-): bigint {
-  let next = 0n
+): void {
   for (const at of batches(bytes)) {
-    next = lastOffsetOf(bytes, at) + 1n
     const producerId = producerIdOf(bytes, at)
     if (isControl(bytes, at)) {
       const marker = endTxnMarkerOf(bytes, at)
@@ -197,5 +183,4 @@ function replayBatches(
     const owner = isTransactional(bytes, at) ? producerId : null
     for (const { key, value, offset } of records(bytes, at)) onRecord(key, value, offset, owner)
   }
-  return next
 }

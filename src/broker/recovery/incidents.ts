@@ -17,6 +17,8 @@ export interface Incident {
   readonly missing?: MissingRange
   /** The leader epoch of the election that may have caused a loss. */
   readonly electionEpoch?: number
+  /** A coordinator can't load this log, and only the user can start its `refill`. */
+  readonly isUnloaded?: true
 }
 
 export interface ReplicaId {

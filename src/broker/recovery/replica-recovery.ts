@@ -11,6 +11,7 @@ import type { PartitionLog } from '../../log/partition-log.ts'
 import type { ReplicaLog } from '../../metadata/best-replica.ts'
 import type { MetadataImage, PartitionImage } from '../../metadata/image.ts'
 import type { Settings } from '../configs/settings.ts'
+import { DamagedJournals } from './damaged-journals.ts'
 import type { IncidentLog } from './incident-log.ts'
 import type { Incident, MissingRange, ReplicaId } from './incidents.ts'
 import { type Inspected, inspectReplica, mergeMissing } from './inspect-replica.ts'
@@ -50,6 +51,7 @@ const formatKey = ({ topicId, partition }: Omit<ReplicaId, 'topic'>) => `${topic
 const reportedEpochsMax = 50
 
 export class ReplicaRecovery {
+  readonly journals: DamagedJournals
   readonly #options: ReplicaRecoveryOptions
   readonly #refills = new Map<string, Refill>()
   readonly #leaderless = new Map<string, ReplicaId>()
@@ -61,6 +63,7 @@ export class ReplicaRecovery {
 
   constructor(options: ReplicaRecoveryOptions) {
     this.#options = options
+    this.journals = new DamagedJournals(options.incidents)
   }
 
   /** Call this when the metadata are up to date, before any replica is started. */

@@ -303,6 +303,84 @@ test('consume fails at a damaged batch, and can go on after it', async () => {
   expect(await consume(`value -p 0 -o ${next}`)).toMatchObject({ code: 0, stdout: '6 7 8 ' })
 })
 
+/** Flips the bit that makes 803 of a commit of 291. */
+function damageCommit(brokerId: number): void {
+  const path = inHome(`data/${brokerId}/__consumer_offsets-0/00000000000000000000.log`)
+  const bytes = readFileSync(path)
+  bytes[bytes.indexOf(Buffer.from('0000000000000123', 'hex')) + 6]! ^= 2
+  writeFileSync(path, bytes)
+}
+
+async function commitOffsets(brokers: number): Promise<void> {
+  await run(
+    `jackdaw start --brokers ${brokers} --no-registry --override offsets.topic.num.partitions=1`,
+  )
+  await run('seq 1000 | jackdaw produce t')
+  for (const [group, offset] of [
+    ['billing', 100],
+    ['billing', 291],
+    ['audit', 7],
+  ]) {
+    await run(
+      `consumer-groups --group ${group} --topic t --reset-offsets --to-offset ${offset} --execute`,
+    )
+  }
+}
+
+const readNext = async (group: string) =>
+  (await run(`jackdaw consume t --group ${group} -n 1 -q -f '%o'`)).stdout
+
+test('a sole broker skips a damaged commit, and reports that once', async () => {
+  await commitOffsets(1)
+  await run('jackdaw stop')
+  damageCommit(1)
+  await run('jackdaw start')
+  expect([await readNext('billing'), await readNext('audit')]).toEqual(['100', '7'])
+  expect(await session.sh('jackdaw status')).toMatchObject({
+    code: 1,
+    stdout: expect.stringContaining(
+      '__consumer_offsets-0 on broker 1: a damaged batch was skipped',
+    ),
+  })
+  await run('jackdaw status --dismiss-losses && jackdaw stop && jackdaw start')
+  expect(await readNext('audit')).toBe('8')
+  await run('jackdaw status')
+})
+
+/** Does what `status` says about a log that isn't loaded. */
+async function moveUnloadedLog(brokerId: number): Promise<void> {
+  const advice = /coordinator can't load it .* move (\S+) out of the log directory/
+  await session.until('jackdaw status', (stdout) => advice.test(stdout))
+  const { code, stdout } = await session.sh('jackdaw status')
+  expect(code).toBe(1)
+  await run(`jackdaw stop ${brokerId}`)
+  renameSync(advice.exec(stdout)![1]!, inHome('moved'))
+  await run('jackdaw start')
+}
+
+test('a coordinator with a damaged commit answers once its replica is refilled', async () => {
+  await commitOffsets(3)
+  const { stdout } = await run('topics --describe --topic __consumer_offsets')
+  const preferredId = Number(/Replicas: (\d)/.exec(stdout)![1])
+  await run(`jackdaw stop ${preferredId}`)
+  damageCommit(preferredId)
+  await run('jackdaw start')
+  await moveUnloadedLog(preferredId)
+  expect(await readNext('billing')).toBe('291')
+  await session.until('jackdaw status', (stdout) => /^healthy/m.test(stdout))
+})
+
+test('a sole broker with a damaged transaction log goes on without it', async () => {
+  await run('jackdaw start --no-registry --override transaction.state.log.num.partitions=1')
+  const produce =
+    'producer-perf-test --topic t --num-records 3 --record-size 1 --throughput -1 --transactional-id tx'
+  await run(`${produce} && ${produce} && jackdaw stop`)
+  flipBit('__transaction_state-0', { byte: 70, bit: 1 })
+  await run('jackdaw start')
+  await moveUnloadedLog(1)
+  await run(`${produce} && jackdaw status --dismiss-losses && jackdaw status`)
+})
+
 test('status names the replaced file that made a broker exit', async () => {
   await run('jackdaw start --no-registry')
   const path = inHome('data/1/meta.properties')
