@@ -10,6 +10,8 @@ import {
   magicOf,
   sizeOf,
 } from '../protocol/batch/layout.ts'
+import { KafkaError } from '../protocol/errors.ts'
+import { checkIncoming } from './check-incoming.ts'
 import type { PartitionLog } from './partition-log.ts'
 import { lastOffsetOf } from './segments/batch-fields.ts'
 
@@ -91,6 +93,19 @@ function bytesBelow({ store: { segments }, logEndOffset }: PartitionLog, offset:
   let size = segments.at(last)?.find(offset)?.position ?? 0
   for (let index = 0; index < last; index++) size += segments.at(index)!.size
   return size
+}
+
+/** Whether the saved batches are whole, in order, and have the right checksums. */
+export function isRestorable(saved: SavedLog): boolean {
+  const bytes = saved.batches()
+  if (bytes.length === 0) return true
+  try {
+    const checked = checkIncoming(bytes, 0n, 'a checkpoint')
+    return checked.bytes.length === bytes.length && checked.lastOffset < saved.logEndOffset
+  } catch (error) {
+    if (error instanceof KafkaError) return false
+    throw error
+  }
 }
 
 /** Fills a new, empty log. */

@@ -88,7 +88,10 @@ export function restoredTopicId(rollbackId: string, name: string): string {
 }
 
 /** The topic of the checkpoint if it still exists, with the same partitions on the same brokers. */
-function presentTopic({ image }: Step, { topicId, partitions }: SavedTopic) {
+export function presentTopic(
+  { image }: Pick<Step, 'image'>,
+  { topicId, partitions }: SavedTopic,
+): TopicImage | undefined {
   const present = image.topicsById.get(topicId)
   if (present?.partitions.length !== partitions.length) return undefined
   const hasOnlyOld = present.partitions.every(({ replicas }, partition) =>

@@ -152,6 +152,20 @@ export const bugs: readonly Bug[] = [
     to: 'const resigns = isDamaged && partition.elr.includes(-brokerId)',
   },
   {
+    name: 'a coordinator loads a batch with a wrong checksum',
+    sim: 'damage',
+    file: 'src/broker/coordinators/read-journal.ts',
+    from: 'if (!isIntact(bytes, at)) return null',
+    to: 'if (!isIntact(bytes, at) && at < 0) return null',
+  },
+  {
+    name: 'a rollback restores a copy with a wrong checksum',
+    sim: 'damage',
+    file: 'src/broker/checkpoints/checkpoint-folder.ts',
+    from: 'if (!isRestorable(this.log(log)))',
+    to: 'if (!isRestorable(this.log(log)) && stat.size < 0)',
+  },
+  {
     name: 'a sole replica does not report its loss',
     sim: 'damage',
     file: 'src/broker/recovery/replica-recovery.ts',

@@ -6,10 +6,10 @@
  *   <folder>/<topic>-<n>      the record batches of a partition
  *   <folder>.new/             the next checkpoint, until all brokers have theirs
  *
- * Nothing is flushed: after a power cut the size of a file shows whether it is complete.
+ * Nothing is flushed: after a power cut, sizes and checksums show whether a file is complete.
  */
 import type { Disk } from '../../host/disk.ts'
-import type { SavedLog } from '../../log/saved-log.ts'
+import { isRestorable, type SavedLog } from '../../log/saved-log.ts'
 import { savedMetadata } from '../../protocol/apis/prepare-rollback.ts'
 import { savedGroups, savedShareGroups } from '../../protocol/apis/save-checkpoint.ts'
 import { decodeFrom, encodeInto } from '../../protocol/codec.ts'
@@ -59,6 +59,9 @@ export class CheckpointFolder {
   readonly #path: string
   #latest: Checkpoint | null | undefined
   #next: Checkpoint | null = null
+  #whole: Checkpoint | null = null
+  /** The change time of each file when its checksums were last found to be right. */
+  readonly #verified = new WeakMap<CheckpointLog, number>()
 
   constructor(disk: Disk, path: string) {
     this.#disk = disk
@@ -142,10 +145,25 @@ export class CheckpointFolder {
     this.#writeIndex(this.#path, this.#latest)
   }
 
-  isWhole({ logs }: Checkpoint): boolean {
-    return logs.every((log) => {
-      return this.#disk.stat(`${this.#path}/${logFile(log)}`)?.size === Number(log.sizeBytes)
-    })
+  /** Describes the first unusable file, or returns null. Only those that are `isNeeded` are read. */
+  findDamage(checkpoint: Checkpoint, isNeeded: (log: CheckpointLog) => boolean): string | null {
+    this.#whole = null
+    for (const log of checkpoint.logs) {
+      const path = `${this.#path}/${logFile(log)}`
+      const stat = this.#disk.stat(path)
+      if (stat === null) return `${path} is missing`
+      if (stat.size !== Number(log.sizeBytes)) return `${path} has the wrong size`
+      if (this.#verified.get(log) === stat.changedMs || !isNeeded(log)) continue
+      if (!isRestorable(this.log(log))) return `${path} is damaged`
+      this.#verified.set(log, stat.changedMs)
+    }
+    this.#whole = checkpoint
+    return null
+  }
+
+  /** Whether the checkpoint passed the last `findDamage`. */
+  isWhole(checkpoint: Checkpoint): boolean {
+    return this.#whole === checkpoint
   }
 
   log(log: CheckpointLog): SavedLog {

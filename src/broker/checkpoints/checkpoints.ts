@@ -4,9 +4,9 @@
  */
 import type { Clock } from '../../host/clock.ts'
 import type { Disk } from '../../host/disk.ts'
-import { savedBatches } from '../../log/saved-log.ts'
+import { hasOnlyGrown, savedBatches } from '../../log/saved-log.ts'
 import type { MetadataImage } from '../../metadata/image.ts'
-import { savedMetadata } from '../../metadata/roll-back.ts'
+import { presentTopic, savedMetadata } from '../../metadata/roll-back.ts'
 import type { saveCheckpoint } from '../../protocol/apis/save-checkpoint.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import type { RequestOf } from '../../protocol/schema.ts'
@@ -23,6 +23,12 @@ export interface CheckpointsOptions {
   readonly image: () => MetadataImage
   readonly quorum: () => MetadataQuorum
   readonly replica: (topic: string, partition: number) => HostedReplica | undefined
+}
+
+/** Why a broker can't restore its copy of the checkpoint that was taken at this time. */
+export interface CheckpointDamage {
+  readonly takenAt: bigint
+  readonly text: string
 }
 
 /** A rollback copies the records back while the broker waits, so they must be few. */
@@ -43,6 +49,25 @@ export class Checkpoints {
   /** Whether a rollback is possible. */
   get exists(): boolean {
     return this.folder !== null && this.folder.latest !== null
+  }
+
+  /** Checks the size of every file, and the checksums in those that a rollback would copy back. */
+  findDamage(): CheckpointDamage | null {
+    const { folder } = this
+    const { image, replica } = this.#options
+    const checkpoint = folder?.latest ?? null
+    if (folder === null || checkpoint === null) return null
+    const kept = new Set(
+      checkpoint.metadata.topics
+        .filter((topic) => presentTopic({ image: image() }, topic) !== undefined)
+        .map(({ name }) => name),
+    )
+    const text = folder.findDamage(checkpoint, (saved) => {
+      if (!kept.has(saved.topic)) return true
+      const log = replica(saved.topic, saved.partition)?.log
+      return log !== undefined && !log.offline && !hasOnlyGrown(log, folder.log(saved))
+    })
+    return text === null ? null : { takenAt: checkpoint.takenAt, text }
   }
 
   /**

@@ -2,16 +2,25 @@ import { groupBy } from '../../base/group-by.ts'
 import { prepareRollback } from '../../protocol/apis/prepare-rollback.ts'
 import type { Broker } from '../broker.ts'
 import type { CheckpointLog } from '../checkpoints/checkpoint-folder.ts'
+import type { CheckpointDamage } from '../checkpoints/checkpoints.ts'
 import { handler } from './handler.ts'
 import { outcomeOf } from './outcome-of.ts'
 
 export default handler(prepareRollback, async (broker, request, { disconnected }) => {
-  const { transactions, rollback } = broker
+  const { transactions, rollback, checkpoints } = broker
   broker.rollbackClients.add(request.rollbackId, disconnected)
   let abortedTransactions = 0
   let prepared: ReturnType<typeof rollback.prepare> = null
+  let damage = null as CheckpointDamage | null
   const outcome = await outcomeOf(async () => {
+    if (request.validateOnly) {
+      damage = checkpoints.findDamage()
+      const checkpoint = damage === null ? checkpoints.folder?.latest : null
+      prepared = checkpoint ? { checkpoint, changed: [] } : null
+      return
+    }
     abortedTransactions = await transactions.abortAll(request.timeoutMs, disconnected)
+    damage = checkpoints.findDamage()
     prepared = rollback.prepare(request, () => !disconnected.aborted)
     pauseShareGroups(broker, disconnected)
   })
@@ -24,6 +33,7 @@ export default handler(prepareRollback, async (broker, request, { disconnected }
     shareGroups,
     changed: byTopic(changed),
     ranges: changed,
+    ...(damage && { damagedTakenAt: damage.takenAt, damage: damage.text }),
   }
   return { throttleTimeMs: 0, ...outcome, abortedTransactions, ...found }
 })

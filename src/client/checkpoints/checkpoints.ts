@@ -19,6 +19,7 @@ import { Cluster } from '../cluster.ts'
 import { ensureNone, orThrow } from '../result.ts'
 import type { ClientSettings } from '../settings.ts'
 import { requestTopics } from '../topic-partition.ts'
+import { checkCopies } from './damaged-copies.ts'
 import { changeAll, changeAt } from './halfway.ts'
 import { awaitTransactions, describeAborted, type ResetOptions } from './quiet-cluster.ts'
 
@@ -150,7 +151,10 @@ export async function rollBack(
     const { random } = connections[0]!.cluster.settings.host
     const rollbackId = uuidFrom(random)
     const open = await awaitTransactions(connections, waitMaxMs)
-    const { latest, aborted, ...changes } = await prepare(connections, rollbackId)
+    // Preparing aborts these transactions, which must not happen for a rollback that is refused.
+    if (open.length > 0) await askToPrepare(connections, { rollbackId, validateOnly: true })
+    const { latest, aborted, warnings, ...changes } = await prepare(connections, rollbackId)
+    for (const warning of warnings) warn?.(warning)
     if (aborted > 0) warn?.(describeAborted(open, aborted))
     const { metadata, groups, shareGroups } = latest
     const request = { rollbackId, metadata, ...changes, connectedIds: brokers.map(({ id }) => id) }
@@ -163,24 +167,39 @@ export async function rollBack(
   })
 }
 
+/** Throws if the brokers' copies of the checkpoint are too damaged. */
+async function askToPrepare(
+  connections: readonly BrokerConnection[],
+  asked: { rollbackId: string; takenAt?: bigint; validateOnly?: boolean },
+): Promise<{ prepared: Prepared[]; latest: Prepared; warnings: string[] }> {
+  const request = { takenAt: -1n, timeoutMs, ...asked }
+  const prepared = await Promise.all(
+    connections.map(({ connection }) => connection.call(prepareRollback, request)),
+  )
+  for (const { errorCode, errorMessage } of prepared) ensureNone(errorCode, errorMessage)
+  const latest = prepared.reduce((one, other) => (other.takenAt > one.takenAt ? other : one))
+  const copies = connections.map(({ id }, i) => ({ id, ...prepared[i]! }))
+  return { prepared, latest, warnings: checkCopies(copies, latest) }
+}
+
 /** Finds the latest checkpoint, the brokers that have it, and what has changed since. */
 async function prepare(
   connections: readonly BrokerConnection[],
   rollbackId: string,
 ): Promise<
-  Pick<Prepared, 'changed' | 'ranges'> & { latest: Prepared; brokerIds: number[]; aborted: number }
+  Pick<Prepared, 'changed' | 'ranges'> & {
+    latest: Prepared
+    brokerIds: number[]
+    aborted: number
+    warnings: string[]
+  }
 > {
   const { clock } = connections[0]!.cluster.settings.host
   const deadline = clock.monotonic() + timeoutMs
   let takenAt = -1n
   let aborted = 0
   for (;;) {
-    const request = { rollbackId, takenAt, timeoutMs }
-    const prepared = await Promise.all(
-      connections.map(({ connection }) => connection.call(prepareRollback, request)),
-    )
-    for (const { errorCode, errorMessage } of prepared) ensureNone(errorCode, errorMessage)
-    const latest = prepared.reduce((one, other) => (other.takenAt > one.takenAt ? other : one))
+    const { prepared, latest, warnings } = await askToPrepare(connections, { rollbackId, takenAt })
     if (latest.takenAt < 0n) {
       throw new KafkaError(
         'INVALID_REQUEST',
@@ -196,7 +215,7 @@ async function prepare(
     if (!hasOthers && !hasAborted) {
       const brokerIds = connections.flatMap(({ id }, i) => (isLatest(prepared[i]!) ? id : []))
       const ranges = prepared.flatMap((response) => response.ranges)
-      return { latest, changed: union(prepared), ranges, brokerIds, aborted }
+      return { latest, changed: union(prepared), ranges, brokerIds, aborted, warnings }
     }
     if (clock.monotonic() >= deadline) {
       const text = 'new transactions keep starting; stop their producers first'

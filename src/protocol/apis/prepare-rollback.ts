@@ -1,6 +1,7 @@
 import {
   api,
   array,
+  boolean,
   float64,
   int8,
   int16,
@@ -57,6 +58,8 @@ export const prepareRollback = api({
     /** Only a checkpoint of this time counts. −1: the broker's checkpoint, whatever its time is. */
     takenAt: int64,
     timeoutMs: int32,
+    /** The broker changes nothing, and only returns its checkpoint or the damage to it. */
+    validateOnly: tagged(0, 0, boolean, false),
   },
   response: {
     throttleTimeMs: int32,
@@ -71,5 +74,8 @@ export const prepareRollback = api({
     changed: structs({ name: string, partitions: array(int32) }),
     shareGroups: savedShareGroups,
     ranges: tagged(1, 0, savedRanges),
+    /** The time of a checkpoint that the broker has but can't restore, and the reason. */
+    damagedTakenAt: tagged(2, 0, int64, -1n),
+    damage: tagged(3, 0, string, ''),
   },
 })

@@ -1,7 +1,8 @@
 /**
  * Plays one seed of a full outage after which one broker's files are damaged. What must survive is
  * known from what the client was told. Of ten seeds, one has one broker, one has two, and the
- * others three.
+ * others three. Of seven seeds, one flips a bit in the log of a group's commits, and one in a
+ * checkpoint's copy of a partition.
  */
 import { uuidFrom } from '../../../src/base/uuid.ts'
 import { formatDirectory, kraftVersions } from '../../../src/broker/quorum/format.ts'
@@ -10,9 +11,10 @@ import { deleteRecords } from '../../../src/client/admin/offsets.ts'
 import { createTopics, deleteTopics } from '../../../src/client/admin/topics.ts'
 import { rollBack, takeCheckpoint } from '../../../src/client/checkpoints/checkpoints.ts'
 import { revert } from '../../../src/client/checkpoints/revert.ts'
+import { offsetsTopic } from '../../../src/protocol/names.ts'
 import type { Trace } from '../trace.ts'
 import { clusterId, hostOf, quorumPort, type SimBroker } from './broker.ts'
-import { type Damage, damageOne } from './file-damage.ts'
+import { type Damage, damageOne, flipCheckedBit } from './file-damage.ts'
 import { ensure } from './history.ts'
 import { faultOf } from './play.ts'
 import { RestartWorld, readValues, soonMs } from './restart-world.ts'
@@ -28,16 +30,19 @@ class DamageWorld extends RestartWorld {
   /** The values that a rollback, a revert or a deletion has removed. */
   readonly #removed = new Set<string>()
   #committed = -1n
+  readonly #commits = new Set([-1n])
   /** Whether the checkpoints covered every record when the brokers ended. */
   #isCheckpointed = true
 
-  async tell({ hasStaticVoters }: { hasStaticVoters: boolean }): Promise<void> {
+  async tell({ hasStaticVoters, target }: Plot): Promise<void> {
     const { brokers, random, history } = this
     history.hasRollbacks = true
     if (!hasStaticVoters) this.#format()
     await this.#startAll()
     await this.#createTopic()
     await this.#write()
+    if (target === 'commits') return this.#damageCommits()
+    if (target === 'checkpoint') return this.#damageCheckpoint()
     const victim = brokers[random.below(brokers.length)]!
     const earlier = victim.disk.afterKill()
     if (random.chance(0.3)) {
@@ -66,6 +71,73 @@ class DamageWorld extends RestartWorld {
     } catch (error) {
       ensure(false, `${what}: ${(error as Error).message}`)
     }
+  }
+
+  /** The preferred coordinator's log is damaged. It must never answer from the damaged batch. */
+  async #damageCommits(): Promise<void> {
+    const { brokers, random, history } = this
+    await this.#write()
+    await this.#write()
+    const { logs, image } = brokers[0]!.node!
+    const { partition, name } = [...logs.all()].find(
+      (log) => log.topic === offsetsTopic && log.logEndOffset > 0n,
+    )!
+    const { replicas } = image.topicsByName.get(offsetsTopic)!.partitions[partition]!
+    const victim = brokers.find(({ id }) => id === replicas[0])!
+    await this.stopAll()
+    history.damagedIds.add(victim.id)
+    flipCheckedBit(victim.disk, `/data/${name}/${'0'.repeat(20)}.log`, random)
+    await this.#startAll()
+    await this.waitForSync()
+    const isReported = () =>
+      victim.node!.incidents.all().some(({ text }) => !text.startsWith('rebuilt'))
+    await this.until(soonMs, 'the damaged commit is reported', isReported)
+    if (brokers.length === 1) {
+      const offset = await this.#readCommit()
+      ensure(listIncidents(victim, 'loss').length > 0, 'no loss is reported')
+      return ensure(this.#commits.has(offset as bigint), `${offset} was never committed`)
+    }
+    if (listIncidents(victim, 'refill').length > 0) await this.#refill(victim, `/data/${name}`)
+    await this.#judgeRepaired()
+  }
+
+  /** A rollback needs a damaged copy. It must use another, or leave everything as it is. */
+  async #damageCheckpoint(): Promise<void> {
+    const { brokers, client, random } = this
+    const sockets = brokers.map(({ id }) => ({ id, socket: `/run/${id}.sock` }))
+    await this.finish('the checkpoint is taken', takeCheckpoint(sockets, client.admin.settings))
+    const deletion: Promise<unknown> = random.chance(0.5)
+      ? deleteTopics(client.admin, [topic])
+      : deleteRecords(client.admin, [{ topic, partition: 0, beforeOffset: 2n }])
+    await this.finish('it deletes', deletion)
+    await this.stopAll()
+    const path = `/checkpoints/${topic}-0`
+    flipCheckedBit(brokers[random.below(brokers.length)]!.disk, path, random)
+    await this.#startAll()
+    await this.waitForSync()
+    await this.run(1000)
+    const before = String(readValues(brokers[0]!, 0))
+    const outcome = rollBack(sockets, client.admin.settings).then(() => 'done', String)
+    const said = await this.finish('the rollback ends', outcome)
+    if (brokers.length === 1) {
+      ensure(said.includes(`${path} is damaged`), `the rollback says: ${said}`)
+      return ensure(String(readValues(brokers[0]!, 0)) === before, 'the records have changed')
+    }
+    ensure(said === 'done', said)
+    await this.run(1000)
+    await this.#judgeRepaired()
+  }
+
+  async #judgeRepaired(): Promise<void> {
+    await this.waitForSync()
+    await this.run(1000)
+    for (const broker of this.brokers) {
+      const open = [...listIncidents(broker, 'refill'), ...listIncidents(broker, 'loss')]
+      const fault = this.#compare(broker) ?? open[0]
+      ensure(fault === undefined, `broker ${broker.id}: ${fault}`)
+    }
+    const fault = await this.#compareCommit()
+    ensure(fault === null, fault ?? '')
   }
 
   #format(): void {
@@ -124,6 +196,7 @@ class DamageWorld extends RestartWorld {
     const commit = alterGroupOffsets(client.admin, group, [{ topic, partition: 0, offset }])
     ensure((await this.finish('the offset is committed', commit)).ok, 'the commit failed')
     this.#committed = offset
+    this.#commits.add(offset)
     await this.waitForSync()
   }
 
@@ -281,6 +354,7 @@ class DamageWorld extends RestartWorld {
   }
 }
 
+type Plot = { readonly hasStaticVoters: boolean; readonly target: 'commits' | 'checkpoint' | 'any' }
 type Outage = { readonly isKilled: boolean }
 
 /** The damage that docs/concepts/durability.md lists as invisible at startup. */
@@ -319,5 +393,6 @@ export function playDamageSeed(seed: number, trace?: Trace): Promise<string | nu
     ...(hasStaticVoters ? {} : dynamicVoters),
   }
   const world = new DamageWorld({ seed, voters, others: 0, troubleMs: 0, properties, trace })
-  return faultOf(seed, world, world.tell({ hasStaticVoters }))
+  const target = seed % 7 === 3 ? 'commits' : seed % 7 === 6 ? 'checkpoint' : 'any'
+  return faultOf(seed, world, world.tell({ hasStaticVoters, target }))
 }

@@ -1,4 +1,5 @@
 /** Damages one file or directory of a stopped broker, as TigerBeetle's storage simulator does. */
+import { batches, crcStart, sizeOf } from '../../../src/protocol/batch/layout.ts'
 import type { SimDisk } from '../disk.ts'
 import type { SeededRandom } from '../random.ts'
 
@@ -42,6 +43,15 @@ export function damageOne(disk: SimDisk, { random, earlier, isWanted }: Choice):
   const size = harm === 'emptied' ? 0 : harm === 'truncated' ? at : bytes.length
   disk.writeFile(path, bytes.subarray(0, size))
   return { path, kind, harm }
+}
+
+/** Flips a bit that the checksum of one of the file's batches covers. */
+export function flipCheckedBit(disk: SimDisk, path: string, random: SeededRandom): void {
+  const bytes = Buffer.from(disk.readFile(path))
+  const starts = [...batches(bytes)]
+  const start = starts[random.below(starts.length)]!
+  bytes[start + crcStart + random.below(sizeOf(bytes, start) - crcStart)]! ^= 1 << random.below(8)
+  disk.writeFile(path, bytes)
 }
 
 /** Such as `metadata .log`, `partition .index` or `log directory`. */
