@@ -1,4 +1,13 @@
-import { closeSync, existsSync, openSync, readFileSync, readSync, statSync } from 'node:fs'
+import {
+  closeSync,
+  existsSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  readSync,
+  realpathSync,
+  statSync,
+} from 'node:fs'
 import { decodeText } from '../base/text.ts'
 
 /** Reads a file that a person has named: UTF-8 or UTF-16, without the byte-order mark. */
@@ -31,12 +40,30 @@ export function readSmallFile(path: string, bytesMax: number): Buffer | null {
   }
 }
 
+/** The sorted names in a directory. Empty if it can't be listed. */
+export function listFiles(directory: string): string[] {
+  try {
+    return readdirSync(directory).sort()
+  } catch {
+    return []
+  }
+}
+
 export const fileExists = (path: string): boolean => existsSync(path)
 
 /** Whether two paths name the same file. False if one of them does not exist. */
 export function isSameFile(a: string, b: string): boolean {
-  const [one, other] = [a, b].map((path) => statSync(path, { throwIfNoEntry: false }))
+  const [one, other] = [a, b].map((path) => statSync(path, { bigint: true, throwIfNoEntry: false }))
   return one !== undefined && one.dev === other?.dev && one.ino === other.ino
+}
+
+/** The path without symbolic links, or the path itself if it leads nowhere. */
+export function findRealPath(path: string): string {
+  try {
+    return realpathSync(path)
+  } catch {
+    return path
+  }
 }
 
 export const isNamedPipe = (path: string): boolean =>

@@ -141,8 +141,6 @@ export function parseFileSchema(schema: FileSchema, options: { isNew?: boolean }
     return parseLocalSchema(schema, options)
   } catch (error) {
     if (!(error instanceof SchemaError)) throw error
-    const isMissing = schema.schemaType === 'AVRO' && error.message.startsWith('Undefined schema')
-    const hint = isMissing ? '; list the file that defines it under "references"' : ''
-    throw new SchemaError(`${schema.title} is not a valid schema: ${error.message}${hint}`)
+    throw new SchemaError(`${schema.title} is not a valid schema: ${error.message}`)
   }
 }

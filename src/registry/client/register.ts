@@ -162,5 +162,12 @@ function toContent(
   return { schema, schemaType, references: [...registered, ...own] }
 }
 
-const blameImport = ({ subject }: LocalSchema, faults: readonly string[]): string[] =>
-  faults.map((fault) => `its import ${subject}: ${fault}`)
+/** An import's subject is only its relative path, which an unrelated file may have too. */
+function blameImport({ subject, schemaType }: LocalSchema, faults: readonly string[]): string[] {
+  const blamed = faults.map((fault) => `its import ${subject}: ${fault}`)
+  const other = schemaType === 'AVRO' ? 'type' : 'file'
+  return [
+    ...blamed,
+    `the subject ${subject} may belong to another ${other} of that name. If so, register this import under a new subject, and pass "--reference ${subject}=SUBJECT:1" to "jackdaw schemas register"`,
+  ]
+}

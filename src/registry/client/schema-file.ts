@@ -9,24 +9,16 @@ import type { SchemaReference } from '../../schemas/guid.ts'
 import { knownFile } from '../../schemas/protobuf/known/known-files.ts'
 import { importsOf } from '../../schemas/protobuf/names.ts'
 import { listProtocDifferences, parseProtoFile } from '../../schemas/protobuf/syntax/parse-file.ts'
+import { findAvroReferences } from './avro-neighbours.ts'
+import type { LocalSchema } from './local-schema.ts'
 
-export interface LocalSchema {
-  /** Names the schema in messages. */
-  readonly title: string
-  /** An import's subject is its path, as with Confluent's serializers. */
-  readonly subject: string
-  readonly schemaType: string
-  readonly schema: string
-  /** Other local schemas, by the names that this one has for them. */
-  readonly references: ReadonlyMap<string, LocalSchema>
-  /** References to schemas that are in the registry already. */
-  readonly registered: readonly SchemaReference[]
-  /** Imports that were found nowhere. They are only an error if the schema uses their types. */
-  readonly missing: readonly string[]
-}
+export type { LocalSchema }
 
 /** References that the user has listed. They take precedence over files. */
-export type Listed = Partial<Pick<LocalSchema, 'references' | 'registered'>>
+export interface Listed extends Partial<Pick<LocalSchema, 'references' | 'registered'>> {
+  /** The texts behind each of `registered`. Without them, any Avro type may be among those. */
+  readonly fetched?: readonly (readonly ReferencedSchema[])[]
+}
 
 const types: ReadonlyMap<string, string> = new Map([
   ['.avsc', 'AVRO'],
@@ -37,14 +29,26 @@ const types: ReadonlyMap<string, string> = new Map([
 export function readSchemaFile(
   path: string,
   subject: string,
-  { references = new Map(), registered = [] }: Listed = {},
+  { references = new Map(), registered = [], fetched = [] }: Listed = {},
 ): LocalSchema {
   const schemaType = findType(path)
   const imported = new Map<string, LocalSchema>()
   const text = readSchemaText(path)
   const roots = schemaType === 'PROTOBUF' ? listRoots(path, text) : undefined
-  const root = readWithImports(path, text, [])
+  const root = { ...readWithImports(path, text, []), ...findAvroTypes() }
   return { ...root, subject, references: new Map([...references, ...root.references]), registered }
+
+  function findAvroTypes(): Partial<LocalSchema> {
+    if (schemaType !== 'AVRO' || fetched.length < registered.length) return {}
+    return findAvroReferences(path, text, [
+      ...registered.map((reference, i) => ({ registered: reference, texts: fetched[i]! })),
+      ...[...references].map(([name, local]) => ({
+        name,
+        local,
+        texts: [local, ...listReferences(local).keys()].map(({ schema }) => ({ text: schema })),
+      })),
+    ])
+  }
 
   /** `importers` are the files that led here. */
   function readWithImports(
@@ -203,6 +207,13 @@ function advise(
     return 'If this is an Avro schema, give the file the extension .avsc'
   }
   const importer = [local, ...used].find(({ missing }) => missing.length > 0)
+  if (local.schemaType === 'AVRO' && message.startsWith('Undefined schema')) {
+    const user = [...used, local].find(({ missing }) => missing.length > 0)
+    return (
+      user &&
+      `${user.title} uses it, but no valid .avsc file in that directory defines it. Put its file there, or list it as a reference`
+    )
+  }
   if (local.schemaType !== 'PROTOBUF' || importer === undefined) return undefined
   return `${importer.title} imports ${importer.missing.join(', ')}, which is not in the schema's directory or any directory above it. Put it there, or list it as a reference`
 }

@@ -8,7 +8,9 @@ import {
   JsonNumber,
   type JsonObject,
   type JsonValue,
+  parseJson,
 } from '../json-value.ts'
+import { refusing } from '../refusing.ts'
 import { checkDefault } from './defaults.ts'
 import {
   type AvroName,
@@ -46,6 +48,31 @@ export function parseType(json: JsonValue, known: KnownTypes, strictness: Strict
   return root!
 }
 
+export interface TypeNames {
+  /** The outermost type comes first. */
+  readonly defined: readonly string[]
+  /** The types that it only uses. Each has the full names that it may stand for, best first. */
+  readonly lacking: readonly (readonly string[])[]
+}
+
+/** Null if the text is no schema, whatever the types that it lacks may be. */
+export function listTypeNames(text: string): TypeNames | null {
+  const known: KnownTypes = new Map()
+  const parser = new TypeParser(known, 'referenced')
+  const outermost: string[] = []
+  try {
+    refusing(SchemaError, () =>
+      parser.place(parseJson(text, { allowsComments: true }), undefined, (type) => {
+        if (isNamed(type)) outermost.push(type.name.full)
+      }),
+    )
+  } catch (error) {
+    if (error instanceof SchemaError) return null
+    throw error
+  }
+  return { defined: [...new Set([...outermost, ...known.keys()])], lacking: parser.listLacking() }
+}
+
 /** Puts a type where it belongs: into a field, a union, an array. */
 type Put = (type: AvroType) => void
 
@@ -59,7 +86,7 @@ class TypeParser {
   readonly #known: KnownTypes
   readonly #strictness: Strictness
   /** A schema may use a type before it defines it. */
-  readonly #later: { readonly name: string; readonly put: Put }[] = []
+  readonly #later: { readonly name: string; readonly written: string; readonly put: Put }[] = []
   readonly #repeated: (readonly [NamedType, NamedType])[] = []
   readonly #unions: UnionType[] = []
 
@@ -73,6 +100,11 @@ class TypeParser {
     else if (isJsonArray(json)) put(this.#union(json, namespace))
     else if (isJsonObject(json)) this.#placeObject(json, namespace, put)
     else throw new SchemaError(`Schema not yet supported: ${excerpt(json)}`)
+  }
+
+  listLacking(): TypeNames['lacking'] {
+    const lacking = this.#later.filter(({ name }) => !this.#known.has(name))
+    return [...new Map(lacking.map(({ name, written }) => [name, [name, written]])).values()]
   }
 
   /** What can be checked only when all types are known. */
@@ -99,7 +131,7 @@ class TypeParser {
     }
     const full = name.includes('.') || namespace === undefined ? name : `${namespace}.${name}`
     const type = this.#known.get(full) ?? this.#known.get(name)
-    if (type === undefined) this.#later.push({ name: full, put })
+    if (type === undefined) this.#later.push({ name: full, written: name, put })
     else put(type)
   }
 

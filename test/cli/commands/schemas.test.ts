@@ -1,5 +1,5 @@
 /** `jackdaw schemas` with a registry in this process. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, test } from 'vitest'
@@ -166,6 +166,75 @@ describe('check', () => {
   test('of a file without a known ending is refused', async () => {
     await expect(check('order.txt', '')).rejects.toThrow('.avsc (Avro), .proto (Protobuf) or .json')
   })
+})
+
+describe('an Avro type from another file', () => {
+  const record = (name: string, ...types: unknown[]) => ({
+    type: 'record',
+    name,
+    fields: types.map((type, index) => ({ name: `f${index}`, type })),
+  })
+  const country = { type: 'enum', name: 'geo.Country', symbols: ['CZ'] }
+  const listReferences = (of: string) =>
+    (registry.send('GET', `/subjects/${of}/versions/latest`) as { references?: object[] })
+      .references
+  const reference = (name: string, subject = name) => ({ name, subject, version: 1 })
+
+  test('is registered as a reference, after the types that it uses itself', async () => {
+    write('b.avsc', `\uFEFF${JSON.stringify(record('shop.Buyer', 'geo.Country', 'Plain'))}`)
+    write('c.AVSC', country)
+    write('plain.avsc', record('Plain'))
+    write('broken.avsc', '{"type": "record", "name": "shop.Buyer"')
+    write('unused.avsc', record('shop.Unused', 'Nowhere'))
+    mkdirSync(join(folder, 'directory.avsc'))
+    const schema = record('shop.Order', ['null', 'Buyer'], 'geo.Country')
+    expect((await check('given.avsc', schema)).code).toBe(0)
+    expect(registry.send('GET', '/subjects')).toEqual([])
+    await register(schema)
+    await register(schema)
+    expect(listReferences(subject)).toEqual([reference('shop.Buyer'), reference('geo.Country')])
+    expect(listReferences('shop.Buyer')).toEqual([reference('geo.Country'), reference('Plain')])
+    expect(registry.send('GET', `/subjects/${subject}/versions`)).toEqual([1])
+  })
+
+  test('is not searched for if the schema or a --reference of any name defines it', async () => {
+    await register(country, 'country')
+    write('one.avsc', country)
+    write('two.avsc', country)
+    await register(record('Inline', country, 'geo.Country'), 'inline')
+    expect(listReferences('inline')).toBeUndefined()
+    write('buyer.avsc', record('Buyer', 'geo.Country'))
+    await register(record('Order', 'geo.Country', 'Buyer'), subject, ['any=country:1'])
+    expect(listReferences(subject)).toEqual([reference('any', 'country'), reference('Buyer')])
+    expect(listReferences('Buyer')).toEqual([reference('any', 'country')])
+  })
+
+  test.each([
+    [[record('B'), record('Outer', record('B'))], 'B is defined in 0.avsc and 1.avsc'],
+    [[record('B', ['null', 'A'])], "a.avsc and 0.avsc use each other's types"],
+  ])('is not chosen among %j', async (neighbours, message) => {
+    for (const [index, content] of neighbours.entries()) write(`${index}.avsc`, content)
+    await expect(check('a.avsc', record('A', 'B'))).rejects.toThrow(message)
+  })
+
+  test('that no file defines is reported with the file that uses it', async () => {
+    write('b.avsc', record('B', 'C'))
+    const { out } = await check('a.avsc', record('A', 'B'))
+    expect(out).toContain('Undefined schema: C. b.avsc uses it, but no valid .avsc file')
+  })
+})
+
+test('an import whose subject another file has leads to --reference', async () => {
+  const common = (type: string) => ({ type: 'object', properties: { id: { type } } })
+  const event = write('event.json', { properties: { meta: { $ref: 'common.json' } } })
+  const add = (file: string, subject: string, ...reference: string[]) =>
+    run((machine) => registerSchema(machine, file, { subject, reference }))
+  write('common.json', common('string'))
+  expect((await add(event, 'a')).code).toBe(0)
+  const other = write('common.json', common('integer'))
+  expect((await add(event, 'b')).out).toMatch(/another file .*"--reference common.json=SUBJECT:1"/)
+  await add(other, 'SUBJECT')
+  expect((await add(event, 'b', 'common.json=SUBJECT:1')).code).toBe(0)
 })
 
 test('compare shows changed lines, and which version can read the other', async () => {

@@ -3,6 +3,7 @@
 import { basename } from 'node:path'
 import { formatSuggestion } from '../../../base/missing-name.ts'
 import { terminalText } from '../../../base/terminal-text.ts'
+import { fetchReferences } from '../../../registry/client/parse-schema.ts'
 import { checkFile, isRegistered, registerFile } from '../../../registry/client/register.ts'
 import { isDeclined } from '../../../registry/client/registry-error.ts'
 import {
@@ -11,6 +12,7 @@ import {
   parseReference,
   readSchemaFile,
 } from '../../../registry/client/schema-file.ts'
+import type { SchemaRegistry } from '../../../registry/client/schema-registry.ts'
 import { summarize } from '../../../registry/client/versions.ts'
 import { findRegistry, type RegistryOptions } from '../../connect/find-registry.ts'
 import { warnAboutData } from '../../output/data-warning.ts'
@@ -25,10 +27,10 @@ interface FileOptions extends RegistryOptions {
 export async function registerSchema(
   machine: Machine,
   file: string,
-  { subject, reference = [], ...options }: FileOptions,
+  options: FileOptions,
 ): Promise<number> {
-  const local = readFile(machine, file, { subject, reference })
-  const registry = await findRegistry(options, machine)
+  const { subject } = options
+  const { local, registry } = await open(machine, file, options)
   const wasRegistered = await isRegistered(registry, local).catch((error) => {
     // Registering explains what is wrong, and may be allowed where reading isn't.
     if (isDeclined(error)) return false
@@ -50,10 +52,10 @@ export async function registerSchema(
 export async function checkSchema(
   machine: Machine,
   file: string,
-  { subject, reference = [], ...options }: FileOptions,
+  options: FileOptions,
 ): Promise<number> {
-  const local = readFile(machine, file, { subject, reference })
-  const registry = await findRegistry(options, machine)
+  const { subject } = options
+  const { local, registry } = await open(machine, file, options)
   const faults = await checkFile(registry, local)
   if (faults.length > 0) {
     reportFaults(machine, { file, subject }, faults)
@@ -68,14 +70,26 @@ export async function checkSchema(
   return 0
 }
 
-function readFile(
+/** Reads the file first, so that a mistake in it starts no cluster. */
+async function open(
   machine: Machine,
   file: string,
-  { subject, reference }: { readonly subject: string; readonly reference: readonly string[] },
-): LocalSchema {
-  const local = readSchemaFile(file, subject, { registered: reference.map(parseReference) })
+  { subject, reference = [], ...options }: FileOptions,
+): Promise<{ local: LocalSchema; registry: SchemaRegistry }> {
+  const registered = reference.map(parseReference)
+  const local = readSchemaFile(file, subject, { registered })
   for (const warning of listWarnings(local)) warnAboutData(machine, 'jackdaw schemas', warning)
-  return local
+  const registry = await findRegistry(options, machine)
+  if (local.schemaType !== 'AVRO' || registered.length === 0) return { local, registry }
+  // A reference's name needn't be that of its type, so only its text shows what is left to find.
+  const fetched = await Promise.all(
+    registered.map((listed) => fetchReferences(registry, subject, [listed])),
+  ).catch((error) => {
+    // The registry reports a reference that is missing, and resolves one that the user can't read.
+    if (isDeclined(error)) return []
+    throw error
+  })
+  return { local: readSchemaFile(file, subject, { registered, fetched }), registry }
 }
 
 function reportFaults(
