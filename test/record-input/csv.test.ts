@@ -227,6 +227,7 @@ test.each([
 // biome-ignore format: one row per line
 test.each([
   ['email addresses', 'ann@example.com\nbob@example.com\ncy@example.com\n', null],
+  ['UUIDs', '3f2b8c1e-9d4a-4e7b-a1c5-0e6f7d8a9b21\nb07e11d2-5c3f-48aa-9e10-77c4d2f0ab3e\ne5a90c47-12bd-4f06-8c3d-a94b6e1f0d58\n', null],
   ['IP addresses', '10.0.0.1\n10.0.0.2\n192.168.1.7\n', null],
   ['IP addresses with ports', '10.0.0.1:80\n10.0.0.2:80\n10.0.0.3:443\n', null],
   ['dates', '2026-11-25\n2026-11-26\n2026-12-01\n', null],

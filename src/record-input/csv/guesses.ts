@@ -167,6 +167,8 @@ function isValue(text: string, below: readonly string[]): boolean {
   // Years are common names for columns.
   if (isYear(text)) return below.length > 0 && below.every(isYear)
   if (isNumber(text)) return isNumber(below[0] ?? text)
+  // Their shapes differ, because letters and digits alternate at random.
+  if (/^\{?[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}\}?$/i.test(text)) return true
   const isAligned = (line: string) => line.split(/ +/).every(isNumber)
   if (isAligned(text) && below.length > 0 && below.every(isAligned)) return true
   if (/^[^@\s]+@[^@\s.]+\.[^@\s]+$|^https?:\/\//.test(text.slice(0, 256))) return true
