@@ -148,6 +148,7 @@ test.each([
   ['groups rewind g --to 1h', /--by-duration 1h could move the group forward/],
   ['groups rewind g --to end', /--to-latest could move the group forward/],
   ['groups rewind g --to +2', /could move the group forward/],
+  ['groups reset g --topic t --to noonish', /--to-datetime with 2026.*--by-duration/],
   ['topics trim orders -o 4 -p 0 -p 1', /once for each -p/],
   ['topics show -t orders --delete', /With --delete, .* would do something else/],
   ['ps --dismiss-losses', /would do something else/],

@@ -196,6 +196,11 @@ const reset: readonly Flag[] = [
   ],
   ['--to SHIFT', '--shift-by SHIFT'],
   ['--to N', '--to-offset N'],
+  [
+    '--to TEXT',
+    null,
+    'For a time, use --to-datetime with 2026-11-25T09:00, "2026-11-25 09:00" or yesterday. For a time ago, use --by-duration, such as 6h.',
+  ],
   ['--shift|--by TEXT', '--shift-by TEXT'],
   ['--topics TOPICS', '--topic TOPICS'],
   ['-p|--partition|--partitions PARTITION', '--topic :PARTITION'],
