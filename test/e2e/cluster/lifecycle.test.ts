@@ -88,6 +88,10 @@ describe('in a home of its own', () => {
       expect(stderr, line).toContain('--bootstrap-server must be specified')
       expect(stderr, line).not.toMatch(/^ +at /m)
     }
+    for (const line of ['cluster cluster-id', 'lag', 'produce t a']) {
+      const { code, stderr } = await sh(`jackdaw ${line} --no-start`)
+      expect([code, stderr], line).toEqual([1, expect.stringContaining('no broker is running in')])
+    }
     expect(existsSync(join(home, 'data'))).toBe(false)
   })
 
