@@ -26,5 +26,6 @@ try {
 } catch (error) {
   console.error(error.message)
   console.error('Usage: npm run set-owner -- --repository URL --npm NAME --pypi NAME --image NAME')
+  console.error('The name "jackdaw" is taken on npm and on PyPI, so choose names that are free.')
   process.exitCode = 1
 }

@@ -50,6 +50,11 @@ export function deriveNames(given: Partial<ChosenNames>): OwnedNames {
     if (format.test(chosen[option as keyof ChosenNames] ?? '')) continue
     throw new Error(`--${option} must be ${example}.`)
   }
+  if (chosen.npm === 'jackdaw') {
+    throw new Error(
+      'On npm, "jackdaw" is taken by an unrelated project. Choose a free name for --npm.',
+    )
+  }
   if (chosen.pypi === 'jackdaw') {
     throw new Error('On PyPI, "jackdaw" is an unrelated project. Choose another name for --pypi.')
   }

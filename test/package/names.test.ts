@@ -35,6 +35,7 @@ test.each([
   [{ repository: 'git@example.com:owner/bird.git' }, '--repository must be'],
   [{ repository: 'https://example.com/owner/<bird>' }, '--repository must be'],
   [{ npm: 'Bird' }, '--npm must be'],
+  [{ npm: 'jackdaw' }, 'taken by an unrelated project'],
   [{ pypi: '' }, '--pypi must be'],
   [{ pypi: 'jackdaw' }, 'unrelated project'],
   [{ image: 'bird' }, '--image must be'],
