@@ -28,3 +28,8 @@ echo "a new project has a green test after $((SECONDS - began)) s"
 "$folder/tools/bin/mypy"
 install "$folder/project/.venv" pytest-asyncio pytest-xdist confluent-kafka kafka-python aiokafka
 PATH="$folder/project/.venv/bin:$PATH" pytest -q -rs | sed 's/^SKIPPED /SKIPPED: /'
+
+"$folder/project/.venv/bin/pip" --quiet uninstall --yes --requirement <(echo "$folder"/*.whl)
+if compgen -G "$folder/project/.venv/lib/*/site-packages/jackdaw_kafka"; then
+  echo 'FAILED: uninstalling leaves files behind' && exit 1
+fi

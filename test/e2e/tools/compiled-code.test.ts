@@ -3,9 +3,11 @@ import {
   chownSync,
   cpSync,
   existsSync,
+  mkdirSync,
   mkdtempSync,
   readdirSync,
   readFileSync,
+  renameSync,
   rmSync,
   statSync,
   symlinkSync,
@@ -53,6 +55,18 @@ test('the second start of a command reads the compiled code that the first one h
   expect(before.join('\n')).toMatch(/^topics-/m)
   expect(await version()).toBe(first)
   expect(saved()).toEqual(before)
+})
+
+test("the Python package saves its compiled code in the user's cache, where pip leaves no files", async () => {
+  const built = join(folder, 'jackdaw_kafka', 'built')
+  mkdirSync(built, { recursive: true })
+  for (const name of ['bin', 'dist', 'package.json'])
+    renameSync(join(folder, name), join(built, name))
+  const args = [join(built, 'bin', 'topics'), '--version']
+  const env = { XDG_CACHE_HOME: join(folder, 'cache') }
+  expect((await run({ command: process.execPath, args, env })).code).toBe(0)
+  expect(existsSync(join(built, 'dist', 'compiled'))).toBe(false)
+  expect(readdirSync(join(folder, 'cache/jackdaw/compiled')).join('\n')).toMatch(/^topics-/m)
 })
 
 test('each verb of jackdaw saves code of its own, but a misspelt one saves none', async () => {
