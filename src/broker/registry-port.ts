@@ -9,7 +9,7 @@ import type { Cancel, Clock } from '../host/clock.ts'
 import type { Disk } from '../host/disk.ts'
 import { type SocketTaker, startSocketTaker } from '../host/handed-sockets.ts'
 import { listenRaw, type ServerSocket } from '../host/net.ts'
-import { isAlive, type Processes } from '../host/processes.ts'
+import { checkProcess, type Processes } from '../host/processes.ts'
 import type { Random } from '../host/random.ts'
 import type { Logger } from './logger.ts'
 import {
@@ -73,7 +73,9 @@ export class RegistryPort {
   async #listen(): Promise<ServerSocket | null> {
     const { processes, file, isFirst, logger } = this.#options
     const holder = readRegistryHolder(this.#options, file)
-    if (holder !== null && isAlive(processes, holder)) return null
+    const liveness = holder === null ? 'ended' : checkProcess(processes, holder)
+    // If the system doesn't describe the holder, only binding shows whether it's still there.
+    if (liveness === 'alive') return null
     const port = this.#options.port || (holder?.port ?? 0)
     if (port === 0 && !isFirst) return null
     let server: ServerSocket | null = null
@@ -87,6 +89,7 @@ export class RegistryPort {
     } catch (error) {
       // Without the file, nobody would find the registry.
       void server?.close()
+      if (liveness === 'unknown') return null
       if (!this.#hasWarned) {
         logger.warn({ port, reason: String(error) }, 'the schema registry cannot bind its port')
       }

@@ -48,8 +48,8 @@ export class ClusterError extends Error {
   override name = 'ClusterError'
 }
 
-/** The pause between two checks of another process. */
-export const pollMs = 2
+/** The pause between two checks of another process. It adds at most 2% to a longer wait. */
+export const nextPollMs = (waitedMs: number): number => Math.min(25, Math.max(2, waitedMs / 50))
 const stopTimeoutMs = 60_000
 /** A broker looks for its run files every second. */
 const restoreTimeoutMs = 5000
@@ -236,7 +236,9 @@ export async function stopBrokers(
     left = left.filter(isLeft)
     return left.length === 0
   }
-  if (!(await pollUntil(host.clock, haveEnded, { timeoutMs: stopTimeoutMs, intervalMs: pollMs })))
+  if (
+    !(await pollUntil(host.clock, haveEnded, { timeoutMs: stopTimeoutMs, intervalMs: nextPollMs }))
+  )
     throw new ClusterError(stillThere(left))
   await awaitPreviousBrokers(host, home, ids)
   return stopping.map(({ id }) => id)

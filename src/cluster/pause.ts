@@ -1,13 +1,19 @@
 /** Pauses brokers and lets them continue. */
 import { pauseMarkerPath } from '../broker/status-file.ts'
-import { pause } from '../host/clock.ts'
-import { canPollProcesses, isAlive, nullDevice, type RecordedProcess } from '../host/processes.ts'
+import { pause, pollUntil } from '../host/clock.ts'
+import {
+  canPollProcesses,
+  isAlive,
+  nullDevice,
+  type RecordedProcess,
+  statOf,
+} from '../host/processes.ts'
 import {
   type BrokerProcess,
   ClusterError,
   type ClusterHost,
   isBrokerPaused,
-  pollMs,
+  nextPollMs,
   runningProcess,
   signalBroker,
 } from './brokers.ts'
@@ -35,8 +41,13 @@ export async function pauseOrResume(
     if (wanted) disk.writeFile(marker, Buffer.from(`${brokerProcess.pid}\n`))
     else disk.remove(marker)
   }
-  while (processes.isPaused(brokerProcess.pid) === !wanted && isAlive(processes, brokerProcess))
-    await pause(clock, pollMs)
+  const { pid } = brokerProcess
+  // Under a tracer such as strace, a stopped process has the state `t`.
+  const isDone = () =>
+    processes.isPaused(pid) !== !wanted ||
+    !isAlive(processes, brokerProcess) ||
+    (wanted && statOf(pid)?.state === 't')
+  await pollUntil(clock, isDone, { timeoutMs: Number.POSITIVE_INFINITY, intervalMs: nextPollMs })
   if (wanted && !wasSo) await startWatcher(host, brokerProcess)
   return !wasSo
 }

@@ -7,7 +7,7 @@ import {
   registryHost,
 } from '../broker/registry-holder.ts'
 import { isEverywhere } from '../host/http-hosts.ts'
-import { isAlive } from '../host/processes.ts'
+import { checkProcess } from '../host/processes.ts'
 import { brokerIds, ClusterError, type ClusterHost, runningProcess } from './brokers.ts'
 import { type Home, propertiesPath, registryPath } from './home.ts'
 import { chooseRegistryPort } from './ports.ts'
@@ -27,12 +27,16 @@ export interface RunningRegistry {
 }
 
 /** Null if no broker holds a port for it. */
-export function runningRegistry(
-  host: Pick<ClusterHost, 'disk' | 'processes'>,
-  home: Home,
-): RunningRegistry | null {
+export function runningRegistry(host: ClusterHost, home: Home): RunningRegistry | null {
   const holder = readRegistryHolder(host, registryPath(home))
-  if (holder === null || !isAlive(host.processes, holder)) return null
+  if (holder === null) return null
+  // In a sandbox, the process table may miss the holder, or have another process with its ID.
+  const isHolder = (id: number) => {
+    const broker = runningProcess(host, home, id)
+    return broker?.pid === holder.pid && broker.identity === holder.identity
+  }
+  const isRunning = checkProcess(host.processes, holder) === 'alive'
+  if (!isRunning && !brokerIds(host, home).some(isHolder)) return null
   const { host: address = registryHost, port, pid } = holder
   return { url: urlOf(port), host: address, port, pid }
 }

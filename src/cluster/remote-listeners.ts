@@ -9,7 +9,7 @@ import {
   brokerIds,
   ClusterError,
   type ClusterHost,
-  pollMs,
+  nextPollMs,
   runningProcess,
   signalBroker,
 } from './brokers.ts'
@@ -110,7 +110,7 @@ async function reload(host: ClusterHost, home: Home, before: BrokerProcess): Pro
     if (fault !== null) throw new ClusterError(`broker ${id} cannot change its listeners: ${fault}`)
     return true
   }
-  if (await pollUntil(host.clock, isDone, { timeoutMs: reloadTimeoutMs, intervalMs: pollMs }))
+  if (await pollUntil(host.clock, isDone, { timeoutMs: reloadTimeoutMs, intervalMs: nextPollMs }))
     return
   throw new ClusterError(`broker ${id} did not change its listeners; see ${logPath(home, id)}`)
 }

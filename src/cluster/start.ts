@@ -11,7 +11,7 @@ import type { AttachedStart } from '../broker/main.ts'
 import type { NewQuorum } from '../broker/quorum/format.ts'
 import { openingPartitions } from '../broker/status-file.ts'
 import { pause, pollUntil } from '../host/clock.ts'
-import { DirectoryLocked, DirectoryMaybeLocked } from '../host/directory-lock.ts'
+import { DirectoryLocked } from '../host/directory-lock.ts'
 import { makePrivateFolder } from '../host/private-folder.ts'
 import type { Detached, DetachedProcess } from '../host/processes.ts'
 import { addressIn, ownListeners } from './addresses.ts'
@@ -24,7 +24,7 @@ import {
   type ClusterHost,
   isSupervised,
   leaveAlone,
-  pollMs,
+  nextPollMs,
   readStatus,
   runningProcess,
   settledStatusOf,
@@ -302,7 +302,8 @@ export async function withHome<T>(
   if (!isUsablePath(home.root) && brokerIds(host, home).length === 0) assertUsablePath(home)
   if (home.root === temporaryRoot()) makePrivateFolder(home.root)
   host.disk.makeDirectory(home.root)
-  const deadline = host.clock.monotonic() + lockTimeoutMs
+  const began = host.clock.monotonic()
+  const deadline = began + lockTimeoutMs
   for (;;) {
     try {
       const lock = host.disk.lock(home.root)
@@ -315,7 +316,7 @@ export async function withHome<T>(
       if (!(error instanceof DirectoryLocked)) throw error
       if (host.clock.monotonic() > deadline) throw new ClusterError(error.message)
     }
-    await pause(host.clock, pollMs)
+    await pause(host.clock, nextPollMs(host.clock.monotonic() - began))
   }
 }
 
@@ -398,11 +399,12 @@ async function startBroker(
     abandoned: AbortSignal
   },
 ): Promise<BrokerProcess> {
+  const locking = runningProcess(host, home, id)
+  if (locking?.hasNoStatusFile && (await findEvidence(host, locking)) === null) {
+    clearDeadLock(host, locking.dataDirectory)
+  }
   const there = runningProcess(host, home, id)
   if (there?.hasNoStatusFile) {
-    if ((await findEvidence(host, there)) === null) {
-      throw new ClusterError(new DirectoryMaybeLocked(there.dataDirectory, there.pid).message)
-    }
     throw new ClusterError(
       `${there.dataDirectory} is in use by process ${there.pid}, which has no status file in ` +
         `${home.run}\nRun "jackdaw stop ${id}" first.`,
@@ -448,9 +450,18 @@ async function startBroker(
   return broker
 }
 
+/** Only taking the lock can prove that its holder has ended. */
+function clearDeadLock({ disk }: ClusterHost, directory: string): void {
+  try {
+    disk.lock(directory).release()
+  } catch (error) {
+    throw error instanceof DirectoryLocked ? new ClusterError(error.message) : error
+  }
+}
+
 async function waitForEnd(host: ClusterHost, home: Home, id: number): Promise<void> {
   const hasEnded = () => runningProcess(host, home, id) === null
-  await pollUntil(host.clock, hasEnded, { timeoutMs: startTimeoutMs, intervalMs: pollMs })
+  await pollUntil(host.clock, hasEnded, { timeoutMs: startTimeoutMs, intervalMs: nextPollMs })
 }
 
 async function waitUntilRunning(
@@ -474,7 +485,8 @@ async function waitUntilRunning(
   child?.ended.then(() => {
     ended = true
   })
-  let deadline = host.clock.monotonic() + startTimeoutMs
+  const began = host.clock.monotonic()
+  let deadline = began + startTimeoutMs
   let readUpTo = logStart
   // Polling would take CPU time from the brokers. A slow start needs the checks below.
   if (child?.ready) await waitAtMost(host, child.ready, readyWaitMs)
@@ -502,7 +514,7 @@ async function waitUntilRunning(
           explainElections(news, home),
       )
     }
-    await pause(host.clock, pollMs)
+    await pause(host.clock, nextPollMs(host.clock.monotonic() - began))
   }
 }
 

@@ -11,7 +11,7 @@ import { findDirectory, isDisplaced } from './broker-identity.ts'
 import {
   type BrokerProcess,
   type ClusterHost,
-  pollMs,
+  nextPollMs,
   readStatus,
   runningProcess,
 } from './brokers.ts'
@@ -106,13 +106,14 @@ async function waitUntilRunning(
   void child.ended.then(() => {
     ended = true
   })
+  const began = host.clock.monotonic()
   while (!ended) {
     const brokerProcess = runningProcess(host, home, id)
     if (brokerProcess?.pid === child.pid && brokerProcess.state === 'running') {
       noteBroker(host, home, brokerProcess)
       return brokerProcess
     }
-    await pause(host.clock, pollMs)
+    await pause(host.clock, nextPollMs(host.clock.monotonic() - began))
   }
   return null
 }

@@ -38,12 +38,16 @@ export function pause(clock: Clock, delayMs: number): Promise<void> {
 export async function pollUntil(
   clock: Clock,
   check: () => boolean | Promise<boolean>,
-  { timeoutMs, intervalMs }: { readonly timeoutMs: number; readonly intervalMs: number },
+  {
+    timeoutMs,
+    intervalMs,
+  }: { readonly timeoutMs: number; readonly intervalMs: number | ((waitedMs: number) => number) },
 ): Promise<boolean> {
-  const deadline = clock.monotonic() + timeoutMs
+  const began = clock.monotonic()
   while (!(await check())) {
-    if (clock.monotonic() >= deadline) return false
-    await pause(clock, intervalMs)
+    const now = clock.monotonic()
+    if (now >= began + timeoutMs) return false
+    await pause(clock, typeof intervalMs === 'number' ? intervalMs : intervalMs(now - began))
   }
   return true
 }

@@ -26,8 +26,10 @@ import { checkMark } from './lock-holder.ts'
 import {
   findOwnPlace,
   formatMark,
+  isExactPlace,
   isWrittenHere,
   lockFileName,
+  type Mark,
   parseMark,
   readText,
   patienceMs as usualPatienceMs,
@@ -121,6 +123,9 @@ class MarkedLock implements DirectoryLock {
   readonly #pins: PinnedFile[] = []
   readonly #renewal: NodeJS.Timeout
   #socket: net.Server | null = null
+  #roundedSocket: net.Server | null = null
+  /** False if a holder of an earlier release might have a socket that this process couldn't get. */
+  #excludesAll = true
   #fileLock: PinnedFile | null = null
   #forbidden: string | null = null
   #renewals = 0
@@ -132,22 +137,29 @@ class MarkedLock implements DirectoryLock {
     directory: string,
     { onLost, place = findOwnPlace(), renewalMs = 1000, patienceMs = usualPatienceMs }: LockOptions,
   ) {
-    const { dev, ino } = fs.statSync(directory)
+    const { dev, ino } = fs.statSync(directory, { bigint: true })
+    // Earlier releases round a number above 2^53, in the mark and in the name of their socket.
+    const roundedName = `${Number(dev)}-${Number(ino)}`
     this.#directory = directory
     this.#path = join(directory, lockFileName)
     this.#name = `${dev}-${ino}`
     this.#onLost = onLost
     if (held.has(this.#name)) throw new DirectoryLocked(directory, process.pid)
     const identity = systemProcesses.identity(process.pid) ?? String(process.pid)
-    this.#owner = { identity, place, inode: ino }
+    this.#owner = { identity, place, inode: Number(ino) }
     try {
       this.#pins.push(new PinnedFile(directory))
       const socket = takeSocket(this.#name)
       if (socket === 'taken') throw this.#describeHolder()
       if (socket === 'denied' && !isExempt(directory)) throw new UnixSocketsDenied()
       if (socket !== 'denied') this.#socket = socket
+      if (this.#socket !== null && roundedName !== this.#name) {
+        // A neighbouring directory may have it too, so only the mark can then tell of a holder.
+        this.#roundedSocket = bindAbstract(roundedName)
+        this.#excludesAll = this.#roundedSocket !== null
+      }
       if (!this.#lockFile()) throw this.#describeHolder()
-      if (socket === 'denied') this.#takeUnguarded(patienceMs)
+      if (socket === 'denied' || !this.#excludesAll) this.#takeUnguarded(patienceMs)
       else this.#take(patienceMs)
     } catch (error) {
       this.#close()
@@ -251,10 +263,10 @@ class MarkedLock implements DirectoryLock {
       const liveness = checkMark(path, theirs)
       if (liveness === 'alive') throw new DirectoryLocked(this.#directory, theirs.pid)
       if (liveness === 'unknown' && !isForeign) {
-        const Refusal = changesWithin(path, before, patienceMs)
-          ? DirectoryLocked
-          : DirectoryMaybeLocked
-        throw new Refusal(this.#directory, theirs.pid)
+        if (changesWithin(path, before, patienceMs)) {
+          throw new DirectoryLocked(this.#directory, theirs.pid)
+        }
+        if (!this.#hasSocketOf(theirs)) throw new DirectoryMaybeLocked(this.#directory, theirs.pid)
       }
     }
     const kafka = this.#fileLock === null ? findPosixLockHolder(path) : null
@@ -267,6 +279,12 @@ class MarkedLock implements DirectoryLock {
       return
     }
     if (isForeign) this.#settle()
+  }
+
+  /** Whether a holder in this place would still have the abstract socket that this process got. */
+  #hasSocketOf({ place }: Mark): boolean {
+    const hasSocket = this.#socket !== null && this.#excludesAll
+    return hasSocket && isExactPlace(place) && !isExempt(this.#directory)
   }
 
   /** Without the kernel's lock, several processes can get here at once. */
@@ -320,6 +338,7 @@ class MarkedLock implements DirectoryLock {
     for (const pin of this.#pins) pin.close()
     this.#fileLock?.close()
     this.#socket?.close()
+    this.#roundedSocket?.close()
   }
 }
 
@@ -359,12 +378,13 @@ function bindAbstract(name: string): net.Server | null {
 
 /** `12: POSIX  ADVISORY  WRITE 4711 08:01:1835045 0 EOF` */
 function findPosixLockHolder(path: string): number | null {
-  const stat = fs.statSync(path, { throwIfNoEntry: false })
+  const stat = fs.statSync(path, { bigint: true, throwIfNoEntry: false })
   // Reading /proc/locks waits for every CPU to pause, which takes 5 to 20 ms.
   if (stat === undefined) return null
   for (const line of readText('/proc/locks').split('\n')) {
-    const [, , , access, pid, file = ''] = line.trim().split(/\s+/)
-    if (access === 'WRITE' && file.endsWith(`:${stat.ino}`)) return Number(pid)
+    const [, kind, , access, pid, file = ''] = line.trim().split(/\s+/)
+    // The device isn't compared, because btrfs and overlayfs may report another one to `stat`.
+    if (kind === 'POSIX' && access === 'WRITE' && file.endsWith(`:${stat.ino}`)) return Number(pid)
   }
   return null
 }

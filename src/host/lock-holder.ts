@@ -2,7 +2,14 @@
 import fs from 'node:fs'
 import { join } from 'node:path'
 import { probeFileLock } from './file-lock.ts'
-import { findOwnPlace, lockFileName, type Mark, parseMark, readText } from './lock-mark.ts'
+import {
+  findOwnPlace,
+  isOfOtherBoot,
+  lockFileName,
+  type Mark,
+  parseMark,
+  readText,
+} from './lock-mark.ts'
 import { checkProcess, exists, type Liveness, startOf, systemProcesses } from './processes.ts'
 
 export interface LockHolder {
@@ -37,7 +44,7 @@ export function findLockHolder(directory: string): LockHolder | null {
   if (mark === undefined) return null
   const path = join(directory, lockFileName)
   const { pid, identity, place, hasFileLock } = mark
-  if (!exists(pid)) return { pid, identity, liveness: 'ended' }
+  if (!exists(pid) || isOfOtherBoot(mark)) return { pid, identity, liveness: 'ended' }
   const lock = hasFileLock ? probeFileLock(path) : 'unknown'
   if (lock === 'free') return { pid, identity, liveness: 'ended' }
   if (lock === 'held') return { pid, identity, liveness: 'alive' }
@@ -48,6 +55,7 @@ export function findLockHolder(directory: string): LockHolder | null {
 
 /** What the process table says about the process that wrote this file. */
 export function checkMark(path: string, mark: Mark): Liveness {
+  if (isOfOtherBoot(mark)) return 'ended'
   const liveness = checkProcess(systemProcesses, mark)
   if (liveness !== 'unknown') return liveness
   // A process can't have written the file before it started.

@@ -64,6 +64,18 @@ export function isWrittenHere({ place }: Mark): boolean {
   return place === null || withoutNetwork(place) === withoutNetwork(findOwnPlace())
 }
 
+const findBoot = (place: string | null): string | null =>
+  /^([^/]+)\/pid:/.exec(place ?? '')?.[1] ?? null
+
+/** Whether the place names its namespaces. Without /proc, it's only a host name. */
+export const isExactPlace = (place: string | null): boolean => findBoot(place) !== null
+
+/** Process IDs and start times repeat after a reboot, and on other machines. */
+export function isOfOtherBoot({ place }: Mark): boolean {
+  const [theirs, own] = [findBoot(place), findBoot(findOwnPlace())]
+  return theirs !== null && own !== null && theirs !== own
+}
+
 /** Empty if the file can't be read. */
 export function readText(path: string): string {
   try {

@@ -5,6 +5,7 @@ import { createSocket } from 'node:dgram'
 import fs from 'node:fs'
 import net from 'node:net'
 import { isWindows } from './platform.ts'
+import { hasForeignProc } from './processes.ts'
 import { wouldShadow } from './shadowed-port.ts'
 import { findListener } from './windows/ports.ts'
 
@@ -85,7 +86,7 @@ function listenerFromProc(port: number): PortHolder | null {
     .filter(([, local, , state]) => state === listening && local?.endsWith(`:${hex}`))
     .map((fields) => `socket:[${fields[9]}]`)
   if (sockets.length === 0) return null
-  for (const entry of names('/proc')) {
+  for (const entry of hasForeignProc() ? [] : names('/proc')) {
     if (!/^\d+$/.test(entry)) continue
     const files = names(`/proc/${entry}/fd`).map((fd) => linkTarget(`/proc/${entry}/fd/${fd}`))
     if (!files.some((file) => sockets.includes(file))) continue

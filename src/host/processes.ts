@@ -1,5 +1,5 @@
 import { type ChildProcess, type StdioOptions, spawn, spawnSync } from 'node:child_process'
-import { closeSync, existsSync, openSync, readFileSync } from 'node:fs'
+import { closeSync, existsSync, openSync, readFileSync, readlinkSync } from 'node:fs'
 import type { Socket } from 'node:net'
 import tty from 'node:tty'
 import { isWindows } from './platform.ts'
@@ -216,6 +216,37 @@ function identity(pid: number): string | null {
   return found.state === 'Z' ? null : `${pid}@${found.startTime}`
 }
 
+let isProcForeign: boolean | undefined
+
+/**
+ * Whether /proc, and so `ps`, numbers the processes as another PID namespace does. That happens in
+ * a sandbox that keeps the outer /proc (pid_namespaces(7)).
+ */
+export function hasForeignProc(): boolean {
+  isProcForeign ??= checkProc()
+  return isProcForeign
+}
+
+function checkProc(): boolean {
+  try {
+    if (readlinkSync('/proc/self') !== String(process.pid)) return true
+    // The two IDs may be equal by chance. This line has one for each namespace from that of /proc.
+    return /^NSpid:\t\d+\t\d/m.test(readFileSync('/proc/self/status', 'latin1'))
+  } catch {
+    // The link leads nowhere if this process has no ID in that namespace.
+    return existsSync('/proc/1') && !existsSync('/proc/self')
+  }
+}
+
+/** The path from which a process was started, even if that is deleted. Null if it's unknown. */
+export function findExecutable(pid: number): string | null {
+  try {
+    return hasForeignProc() ? null : readlinkSync(`/proc/${pid}/exe`).replace(/ \(deleted\)$/, '')
+  } catch {
+    return null
+  }
+}
+
 interface PsAnswer {
   readonly state: string
   readonly startTime: number
@@ -228,6 +259,7 @@ const stateMaxAgeMs = 100
 
 /** Null if `ps` doesn't tell. It's setuid on macOS, so sandboxes refuse to run it. */
 function askPs(pid: number, maxAgeMs: number): PsAnswer | null {
+  if (hasForeignProc()) return null
   const known = psAnswers.get(pid)
   if (known !== undefined && performance.now() - known.askedAt < maxAgeMs) return known.answer
   const { stdout } = spawnSync('ps', ['-o', 'stat=', '-o', 'lstart=', '-p', String(pid)], {
@@ -253,8 +285,9 @@ function isPaused(pid: number): boolean | null {
 /** Whether `Processes.isPaused` works without starting a program, so that a broker can poll it. */
 export const canPollProcesses = (): boolean => isWindows || statOf(process.pid) !== null
 
-/** Null on systems without /proc. */
+/** Null on systems without a /proc of their own. */
 export function statOf(pid: number): { state: string; group: number; startTime: string } | null {
+  if (hasForeignProc()) return null
   try {
     // QEMU's user mode makes up a process's own file, with another start time than others read. It
     // leaves the main thread's alone (open_self_stat in linux-user/syscall.c).

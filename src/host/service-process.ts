@@ -11,7 +11,7 @@ import { readdirSync, readFileSync } from 'node:fs'
 import type { Socket } from 'node:net'
 import { createInterface } from 'node:readline'
 import { isWindows } from './platform.ts'
-import { statOf, systemProcesses } from './processes.ts'
+import { hasForeignProc, statOf, systemProcesses } from './processes.ts'
 import { resolveCommand } from './windows/command-line.ts'
 import { systemProgram } from './windows/profile.ts'
 
@@ -160,6 +160,7 @@ function findMarked(marker: string): number[] {
     const lines = runPs(['-axEww', '-o', 'pid=,command=']).split('\n')
     return lines.filter((line) => line.includes(marker)).map((line) => Number.parseInt(line, 10))
   }
+  if (hasForeignProc()) return []
   return readdirSync('/proc')
     .filter((name) => /^\d+$/.test(name) && readProcessFile(name, 'environ').includes(marker))
     .map(Number)

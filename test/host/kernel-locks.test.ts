@@ -253,9 +253,15 @@ test('a holder without a start time is reported once it renews its mark', async 
   const { take } = await load('linux')
   writeMark({ identity: `${process.ppid}` })
   fs.utimesSync(path, 0, new Date(Date.now() + 86_400_000))
-  expect(take).toThrow("can't tell whether")
   onSleep = () => fs.appendFileSync(path, '0')
   expect(take).toThrow(byParent)
+})
+
+test('a silent holder without a start time keeps a directory if its namespaces are unknown', async () => {
+  const { take } = await load('linux')
+  writeMark({ identity: `${process.ppid}`, place: 'a-host' })
+  fs.utimesSync(path, 0, new Date(Date.now() + 86_400_000))
+  expect(() => take({ place: 'a-host' })).toThrow("can't tell whether")
 })
 
 test('a start yields to a process that creates the lock file just before it', async () => {

@@ -1,8 +1,9 @@
 /** Who holds a directory, and what happens to a holder that loses it. */
 import fs from 'node:fs'
+import net from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterEach, beforeEach, expect, test, vi } from 'vitest'
+import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest'
 import {
   type DirectoryLock,
   DirectoryLocked,
@@ -15,6 +16,9 @@ import { guardLocks } from '../../src/host/guarded-disk.ts'
 import { findLockHolder } from '../../src/host/lock-holder.ts'
 import { findOwnPlace, formatMark, type Mark, parseMark } from '../../src/host/lock-mark.ts'
 import { startOf, systemProcesses } from '../../src/host/processes.ts'
+
+/** Getting a holder's socket proves that it has ended. */
+const hasAbstractSockets = process.platform === 'linux' && findOwnPlace().includes('/net:')
 
 let root: string
 let directory: string
@@ -122,8 +126,43 @@ test.each<[string, Partial<Mark>, 'alive' | 'unknown' | 'ended' | null]>([
   expect(findLockHolder(directory)?.liveness ?? null).toBe(expected)
   const take = () => lockDirectory(directory, { patienceMs: 0 }).release()
   if (expected === 'alive') expect(take).toThrow(`in use by process ${process.ppid} (`)
-  else if (expected === 'unknown') expect(take).toThrow(`can't tell whether ${directory} is in use`)
-  else expect(take).not.toThrow()
+  else if (expected === 'unknown' && (mark.place === null || !hasAbstractSockets)) {
+    expect(take).toThrow(`can't tell whether ${directory} is in use`)
+  } else expect(take).not.toThrow()
+})
+
+test.runIf(hasAbstractSockets)('a mark from an earlier boot names no running process', () => {
+  writeMark({ place: findOwnPlace().replace(/^[^/]+/, 'earlier-boot') })
+  expect(findLockHolder(directory)?.liveness).toBe('ended')
+  lock = lockDirectory(directory, { patienceMs: 0 })
+})
+
+describe.runIf(hasAbstractSockets)('with inode numbers above 2^53', () => {
+  beforeEach(() => {
+    const { statSync } = fs
+    const inodes = new Map([root, directory].map((path, i) => [path, (1n << 62n) + BigInt(i)]))
+    const spy = vi.spyOn(fs, 'statSync').mockImplementation((path, options) => {
+      const [stat, inode] = [statSync(path, options), inodes.get(String(path))]
+      // A pinned file compares `stat` with `fstat`, which isn't changed.
+      if (inode === undefined || new Error().stack!.includes('isInPlace')) return stat
+      return Object.assign(stat!, { ino: options?.bigint ? inode : Number(inode) })
+    })
+    return () => spy.mockRestore()
+  })
+
+  test('neighbouring directories have a lock each', () => {
+    lock = lockDirectory(root)
+    lockDirectory(directory).release()
+  })
+
+  test("a suspended holder of an earlier release, whose socket's name is rounded, keeps its lock", async () => {
+    const name = `\0jackdaw-directory-${fs.statSync(directory).dev}-${2 ** 62}`
+    const socket = net.createServer().listen(name)
+    onTestFinished(() => void socket.close())
+    writeMark({ identity: `${process.ppid}`, inode: 2 ** 62 })
+    fs.utimesSync(join(directory, '.lock'), 0, new Date(Date.now() + 86_400_000))
+    expect(() => lockDirectory(directory, { patienceMs: 0 })).toThrow(DirectoryLocked)
+  })
 })
 
 test('a process that started after the mark was written is not its holder', () => {

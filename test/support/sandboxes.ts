@@ -18,5 +18,8 @@ export const withoutProc = ifUsable(
   `${unshare} --mount sh -c 'mount -t tmpfs none /proc && exec "$@"' sh`,
 )
 
+/** The command has its own process IDs, but /proc describes the outer ones. */
+export const withOuterProc = ifUsable(`${unshare} --pid --fork --kill-child`)
+
 /** The command shares the files, but sees no other process and has its own network. */
 export const withOwnProcesses = ifUsable(`${unshare} --pid --net --fork --kill-child --mount-proc`)

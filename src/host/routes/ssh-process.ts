@@ -1,9 +1,11 @@
 /** Runs the system's `ssh`, ends it with this process, and explains its failures. */
+
 import { type ChildProcess, type ChildProcessWithoutNullStreams, spawn } from 'node:child_process'
 import { rmSync } from 'node:fs'
 import type { Socket } from 'node:net'
 import { terminalText } from '../../base/terminal-text.ts'
 import { isWindows } from '../platform.ts'
+import { hasForeignProc } from '../processes.ts'
 import { RouteFailed } from './dial.ts'
 
 export interface SshProcess {
@@ -107,8 +109,9 @@ export async function succeeds({ child, ended }: SshProcess): Promise<boolean> {
  * a ProxyJump would outlive its parent for the same reason.
  */
 function startWatcher(directory = ''): ChildProcess {
+  const children = hasForeignProc() ? ':' : 'cat "/proc/$1/task/$1/children" || pgrep -P "$1"'
   const script = `trap "" HUP INT QUIT TERM
-tree() { echo "$1"; for c in $(cat "/proc/$1/task/$1/children" || pgrep -P "$1"); do tree "$c"; done; }
+tree() { echo "$1"; for c in $(${children}); do tree "$c"; done; }
 read -r pid; read -r line; [ -z "$pid" ] || kill $(tree "$pid"); [ -z "$1" ] || rm -rf "$1"`
   const watcher = spawn('/bin/sh', ['-c', script, 'sh', directory], {
     stdio: ['pipe', 'ignore', 'ignore'],

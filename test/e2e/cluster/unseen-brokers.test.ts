@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, onTestFinished, test } from 'vitest'
 import { end } from '../../support/processes.ts'
-import { withOwnProcesses, withoutProc } from '../../support/sandboxes.ts'
+import { withOuterProc, withOwnProcesses, withoutProc } from '../../support/sandboxes.ts'
 import { newSession, type Session } from '../session.ts'
 
 let session: Session
@@ -70,6 +70,34 @@ test.skipIf(withOwnProcesses === null)(
     })
     await sh('jackdaw kill 1 --hard')
     expect(await findState(withOwnProcesses)).toBe('stopped')
+  },
+)
+
+test.skipIf(withOuterProc === null)(
+  "a sandbox with the outer /proc starts a cluster while other processes have the last broker's ID",
+  async () => {
+    writeFileSync(
+      join(session.folder, 'second.sh'),
+      `broker=$(cut -d @ -f 1 home/data/1/.lock | head -n 1)
+      while sleep 600 & others="$others $!"; [ $! -lt $broker ]; do :; done
+      kill -0 $broker && jackdaw start && jackdaw schemas && jackdaw pause 1 && jackdaw stop &&
+        kill -0 $others && echo 'the others live'`,
+    )
+    await session.sh(`${withOuterProc} sh -c 'jackdaw start; true'`)
+    const { stdout, stderr } = await session.sh(`${withOuterProc} sh second.sh`)
+    expect(stdout, stderr).toMatch(/runs on .*; schemas on .*broker 1 stopped\nthe others live/s)
+  },
+)
+
+test.skipIf(withOwnProcesses === null)(
+  "start in a sandbox finds the cluster's registry",
+  async () => {
+    await session.sh('jackdaw start')
+    const { stdout, stderr } = await session.sh(`${withOwnProcesses} jackdaw start`)
+    expect({ stdout, stderr }).toEqual({
+      stdout: expect.stringContaining('schemas on'),
+      stderr: '',
+    })
   },
 )
 
