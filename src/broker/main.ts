@@ -1,18 +1,20 @@
 /** The broker's process: its arguments, properties file, signals and status file. */
 
-import { resolve, sep } from 'node:path'
+import { join, resolve, sep } from 'node:path'
 import { parseArgs } from 'node:util'
 import { parseProperties } from '../base/properties.ts'
 import { systemClock } from '../host/clock.ts'
 import { systemDisk } from '../host/disk.ts'
+import { findRealPath } from '../host/files.ts'
 import { retryWhenFull } from '../host/full-disk.ts'
+import { readText } from '../host/lock-mark.ts'
 import { systemNet } from '../host/net.ts'
 import { chooseLogFilesMax } from '../host/open-files.ts'
 import { canPollProcesses, receiveSignals, systemProcesses } from '../host/processes.ts'
 import { systemRandom } from '../host/random.ts'
 import { standardOutput, watchTerminal } from '../host/stdio.ts'
 import { allowThreads } from '../host/threads.ts'
-import { withoutSyncs } from '../host/unsynced-disk.ts'
+import { withoutSyncs, withoutSyncsWhile } from '../host/unsynced-disk.ts'
 import { syncsAtOnce } from '../log/flushing/flush-rounds.ts'
 import { scramCredentials } from '../metadata/scram.ts'
 import type { Properties } from '../protocol/configs/effective.ts'
@@ -27,13 +29,21 @@ import { BrokerNode } from './node.ts'
 import { PeerProcesses } from './peer-processes.ts'
 import { formatNewNode, type NewNode, type NewQuorum } from './quorum/format.ts'
 import type { RegistryPort } from './registry-port.ts'
-import { type BrokerProcess, pauseMarkerPath } from './status-file.ts'
+import { type BrokerProcess, discardMarkerPath, pauseMarkerPath } from './status-file.ts'
 import { Tenancy } from './tenancy.ts'
 
-const host = { clock: systemClock, random: systemRandom, net: systemNet }
+async function loadNames(): Promise<Names> {
+  const { lookUpAddresses, ownAddresses } = await import('../host/names.ts')
+  return { lookUp: lookUpAddresses, ownAddresses }
+}
+
+const host = { clock: systemClock, random: systemRandom, net: systemNet, loadNames }
 
 export interface RunningBroker
-  extends Pick<BrokerProcess, 'id' | 'roles' | 'authenticating' | 'authorizer'> {
+  extends Pick<BrokerProcess, 'id' | 'roles' | 'addresses' | 'authenticating' | 'authorizer'> {
+  readonly hasAdvertisedListeners: boolean
+  /** Whether a client of its socket goes on to a listener that requires TLS or SASL. */
+  readonly isSocketRedirected: boolean
   /** The users with a SCRAM password, once for each mechanism. */
   readonly scramUsers: readonly { readonly name: string; readonly mechanism: number }[]
 }
@@ -104,8 +114,14 @@ async function serve(
   const isPaused = statusFile === null ? undefined : pausedPeers(statusFile)
   const isTemporary = temporaryHome !== undefined && storesOnlyIn(temporaryHome, properties)
   let freeSpace = () => false
+  let isDiscarded = false
   const tenancy = new Tenancy({
-    disk: isTemporary ? withoutSyncs(systemDisk) : retryWhenFull(systemDisk, () => freeSpace()),
+    disk: isTemporary
+      ? withoutSyncs(systemDisk)
+      : retryWhenFull(
+          withoutSyncsWhile(systemDisk, () => isDiscarded),
+          () => freeSpace(),
+        ),
     statusFile,
     home: own(properties, 'jackdaw.registry.home'),
     logger,
@@ -132,7 +148,8 @@ async function serve(
     state = next
     if (statusFile === null) return
     const ofProcess = { pid: process.pid, identity, state, startedAt, build, file: statusFile }
-    tenancy.writeStatus({ ...node.status(), ...ofProcess, ...starter, directories })
+    const executable = process.execPath
+    tenancy.writeStatus({ ...node.status(), ...ofProcess, ...starter, directories, executable })
   }
   writeStatus('starting')
   node.onStatusChange = () => writeStatus(state)
@@ -158,6 +175,7 @@ async function serve(
     }
     const reason = first ?? (await ended)
     logger.info({ reason: String(reason) }, 'stopping')
+    isDiscarded = isAboutToBeDeleted(properties, startedAt)
     writeStatus('stopping')
     // Before the node: the registry leaves its group.
     await registry?.close()
@@ -171,12 +189,25 @@ async function serve(
 }
 
 /** An override can put the data of a temporary cluster in a directory that outlives it. */
-function storesOnlyIn(home: string, properties: Properties): boolean {
+function storesOnlyIn(
+  home: string,
+  properties: Properties,
+  locate: (path: string) => string = resolve,
+): boolean {
   const directories = ['log.dirs', 'log.dir', 'metadata.log.dir'].flatMap(
     (name) => properties.get(name)?.split(',') ?? [],
   )
-  const isInside = (directory: string) => resolve(directory.trim()).startsWith(resolve(home) + sep)
+  const isInside = (directory: string) => locate(directory.trim()).startsWith(resolve(home) + sep)
   return directories.length > 0 && directories.every(isInside)
+}
+
+/** `jackdaw reset` leaves the data that an override or a link has put elsewhere. */
+function isAboutToBeDeleted(properties: Properties, startedAt: number): boolean {
+  const statusFile = own(properties, 'jackdaw.card.file')
+  const home = own(properties, 'jackdaw.registry.home')
+  if (statusFile === null || home === null) return false
+  if (readText(discardMarkerPath(statusFile)) !== String(startedAt)) return false
+  return storesOnlyIn(join(findRealPath(home), 'data'), properties, findRealPath)
 }
 
 /** Null if this broker belongs to no local cluster, or to one without a registry. */

@@ -42,6 +42,8 @@ export interface BrokerProcess {
   readonly startedAt: number
   /** Absent in files of earlier releases. Null if the broker runs from the sources. */
   readonly build?: Build | null
+  /** The path of its Node.js. Absent in files of earlier releases. */
+  readonly executable?: string
   /** The path of this file. Absent in files of earlier releases. */
   readonly file?: string
   /** The process with which the broker ends. Absent if it outlives its starter. */
@@ -60,6 +62,13 @@ export const openingPartitions = 'opening partitions'
  */
 export const pauseMarkerPath = (statusFile: string): string =>
   statusFile.replace(/(\.json)?$/, '.paused')
+
+/**
+ * Before it stops a broker, `jackdaw reset` writes the broker's `startedAt` to this file, so that
+ * the broker doesn't flush what is about to be deleted.
+ */
+export const discardMarkerPath = (statusFile: string): string =>
+  statusFile.replace(/(\.json)?$/, '.discard')
 
 export const formatStatus = (status: BrokerProcess): string => `${JSON.stringify(status)}\n`
 

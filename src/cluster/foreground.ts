@@ -38,7 +38,7 @@ export class ForegroundCluster {
   readonly #links = new Set<Socket>()
   #server: ServerSocket | null = null
   #onChange = () => {}
-  #hasCrashed = false
+  #failure: string | null = null
   #wasStopped = false
   #isStopping = false
 
@@ -74,15 +74,15 @@ export class ForegroundCluster {
     return this.#wasStopped
   }
 
-  /** Resolves when no broker runs and no command may start one. `hasCrashed` is about the last. */
-  async awaitEnd(): Promise<{ hasCrashed: boolean }> {
+  /** Resolves when no broker runs and no command may start one. `failure` is about the last. */
+  async awaitEnd(): Promise<{ failure: string | null }> {
     while (this.#children.size > 0 || this.#links.size > 0) {
       const change = deferred<void>()
       this.#onChange = change.resolve
       await change.promise
     }
     this.#isStopping = true
-    return { hasCrashed: this.#hasCrashed }
+    return { failure: this.#failure }
   }
 
   /** Shuts the remaining brokers down. Resolves with whether all of them did so cleanly. */
@@ -133,7 +133,7 @@ export class ForegroundCluster {
     const named = [...this.#children].filter(([, id]) => request.ids.includes(id))
     if (request.kind === 'stopping') {
       this.#wasStopped ||= named.length === this.#children.size
-      this.#hasCrashed = false
+      this.#failure = null
     } else if (request.kind === 'stopped') {
       // A broker has no status file while it loads, so the command couldn't see it.
       for (const [child] of named) void this.#stop(child)
@@ -147,11 +147,13 @@ export class ForegroundCluster {
       const { pid, ended } = await launched
       sendMessage(link, { kind: 'launched', id, pid })
       const exit = await ended
-      this.#hasCrashed = isCrash(exit)
+      this.#failure = isCrash(exit) ? 'the last one has crashed' : null
       this.#onExit({ id, ...exit })
       sendMessage(link, { kind: 'exited', pid, exit })
     } catch (error) {
-      sendMessage(link, { kind: 'refused', id, reason: (error as Error).message })
+      const reason = (error as Error).message
+      if (!this.#isStopping) this.#failure = `broker ${id} could not be started: ${reason}`
+      sendMessage(link, { kind: 'refused', id, reason })
     } finally {
       this.#children.delete(launched)
       this.#onChange()

@@ -3,16 +3,22 @@
  * replaced its files.
  */
 import { type Build, readBuild } from '../broker/build.ts'
-import { type BrokerProcess, type ClusterHost, statusOf } from './brokers.ts'
-import type { Home } from './home.ts'
+import { findExecutable } from '../host/processes.ts'
+import { isSocketMissing } from '../host/socket-files.ts'
+import { isConfirmed } from './broker-identity.ts'
+import { type BrokerProcess, ClusterError, type ClusterHost, statusOf } from './brokers.ts'
+import { foregroundSocketPath, type Home } from './home.ts'
+import { bundle } from './start.ts'
+
+const restartService = 'restart "jackdaw start --foreground", or the service that runs it'
 
 /** One sentence for each reason why running brokers need a restart. */
 export function describeOtherBuilds(host: ClusterHost, home: Home): string[] {
   const own = readBuild(host.disk)
   const byReason = new Map<string, number[]>()
-  for (const { id, brokerProcess } of statusOf(host, home)) {
-    const reason = brokerProcess && findReason(host, brokerProcess, own)
-    if (reason !== null) byReason.set(reason, [...(byReason.get(reason) ?? []), id])
+  for (const broker of listRunning(host, home)) {
+    const reason = findReason(host, broker, own)
+    if (reason !== null) byReason.set(reason, [...(byReason.get(reason) ?? []), broker.id])
   }
   return [...byReason].map(
     ([reason, ids]) =>
@@ -20,18 +26,62 @@ export function describeOtherBuilds(host: ClusterHost, home: Home): string[] {
   )
 }
 
-function findReason(
-  { disk }: ClusterHost,
-  { build, hasNoStatusFile }: BrokerProcess,
-  own: Build | null,
-): string | null {
+const listRunning = (host: ClusterHost, home: Home): BrokerProcess[] =>
+  statusOf(host, home).flatMap(({ brokerProcess }) => brokerProcess ?? [])
+
+function findReason(host: ClusterHost, broker: BrokerProcess, own: Build | null): string | null {
+  const { build, hasNoStatusFile } = broker
   if (build === null || hasNoStatusFile) return null
-  if (build !== undefined && readBuild(disk, build.directory)?.id !== build.id) {
+  if (build !== undefined && readBuild(host.disk, build.directory)?.id !== build.id) {
     const what = own?.id === build.id ? 'an installation' : 'another build'
     return `from ${what} of Jackdaw whose files are gone, so some requests may fail`
   }
-  return own !== null && build?.id !== own.id ? 'another build of Jackdaw' : null
+  if (own !== null && build?.id !== own.id) return 'another build of Jackdaw'
+  return findMissingNode(host, broker) === null
+    ? null
+    : "on a Node.js that is gone, so the schema registry or a crashed broker can't be started"
 }
 
-export const listRestartAdvice = (host: ClusterHost, home: Home): string[] =>
-  describeOtherBuilds(host, home).map((text) => `${text}; run "jackdaw restart"`)
+function findMissingNode(host: ClusterHost, broker: BrokerProcess): string | null {
+  const path = broker.executable ?? (isConfirmed(host, broker) ? findExecutable(broker.pid) : null)
+  return path !== null && host.disk.stat(path) === null ? path : null
+}
+
+/** A foreground process starts brokers with its own files and Node.js, whoever asks for one. */
+function findMissingForForeground(host: ClusterHost, broker: BrokerProcess): string | null {
+  const program = broker.build && `${broker.build.directory}/broker.cjs`
+  return program && host.disk.stat(program) === null ? program : findMissingNode(host, broker)
+}
+
+export function listRestartAdvice(host: ClusterHost, home: Home): string[] {
+  const reasons = describeOtherBuilds(host, home)
+  if (reasons.length === 0) return []
+  const ownId = readBuild(host.disk)?.id
+  const staysOutdated = (broker: BrokerProcess) =>
+    broker.starter !== undefined &&
+    (findMissingForForeground(host, broker) !== null ||
+      (broker.build && readBuild(host.disk, broker.build.directory)?.id !== ownId))
+  const needsService =
+    !isSocketMissing(foregroundSocketPath(home)) && listRunning(host, home).some(staysOutdated)
+  return reasons.map(
+    (text) => `${text}; ${needsService ? restartService : 'run "jackdaw restart"'}`,
+  )
+}
+
+/** Throws if a file is missing without which the running brokers couldn't be started again. */
+export function assertRestartable(
+  host: ClusterHost,
+  home: Home,
+  { isForeground }: { isForeground: boolean },
+): void {
+  const running = listRunning(host, home)
+  if (running.length === 0) return
+  const [missing] = isForeground
+    ? running.flatMap((broker) => findMissingForForeground(host, broker) ?? [])
+    : [process.execPath, bundle(host, 'broker')].filter((path) => host.disk.stat(path) === null)
+  if (missing === undefined) return
+  throw new ClusterError(
+    `the brokers couldn't start again without ${missing}, so nothing was stopped\n` +
+      (isForeground ? `To use this installation, ${restartService}.` : 'Install Jackdaw again.'),
+  )
+}

@@ -26,6 +26,27 @@ export function withoutSyncs(disk: Disk): Disk {
   }
 }
 
+/** Like `withoutSyncs` while the condition holds, also for the files that are open by then. */
+export function withoutSyncsWhile(disk: Disk, skips: () => boolean): Disk {
+  const unsynced = withoutSyncs(disk)
+  const choose = () => (skips() ? unsynced : disk)
+  return {
+    ...disk,
+    open(path, mode): File {
+      const file = disk.open(path, mode)
+      const [sync, syncNow] = [file.sync.bind(file), file.syncNow.bind(file)]
+      return Object.assign(file, {
+        sync: () => (skips() ? yieldToEventLoop() : sync()),
+        syncNow: () => (skips() ? doNothing() : syncNow()),
+      })
+    },
+    replaceFile: (...args) => choose().replaceFile(...args),
+    replaceFileLater: (...args) => choose().replaceFileLater(...args),
+    syncDirectory: (path) => choose().syncDirectory(path),
+    syncDirectoryLater: (path) => choose().syncDirectoryLater(path),
+  }
+}
+
 const doNothing = (): void => {}
 
 /** A caller that syncs in a loop must let other work run, as it does during a real sync. */

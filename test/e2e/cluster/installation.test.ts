@@ -5,6 +5,7 @@ import {
   readdirSync,
   readFileSync,
   renameSync,
+  rmSync,
   statSync,
   symlinkSync,
   truncateSync,
@@ -13,8 +14,13 @@ import {
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { logBytesMax } from '../../../src/broker/log-rotation.ts'
+import { stopBrokers } from '../../../src/cluster/brokers.ts'
+import { withForeground } from '../../../src/cluster/foreground-link.ts'
+import { findHome } from '../../../src/cluster/home.ts'
+import { clusterHost } from '../../../src/cluster/system-host.ts'
+import { end } from '../../support/processes.ts'
 import { projectRoot } from '../../support/project.ts'
-import { newSession } from '../session.ts'
+import { newSession, type Session } from '../session.ts'
 
 function openSession() {
   const session = newSession()
@@ -22,8 +28,7 @@ function openSession() {
   return session
 }
 
-test('status, start and why ask to restart a broker from another build, and still succeed', async () => {
-  const { sh, folder } = openSession()
+function installOldBuild(folder: string): string {
   const old = join(folder, 'old')
   const filter = (path: string) => !path.includes(join('dist', 'compiled'))
   for (const name of ['bin', 'dist', 'package.json']) {
@@ -32,10 +37,16 @@ test('status, start and why ask to restart a broker from another build, and stil
   symlinkSync(join(projectRoot, 'node_modules'), join(old, 'node_modules'))
   const loader = join(old, 'dist', 'load.cjs')
   writeFileSync(loader, readFileSync(loader, 'utf8').replace(/build = '\w+'/, "build = 'old'"))
+  return old
+}
+
+test('status, start, doctor and why ask to restart a broker from another build, and still succeed', async () => {
+  const { sh, folder } = openSession()
+  const old = installOldBuild(folder)
   expect((await sh('old/bin/jackdaw start && old/bin/jackdaw status')).stdout).not.toContain(
     'restart',
   )
-  for (const verb of ['status', 'start', 'why']) {
+  for (const verb of ['status', 'start', 'doctor', 'why']) {
     const { code, stdout, stderr } = await sh(`jackdaw ${verb}`)
     const command = verb === 'why' ? 'status' : 'restart'
     expect(stdout + stderr).toMatch(
@@ -49,6 +60,82 @@ test('status, start and why ask to restart a broker from another build, and stil
   await sh('jackdaw restart')
   expect((await sh('jackdaw status')).stdout).not.toContain('note:')
 }, 120_000)
+
+async function startForeground(session: Session, command: string) {
+  const foreground = session.start(`exec ${command} start --foreground`)
+  onTestFinished(async () => void (await end(foreground, 'SIGKILL')))
+  await foreground.outputs((output) => output.includes(' runs on '), 100_000)
+  return foreground
+}
+
+const restartService = 'restart "jackdaw start --foreground", or the service that runs it'
+
+test("restart works while a foreground process has its files, and stops nothing once they're gone", async () => {
+  const session = openSession()
+  const old = installOldBuild(session.folder)
+  await startForeground(session, 'old/bin/jackdaw')
+  expect((await session.sh('jackdaw status')).stdout).toContain(restartService)
+  expect(await session.sh('jackdaw restart')).toMatchObject({
+    code: 0,
+    stderr: expect.stringContaining(restartService),
+  })
+  const { brokers } = await session.status()
+  renameSync(old, `${old}-uninstalled`)
+  expect(await session.sh('jackdaw restart')).toMatchObject({
+    code: 1,
+    stderr: expect.stringMatching(/broker.cjs, so nothing was stopped\n.*the service/),
+  })
+  expect((await session.status()).brokers).toMatchObject([
+    { state: 'running', pid: brokers[0]!.pid },
+  ])
+})
+
+test('without its Node.js, a foreground cluster refuses a restart, and exits with 1 after a failed launch', async () => {
+  const session = openSession()
+  const node = join(session.folder, 'node')
+  cpSync(process.execPath, node)
+  const foreground = await startForeground(session, `./node "${projectRoot}/bin/jackdaw"`)
+  rmSync(node)
+  expect((await session.sh('jackdaw status')).stdout).toMatch(/a Node.js that is gone.*the service/)
+  expect(await session.sh('jackdaw restart')).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining('node, so nothing was stopped'),
+  })
+  // What the `restart` of an earlier release does.
+  const home = findHome(session.home, session.env)
+  await withForeground(clusterHost, home, async (link) => {
+    await stopBrokers(clusterHost, home, [1])
+    await expect(link!.launch(1, [])).rejects.toThrow('ENOENT')
+  })
+  const { code, stderr } = await foreground.finished
+  expect([code, String(stderr)]).toEqual([1, expect.stringContaining('could not be started')])
+})
+
+test.each([
+  ['', 0],
+  ['--override log.dirs="$PWD/elsewhere"', 1],
+])('after start %s, reset flushes only data that it leaves', async (options, flushes) => {
+  const session = openSession()
+  writeFileSync(
+    join(session.folder, 'spy.cjs'),
+    `const fs = require('node:fs')
+    let isStopping = false
+    process.prependListener('SIGTERM', () => { isStopping = true })
+    for (const name of ['fsync', 'fsyncSync', 'fdatasync', 'fdatasyncSync']) {
+      const real = fs[name]
+      fs[name] = (...args) => {
+        if (isStopping) fs.appendFileSync(__dirname + '/syncs', '.')
+        return real(...args)
+      }
+    }`,
+  )
+  const spy = `NODE_OPTIONS="--require $PWD/spy.cjs"`
+  await session.sh(`: > syncs; ${spy} jackdaw start ${options} && jackdaw topics create t -p 50`)
+  await session.sh("seq 500 | sed 's/.*/&:x/' | jackdaw produce t -K:")
+  expect((await session.sh('jackdaw reset --yes')).code).toBe(0)
+  // A sync of the metadata log may be under way when the signal arrives.
+  expect(Number(statSync(join(session.folder, 'syncs')).size >= 50)).toBe(flushes)
+})
 
 test('a cluster starts with a log of more than 2 GiB, and keeps only its end', async () => {
   const { sh, home } = openSession()

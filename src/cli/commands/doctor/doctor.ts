@@ -5,6 +5,7 @@ import type { ClientOptions } from '../../../client/settings.ts'
 import { answeringBrokers, ClusterError } from '../../../cluster/brokers.ts'
 import { findHome } from '../../../cluster/home.ts'
 import { findOrStartLocal } from '../../../cluster/local.ts'
+import { listRestartAdvice } from '../../../cluster/other-builds.ts'
 import { clusterHost } from '../../../cluster/system-host.ts'
 import type { Address } from '../../../host/net.ts'
 import type { ConnectOptions } from '../../../inspect/connect-options.ts'
@@ -70,6 +71,11 @@ export async function doctor(
       })
       const examined = new Set(addresses.map(addressText))
       yield* examineCluster(client, { examined, isPlain: settings === null })
+    }
+    if (named === undefined) {
+      for (const text of listRestartAdvice(clusterHost, findHome(home, machine.env))) {
+        yield { verdict: 'good', isWarning: true, text }
+      }
     }
     if (!settings?.get('schema.registry.url')) return
     const { examineRegistry } = await import('./examine-registry.ts')

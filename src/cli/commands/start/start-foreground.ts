@@ -33,9 +33,8 @@ export async function startForeground(
       // "jackdaw stop" during the start makes it fail.
       if (!cluster.wasStopped) throw error
     })
-    if ((await cluster.awaitEnd()).hasCrashed) {
-      throw new ClusterError('no broker is left, and the last one has crashed')
-    }
+    const { failure } = await cluster.awaitEnd()
+    if (failure !== null) throw new ClusterError(`no broker is left, and ${failure}`)
   }
   let isClean: boolean
   try {

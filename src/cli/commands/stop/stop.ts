@@ -1,5 +1,6 @@
 import { brokerIds, isSupervised, statusOf, stopBrokers } from '../../../cluster/brokers.ts'
 import { stopOnPurpose, withForeground } from '../../../cluster/foreground-link.ts'
+import { assertRestartable, listRestartAdvice } from '../../../cluster/other-builds.ts'
 import { brokersNamed } from '../../local/ids.ts'
 import { announceBrokers } from '../../local/introduction.ts'
 import { start } from '../../local/start.ts'
@@ -16,7 +17,13 @@ export async function stop(context: Context, named: readonly string[] = []): Pro
 
 /** Restarts only the brokers that were running. */
 export function restart(context: Context): Promise<void> {
-  return withForeground(context.host, context.home, () => stopAndStart(context))
+  const { machine, host, home } = context
+  return withForeground(host, home, async (link) => {
+    assertRestartable(host, home, { isForeground: link !== null })
+    await stopAndStart(context)
+    if (link === null) return
+    for (const advice of listRestartAdvice(host, home)) machine.stderr.write(`jackdaw: ${advice}\n`)
+  })
 }
 
 async function stopAndStart(context: Context): Promise<void> {
