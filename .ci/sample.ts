@@ -16,6 +16,9 @@ const slowVariants: Readonly<Record<string, RegExp>> = {
   'e2e/cluster/roles': /a controller of 'apache'/,
   'e2e/cluster/upgrades': /one-stopped/,
   'e2e/cluster/voters': /another broker becomes a voter/,
+  'e2e/compose/one-cluster': /a list of all three|all three have|secured inter-broker/,
+  'e2e/compose/settings':
+    /^confluent|^apache: (one node|three|a controller|a dynamic quorum of (three|one at (localhost|kafka)))|^bitnami: (one node with|three (initial|static voters whose))/,
   'e2e/groups/groups':
     /'java-client-4.3'(, 'classic'| moves)|jackdaw-(roundrobin|sticky)|aiokafka|franz-go|'confluent-kafka' moves/,
   'e2e/groups/lag': /^with Apache Kafka/,

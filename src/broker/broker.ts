@@ -21,6 +21,7 @@ import type { Logger } from './logger.ts'
 import type { Loggers } from './loggers.ts'
 import type { AliveBroker, Endpoint } from './metadata/endpoints.ts'
 import type { NewTopic } from './metadata/internal-topics.ts'
+import type { Founding } from './quorum/founding.ts'
 import type { MetadataQuorum } from './quorum/metadata-quorum.ts'
 import type { ClientQuotas } from './quotas/client-quotas.ts'
 import type { HandOver } from './replication/hand-over.ts'
@@ -46,6 +47,8 @@ export interface Broker {
   /** The committed metadata. */
   readonly image: MetadataImage
   readonly quorum: MetadataQuorum
+  /** Present while this node decides whether to found a quorum. It has no `quorum` then. */
+  readonly founding: Pick<Founding, 'hold'> | null
   readonly logs: LogManager
   readonly replicas: Replicas
   readonly leaderCatchUp: LeaderCatchUp

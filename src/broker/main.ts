@@ -25,7 +25,9 @@ import { lookUpVariables, textOf } from './configs/properties-file.ts'
 import { withRotation } from './log-rotation.ts'
 import { fileLogger, type Logger, type LogOutput } from './logger.ts'
 import { Loggers } from './loggers.ts'
+import { redirectsToSecured } from './network/inter-broker.ts'
 import { BrokerNode } from './node.ts'
+import type { Names } from './node-options.ts'
 import { PeerProcesses } from './peer-processes.ts'
 import { formatNewNode, type NewNode, type NewQuorum } from './quorum/format.ts'
 import type { RegistryPort } from './registry-port.ts'
@@ -160,7 +162,9 @@ async function serve(
     const ended = Promise.race([signalled, node.failed])
     const first = await Promise.race([node.start().then(() => null), ended])
     if (first === null) {
-      registry = await holdRegistryPort(properties, logger)
+      // The registry is a client of the socket, and has no certificate or password.
+      const isRedirected = redirectsToSecured(properties, node.settings)
+      if (!isRedirected) registry = await holdRegistryPort(properties, logger)
       let reloading = Promise.resolve()
       process.on('SIGHUP', () => {
         reloading = reloading.then(async () => {
@@ -171,7 +175,12 @@ async function serve(
       // For scripts/load.cjs. Once the status says so, a temporary broker may be killed.
       ;(process as NodeJS.EventEmitter).emit('brokerRunning')
       writeStatus('running')
-      onRunning?.({ ...node.status(), scramUsers: scramCredentials(node.image) })
+      onRunning?.({
+        ...node.status(),
+        hasAdvertisedListeners: node.settings.get('advertised.listeners') !== null,
+        isSocketRedirected: isRedirected,
+        scramUsers: scramCredentials(node.image),
+      })
     }
     const reason = first ?? (await ended)
     logger.info({ reason: String(reason) }, 'stopping')

@@ -7,11 +7,19 @@ import type { Random } from '../host/random.ts'
 import type { Properties } from '../protocol/configs/effective.ts'
 import type { Loggers } from './loggers.ts'
 
+export interface Names {
+  /** Empty for a name that doesn't resolve. */
+  lookUp(name: string): Promise<string[]>
+  ownAddresses(): string[]
+}
+
 export interface Host {
   readonly clock: Clock
   readonly random: Random
   readonly disk: Disk
   readonly net: Net
+  /** Absent: every name is an address of its own. */
+  readonly loadNames?: () => Promise<Names>
   /** Whether another node is suspended. Absent: the machine does not tell. */
   readonly isPaused?: ((nodeId: number) => boolean) | undefined
 }

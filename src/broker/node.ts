@@ -30,7 +30,7 @@ import { authorizerSettings } from './configs/authorizer-configs.ts'
 import { checkProperties } from './configs/check-properties.ts'
 import { ConfigWarnings } from './configs/config-warnings.ts'
 import { own, withDefaults } from './configs/jackdaw-configs.ts'
-import { controllerListener, quorumConfig } from './configs/quorum-configs.ts'
+import { bootstrapServers, type QuorumConfig, quorumConfig } from './configs/quorum-configs.ts'
 import { readRemoteAccess } from './configs/remote-access.ts'
 import type { Settings } from './configs/settings.ts'
 import { coordinatorJournal } from './coordinators/journal.ts'
@@ -60,19 +60,21 @@ import {
   chooseClientListener,
   interBrokerListener,
   routeToBrokers,
-  securityFor,
+  securityForControllers,
 } from './network/inter-broker.ts'
 import { hostAndPort, unixListener } from './network/listener-addresses.ts'
 import { Listeners } from './network/listeners.ts'
 import { brokerConnections } from './network/node-connections.ts'
 import type { NodeOptions } from './node-options.ts'
 import { loadLogs, openStorage, type Storage } from './open-storage.ts'
-import { kraftVersions } from './quorum/format.ts'
+import { kraftVersions, readFirstVoters } from './quorum/format.ts'
+import type { Founding } from './quorum/founding.ts'
 import { MetadataQuorum } from './quorum/metadata-quorum.ts'
 import { voterEndpoint } from './quorum/node-addresses.ts'
 import type { Authorize } from './quorum/options.ts'
 import { QuorumPeers } from './quorum/peers.ts'
 import { diskFiles } from './quorum/quorum-files.ts'
+import { WaitNotice } from './quorum/wait-notice.ts'
 import { ClientQuotas } from './quotas/client-quotas.ts'
 import { IncidentLog } from './recovery/incident-log.ts'
 import { incidentsPath } from './recovery/incidents.ts'
@@ -113,6 +115,7 @@ export class BrokerNode implements Broker {
   readonly producerIds: ProducerIds
   readonly shareStates: ShareStates
   shareLeader: ShareLeader | null = null
+  founding: Founding | null = null
   readonly givenUpFile: Broker['givenUpFile']
   readonly fetchSessions: FetchSessions
   readonly responseBudget = new ResponseBudget()
@@ -140,6 +143,7 @@ export class BrokerNode implements Broker {
   #quorum: MetadataQuorum | null = null
   #metadataRecovery: MetadataRecovery | null = null
   #leaderWatch: LeaderWatch | null = null
+  #waitNotice: WaitNotice | null = null
   #closed = false
   /** Called when `status` has changed by itself. */
   onStatusChange: () => void = () => {}
@@ -236,10 +240,7 @@ export class BrokerNode implements Broker {
       properties,
       addressOf: (id) => this.#quorum?.addresses.of(id) ?? null,
       onGone: (id) => this.#quorum?.peerGone(id),
-      security: securityFor({ host, properties }, settings, {
-        listener: () => settings.get('controller.listener.names')?.[0] ?? controllerListener,
-        mechanism: () => settings.get('sasl.mechanism.controller.protocol'),
-      }),
+      security: securityForControllers({ host, properties }, settings),
     })
     const { endpointOf, security } = routeToBrokers({ host, properties }, settings, image)
     const toBrokers = (purpose: string) =>
@@ -355,6 +356,7 @@ export class BrokerNode implements Broker {
       .find(({ host }) => !isSocketPath(host))
     const authorizing = this.authorizer?.settings
     const standing = this.#leaderWatch?.standing
+    const waiting = this.#waitNotice?.text
     return {
       id: this.id,
       roles: this.settings.get('process.roles'),
@@ -369,6 +371,7 @@ export class BrokerNode implements Broker {
         authorizer: { ...authorizing, superUsers: [...authorizing.superUsers] },
       }),
       ...(standing && { standing }),
+      ...(waiting && { waiting }),
       dataDirectory: this.logs.directoryPlaces()[0]?.path ?? '',
     }
   }
@@ -386,11 +389,24 @@ export class BrokerNode implements Broker {
       const endpoints = this.#listeners.endpoints('controller').map((at) => voterEndpoint(id, at))
       await recovery.takeOver({ id, endpoints, kraftVersion: kraftVersions }, this.clock)
     }
-    const quorum = await recovery.withLog((log) => this.#openQuorum(log, recovery))
+    const founding = hasMetadata ? null : await this.#beginFounding()
+    this.#waitNotice = new WaitNotice({
+      clock: this.clock,
+      logger: loggers.get('quorum'),
+      nodeId: id,
+      settings: this.settings,
+      hasLeader: () => this.#quorum?.hasMetLeader ?? false,
+      getReason: () => founding?.reason ?? '',
+      onChange: () => this.onStatusChange(),
+    })
+    const fresh = await founding?.decide()
+    const quorum = await recovery.withLog((log) => this.#openQuorum(log, recovery, fresh))
     this.#quorum = quorum
     this.#metadata.image = quorum.image
     this.settings.refresh()
     this.authorizer?.follow(quorum)
+    this.founding = null
+    founding?.release()
     this.#quorumReady.resolve()
     await loadLogs(this)
     await quorum.join(() => {
@@ -414,6 +430,7 @@ export class BrokerNode implements Broker {
         else if (delta.clientQuotas) void this.#listeners.limitsChanged()
       })
     })
+    this.#waitNotice.close()
     await this.#listeners.open()
     // Before this point the metadata may lack topics that exist.
     this.replicas.putStraysAside()
@@ -421,6 +438,26 @@ export class BrokerNode implements Broker {
     this.incidents.save()
     this.#ready.resolve()
     loggers.get('node').info({ endpoints: this.#listeners.endpoints() }, 'ready')
+  }
+
+  /** Null if the settings or the directory say who the voters are. */
+  async #beginFounding(): Promise<Founding | null> {
+    const { host, properties } = this.#options
+    const { settings, clock, clusterId, id: nodeId } = this
+    if (!quorumConfig(properties, settings, { nodeId, endpoints: [] }).mayFound) return null
+    if (readFirstVoters(host.disk, this.logs.metadataLog().directory).length > 0) return null
+    const { Founding } = await import('./quorum/founding.ts')
+    this.founding = new Founding({
+      ...{ clock, nodeId, clusterId, net: host.net, names: await host.loadNames?.() },
+      security: securityForControllers({ host, properties }, settings),
+      servers: bootstrapServers(settings),
+      listeners: this.#listeners.controllerPorts(),
+      isStandalone: own(properties, 'jackdaw.standalone'),
+      listenMs: settings.get('controller.quorum.fetch.timeout.ms'),
+      isClosed: () => this.#closed,
+    })
+    this.#quorumReady.resolve()
+    return this.founding
   }
 
   #beginRecovery(): MetadataRecovery {
@@ -449,7 +486,8 @@ export class BrokerNode implements Broker {
       orderPath: historyPath === null ? undefined : orderPath(historyPath),
       others: ids.length === 0 ? undefined : { count, isLocal, awaitLeader },
     })
-    if (!isLocal || ids.length === 0) return recovery
+    // Only the brokers of one home can be told to go on without a majority.
+    if (!isLocal || !ids.some((id) => id >= 0)) return recovery
     this.#leaderWatch = new LeaderWatch({
       clock,
       hasLeader: () => this.#quorum?.hasLiveLeader ?? !isAwaiting,
@@ -460,7 +498,11 @@ export class BrokerNode implements Broker {
     return recovery
   }
 
-  #openQuorum(log: PartitionLog, recovery: MetadataRecovery): Promise<MetadataQuorum> {
+  #openQuorum(
+    log: PartitionLog,
+    recovery: MetadataRecovery,
+    fresh?: QuorumConfig['fresh'],
+  ): Promise<MetadataQuorum> {
     const { host, loggers, properties } = this.#options
     const root = this.logs.metadataPath
     // A failure takes the log directory offline. Otherwise the stop would mark it as clean.
@@ -487,6 +529,7 @@ export class BrokerNode implements Broker {
         nodeId: this.id,
         endpoints: controllerEndpoints,
       }),
+      ...(fresh && { fresh }),
       peers: this.#peers,
       isPaused: host.isPaused,
       onLeaderChange: () => this.#leaderWatch?.begin(),
@@ -512,6 +555,7 @@ export class BrokerNode implements Broker {
   async close(): Promise<void> {
     this.#closed = true
     this.#leaderWatch?.close()
+    this.#waitNotice?.close()
     // Connections that are cut could not be closed.
     this.network.clear()
     // Leave the cluster first, so that clients find the new leaders when their connection closes.

@@ -31,6 +31,8 @@ export interface BrokerProcess {
   readonly authorizer?: { readonly superUsers: string[]; readonly allowsWithoutAcl: boolean }
   /** Present once the metadata quorum has had no leader for a second. */
   readonly standing?: Standing
+  /** Whom a starting node waits for, if that takes a while and they aren't in its home. */
+  readonly waiting?: string
   readonly dataDirectory: string
   /**
    * The directories that the broker can't outlive: the locked one with its metadata log, then that

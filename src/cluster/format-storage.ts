@@ -2,7 +2,12 @@
 import { decodeProperties, parseProperties } from '../base/properties.ts'
 import { uuidFrom } from '../base/uuid.ts'
 import { lookUpVariables } from '../broker/configs/properties-file.ts'
-import { advertisedAddress, parseListeners } from '../broker/network/listener-addresses.ts'
+import { parseBootstrapServers } from '../broker/configs/quorum-configs.ts'
+import {
+  advertisedAddress,
+  listImpliedAdvertised,
+  parseListeners,
+} from '../broker/network/listener-addresses.ts'
 import { formatDirectory, kraftVersions } from '../broker/quorum/format.ts'
 import { isFormatted } from '../broker/quorum/formatted.ts'
 import { scramUser } from '../broker/quorum/scram-argument.ts'
@@ -69,11 +74,14 @@ async function readNode({ disk }: Pick<ClusterHost, 'disk'>, path: string, env: 
   const metadata = properties.get('metadata.log.dir') ?? logDirectories[0]!
   const advertised = parseListeners('advertised.listeners', listOf('advertised.listeners'))
   const controllers = listOf('controller.listener.names').map((name) => name.toUpperCase())
+  const ports = parseListeners('listeners', listOf('listeners')).filter(({ name }) =>
+    controllers.includes(name),
+  )
+  const servers = parseBootstrapServers(listOf('controller.quorum.bootstrap.servers'))
+  advertised.push(...listImpliedAdvertised(ports, servers))
   return {
     id: Number(id),
     directories: [...new Set([metadata, ...logDirectories])],
-    controllers: parseListeners('listeners', listOf('listeners'))
-      .filter(({ name }) => controllers.includes(name))
-      .map((each) => ({ name: each.name, ...advertisedAddress(each, advertised) })),
+    controllers: ports.map((each) => ({ name: each.name, ...advertisedAddress(each, advertised) })),
   }
 }

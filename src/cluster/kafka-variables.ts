@@ -66,18 +66,23 @@ export function variableConfigs(env: Environment, read: (path: string) => string
   if (advertised !== undefined && !configs.has('listeners')) {
     configs.set('listeners', onAllInterfaces(advertised))
   }
-  const voters = initialVoters(env.STORAGE_FORMAT_ARGS ?? '')
-  if (voters !== null && !configs.has(votersConfig)) configs.set(votersConfig, voters)
+  const voters = initialVoters(env)
+  if (voters && !configs.has(votersConfig)) configs.set(votersConfig, voters)
+  if (/(^|\s)(--standalone|-s)(\s|$)/.test(env.STORAGE_FORMAT_ARGS ?? '')) {
+    configs.set('jackdaw.standalone', 'true')
+  }
   const clusterId = clusterIds.map((each) => env[each]).find(Boolean)
   if (configs.size > 0 && clusterId) configs.set('jackdaw.cluster.id', clusterId)
   return [...configs].map(([name, value]) => `${name}=${value}`)
 }
 
 const votersConfig = 'controller.quorum.voters'
+const bitnamiVoters = 'KAFKA_INITIAL_CONTROLLERS'
 
-/** The voters that apache/kafka passes to `kafka-storage format`, without their directory ids. */
-function initialVoters(formatArguments: string): string | null {
-  const [, controllers] = /(?:--initial-controllers|-I)[ =](\S+)/.exec(formatArguments) ?? []
+/** The voters that an image passes to `kafka-storage format`, without their directory ids. */
+function initialVoters(env: Environment): string | null {
+  const [, controllers = env[bitnamiVoters]] =
+    /(?:--initial-controllers|-I)[ =](\S+)/.exec(env.STORAGE_FORMAT_ARGS ?? '') ?? []
   return controllers?.replace(/(@[^,]+:\d+):[^,]+/g, '$1') ?? null
 }
 
@@ -86,6 +91,7 @@ const bitnamiPrefix = 'KAFKA_CFG_'
 const isConfig = (name: string): boolean =>
   name.startsWith('KAFKA_') &&
   !clusterIds.includes(name) &&
+  name !== bitnamiVoters &&
   !ofBitnami.some(({ variable }) => variable.test(name))
 
 function ensureUnderstood(env: Environment, configs: ReadonlyMap<string, string>): void {

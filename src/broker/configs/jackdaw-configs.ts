@@ -17,6 +17,8 @@ export const ownConfigs = table({
   'jackdaw.socket': string(null, readOnly),
   /** The ids of the voters of a local quorum. `controller.quorum.voters` is the same for TCP. */
   'jackdaw.voters': list([], readOnly),
+  /** Like `kafka-storage format --standalone`: found a quorum, unless there is one already. */
+  'jackdaw.standalone': boolean(false, readOnly),
   /** The ids of the local cluster's nodes. A node finds the quorum through them. */
   'jackdaw.peers': list([], readOnly),
   /** Path of the controller's unix socket. {id} in it stands for the id of a node. */

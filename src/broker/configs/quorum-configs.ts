@@ -25,8 +25,10 @@ export function controllerSocket(properties: Properties, nodeId: number): string
 export interface QuorumConfig {
   /** The ids of the static voters, ascending. Empty: only this node. */
   readonly voterIds: readonly number[]
-  /** What to do with a new log directory. */
+  /** What to do with a log directory that names no voters. */
   readonly fresh: 'static' | 'standalone' | 'join'
+  /** Whether `Founding` has to decide that instead, if the node has no metadata. */
+  readonly mayFound: boolean
   /**
    * Nodes that know the leader. Negative ids stand for `controller.quorum.bootstrap.servers`, whose
    * ids are unknown.
@@ -49,8 +51,10 @@ export function quorumConfig(
   const servers = bootstrapServers(settings)
   const roles = settings.get('process.roles')
   const isController = roles.includes('controller')
+  const hasOtherPeers = peers.some((id) => id !== nodeId)
   const hasOthers =
-    peers.some((id) => id !== nodeId) ||
+    hasOtherPeers ||
+    ids.length > 0 ||
     servers.some(
       ({ host, port }) => !endpoints.some((own) => own.host === host && own.port === port),
     )
@@ -60,6 +64,7 @@ export function quorumConfig(
   return {
     voterIds: ids.sort((a, b) => a - b),
     fresh,
+    mayFound: isController && servers.length > 0 && ids.length === 0 && !hasOtherPeers,
     bootstrapIds: [...new Set([...ids, ...peers]), ...servers.map((_, index) => idOf(index))],
     listenerName: settings.get('controller.listener.names')?.[0] ?? controllerListener,
     isController,
@@ -90,8 +95,11 @@ export function voterAddress(
 }
 
 /** `controller.quorum.bootstrap.servers`: host:port, separated by commas. */
-function bootstrapServers(settings: Settings): { host: string; port: number }[] {
-  return (settings.get('controller.quorum.bootstrap.servers') ?? []).map((text) => {
+export const bootstrapServers = (settings: Settings): NodeAddress[] =>
+  parseBootstrapServers(settings.get('controller.quorum.bootstrap.servers') ?? [])
+
+export function parseBootstrapServers(values: readonly string[]): NodeAddress[] {
+  return values.map((text) => {
     const match = /^(?:\[(.+)\]|([^:]+)):(\d+)$/.exec(text)
     if (match === null) {
       throw new KafkaError(

@@ -24,7 +24,8 @@ export default handler(apiVersions, (broker, request, call) => {
     return { errorCode: code('REBOOTSTRAP_REQUIRED'), apiKeys: [] }
   }
   const { features, offset } = broker.image
-  const finalized = [...features, ['kraft.version', broker.quorum.kraftVersion] as const]
+  const kraftVersion = broker.founding ? 0 : broker.quorum.kraftVersion
+  const finalized = [...features, ['kraft.version', kraftVersion] as const]
   return {
     errorCode: 0,
     apiKeys: ranges(call.served.values()),

@@ -1,4 +1,5 @@
 /** The values of `listeners` and `advertised.listeners`: NAME://host:port, separated by commas. */
+import { hostname } from 'node:os'
 import { KafkaError } from '../../protocol/errors.ts'
 
 export interface ListenerAddress {
@@ -54,13 +55,34 @@ export function addressesOf(host: string): string[] {
   return host === '0.0.0.0' ? ['0.0.0.0', '::'] : [host]
 }
 
-/** The address for clients: the one in `advertised.listeners`, or else the listener's own. */
+/**
+ * The address for clients: the one in `advertised.listeners`, or else the listener's own. As in
+ * Kafka, an empty host there is the machine's name, and port 0 is the listener's port.
+ */
 export function advertisedAddress(
   { name, host, port }: ListenerAddress,
   advertised: readonly ListenerAddress[],
 ): { host: string; port: number } {
   const given = advertised.find((each) => each.name === name)
+  if (given !== undefined) return { host: given.host || hostname(), port: given.port || port }
   // A client cannot connect to "all interfaces".
-  const reachable = ['', '0.0.0.0', '::'].includes(host) ? 'localhost' : host
-  return { host: given?.host ?? reachable, port: given?.port ?? port }
+  return { host: isWildcard(host) ? 'localhost' : host, port }
+}
+
+export const isWildcard = (host: string): boolean => ['', '0.0.0.0', '::'].includes(host)
+
+export const isLoopback = (host: string): boolean => /^(localhost|127(\.\d+){3}|::1)$/i.test(host)
+
+/**
+ * The entries of `advertised.listeners` that a controller needs if it lacks them. Other machines
+ * learn its address from the metadata log, so `localhost` would send them to themselves.
+ */
+export function listImpliedAdvertised(
+  controllers: readonly ListenerAddress[],
+  bootstrapServers: readonly { host: string }[],
+): ListenerAddress[] {
+  if (bootstrapServers.every(({ host }) => isLoopback(host))) return []
+  return controllers.flatMap(({ name, host }) =>
+    isWildcard(host) ? { name, host: '', port: 0 } : [],
+  )
 }

@@ -16,8 +16,14 @@ import { KafkaError } from '../../protocol/errors.ts'
 import { securityProtocols } from '../../protocol/security-protocols.ts'
 import type { Broker } from '../broker.ts'
 import { own } from '../configs/jackdaw-configs.ts'
-import { controllerListener, controllerSocket, remoteVoters } from '../configs/quorum-configs.ts'
+import {
+  bootstrapServers,
+  controllerListener,
+  controllerSocket,
+  remoteVoters,
+} from '../configs/quorum-configs.ts'
 import { servedOn } from '../handlers/index.ts'
+import type { ControllerPort } from '../quorum/own-address.ts'
 import { fixedConfigsOf } from '../security/listener-configs.ts'
 import type { ListenerSecurity } from '../security/listener-security.ts'
 import type { BrokerProcess } from '../status-file.ts'
@@ -36,6 +42,7 @@ import {
   advertisedAddress,
   type ListenerAddress,
   listenerText,
+  listImpliedAdvertised,
   parseListeners,
   unixListener,
 } from './listener-addresses.ts'
@@ -341,6 +348,12 @@ export class Listeners {
     const [name] = settings.get('controller.listener.names')
     if (asVoter !== undefined && name !== undefined) given.push({ name, ...asVoter })
     const ofKind = this.#listeners.filter((each) => each.kind === kind)
+    if (kind === 'controller') {
+      const ports = ofKind.flatMap(({ configured, isRemote }) =>
+        isRemote ? [] : (configured ?? []),
+      )
+      given.push(...listImpliedAdvertised(ports, bootstrapServers(settings)))
+    }
     // The controller's socket has the name of its port, and a name may be registered only once.
     const isHidden = ({ name, configured }: Listener) =>
       configured === null && ofKind.some((each) => each.name === name && each.configured !== null)
@@ -359,6 +372,17 @@ export class Listeners {
             : advertisedAddress({ name, host: configured!.host, port: address.port }, given)
         return { name, ...endpoint, securityProtocol: securityProtocols[protocol] }
       })
+  }
+
+  /** Where the controller listens over TCP, and what it advertises for each of those ports. */
+  controllerPorts(): ControllerPort[] {
+    const endpoints = this.endpoints('controller')
+    return this.#listeners.flatMap(({ name, kind, configured, servers: [server] }) => {
+      const { address } = server!
+      if (kind !== 'controller' || 'path' in address) return []
+      const advertised = endpoints.find((endpoint) => endpoint.name === name)!
+      return { host: configured!.host, port: address.port, advertised }
+    })
   }
 
   /** Accepts no more requests, and closes connections after the responses to current ones. */

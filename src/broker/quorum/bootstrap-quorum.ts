@@ -29,8 +29,8 @@ export function bootstrapQuorum(options: QuorumOptions): Bootstrap {
     },
     kraftVersion: kraftVersions,
   }
-  const { getRecords, fresh } = readFirstRecords(options)
-  const isEmpty = fresh && log.logEndOffset === 0n && snapshotsIn(files).length === 0
+  const getRecords = readFirstRecords(options)
+  const isEmpty = log.logEndOffset === 0n && snapshotsIn(files).length === 0
   if (isEmpty && options.fresh === 'standalone') formatVoters(files, [own], clock.now())
   const alone = options.fresh === 'join' ? [] : [nodeId]
   const known = options.voterIds.length > 0 ? options.voterIds : staticVoterIds(files)
@@ -43,19 +43,18 @@ function readFirstRecords({
   files,
   rootFiles,
   clock,
-}: QuorumOptions): Pick<Bootstrap, 'getRecords'> & { fresh: boolean } {
+}: QuorumOptions): Bootstrap['getRecords'] {
   const formatted = readBootstrapSnapshot(files)
-  if (formatted.length > 0) return { getRecords: () => formatted, fresh: false }
+  if (formatted.length > 0) return () => formatted
   try {
-    const { records, fresh } = bootstrapRecords(rootFiles, clock.now())
-    return { getRecords: () => records, fresh }
+    const records = bootstrapRecords(rootFiles, clock.now())
+    return () => records
   } catch (error) {
     const isDiskFailure = error instanceof KafkaError && error.error === 'KAFKA_STORAGE_ERROR'
     if (log.logEndOffset === 0n || isDiskFailure) throw error
-    const getRecords = () => {
+    return () => {
       throw error
     }
-    return { getRecords, fresh: false }
   }
 }
 

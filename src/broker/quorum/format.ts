@@ -23,20 +23,18 @@ export const kraftVersions = { min: 0, max: 1 }
 
 /**
  * Returns the first records of the cluster, with the credentials of the first users. Writes the
- * file if the directory is new (`fresh`).
+ * file if the directory is new.
  */
 export function bootstrapRecords(
   files: QuorumFiles,
   now: number,
   users: readonly MetadataRecord[] = [],
-): { records: MetadataRecord[]; fresh: boolean } {
+): MetadataRecord[] {
   const bytes = files.read(bootstrapFile)
-  if (bytes !== null && bytes.length > 0) {
-    return { records: readSnapshot(bytes).records, fresh: false }
-  }
+  if (bytes !== null && bytes.length > 0) return readSnapshot(bytes).records
   const records = [...initialRecords(), ...users]
   files.replace(bootstrapFile, snapshotBytes(records, { lastContained: 0n, now, epoch: 0 }))
-  return { records, fresh: true }
+  return records
 }
 
 const bootstrapSnapshot = snapshotName({ endOffset: 0n, epoch: 0 })

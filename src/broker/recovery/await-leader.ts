@@ -2,6 +2,7 @@
 import { zeroUuid } from '../../base/uuid.ts'
 import { type Clock, pause } from '../../host/clock.ts'
 import { KafkaError } from '../../protocol/errors.ts'
+import type { RaftResponse } from '../../raft/messages.ts'
 import type { Peers } from '../quorum/peers.ts'
 import { sendToPeer } from '../quorum/raft-client.ts'
 
@@ -42,7 +43,21 @@ export function awaitLeader(search: LeaderSearch): Promise<boolean> {
   })
 }
 
-async function ask({ peers, clusterId }: LeaderSearch, to: number, epoch: number) {
+async function ask(search: LeaderSearch, to: number, epoch: number): Promise<RaftResponse | null> {
+  try {
+    return await askForEpoch(search, to, epoch)
+  } catch (error) {
+    if (error instanceof KafkaError) return null
+    throw error
+  }
+}
+
+/** Sends a fetch that changes nothing. Its response has the node's epoch. */
+export function askForEpoch(
+  { peers, clusterId }: Pick<LeaderSearch, 'peers' | 'clusterId'>,
+  to: number,
+  epoch: number,
+): Promise<RaftResponse> {
   const request = {
     kind: 'fetch',
     id: 0,
@@ -55,10 +70,5 @@ async function ask({ peers, clusterId }: LeaderSearch, to: number, epoch: number
     waitMs: 0,
   } as const
   const call = { to, clusterId, request, endpoints: [], timeoutMs: requestTimeoutMs }
-  try {
-    return await sendToPeer(peers, { ...call, learnAddress: () => {} })
-  } catch (error) {
-    if (error instanceof KafkaError) return null
-    throw error
-  }
+  return sendToPeer(peers, { ...call, learnAddress: () => {} })
 }

@@ -71,6 +71,12 @@ export async function examineBrokers(
     nodes.map(async ({ id, host, port }) => {
       const address = addressOf(host, port)
       const broker = `broker ${id} advertises ${addressText(address)}`
+      // Node.js takes an empty host for localhost, so a connection would succeed on that machine.
+      if (host === '') {
+        const advice = `most clients can't use that; put a host name into its advertised.listeners`
+        const fault = { verdict: 'bad' as const, text: `${broker}, which has no host`, advice }
+        return { id, address, fault, isUnreachable: false }
+      }
       const reason = await findConnectionFault(cluster, id, timeoutMs)
       const other = reason === null ? await findOtherBroker(cluster, id, timeoutMs) : null
       const [text, advice] =

@@ -79,11 +79,13 @@ export function describeAwaited(
   return sentences.length === 0 ? null : sentences.join('. ')
 }
 
-/** Null unless a broker can't start because no majority can vote. */
+/** Null unless a broker can't start because no majority can vote, or it finds no leader. */
 export function describeLostQuorum(
   { home }: Local,
   brokers: readonly BrokerStatus[],
 ): string | null {
+  const waiting = brokers.find(({ brokerProcess }) => brokerProcess?.waiting)
+  if (waiting) return `broker ${waiting.id} is ${waiting.brokerProcess!.waiting}`
   const plan = brokers.some(({ state }) => state === 'starting') ? findQuorumPlan(brokers) : null
   return plan && describeQuorumPlan(plan, home)
 }

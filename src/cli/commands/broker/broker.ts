@@ -5,7 +5,7 @@ import { assertNotGone } from '../../../cluster/graduation.ts'
 import { kafkaPort } from '../../../cluster/home.ts'
 import { variableConfigs } from '../../../cluster/kafka-variables.ts'
 import { prepare } from '../../../cluster/prepare.ts'
-import { runBroker } from '../../../cluster/run-broker.ts'
+import { type RunningBroker, runBroker } from '../../../cluster/run-broker.ts'
 import { brokerArguments, withHome } from '../../../cluster/start.ts'
 import type { DetachedProcess } from '../../../host/processes.ts'
 import { readableLog, readyText } from '../../local/broker-output.ts'
@@ -14,6 +14,8 @@ import type { Context } from '../../run/context.ts'
 
 const firstBroker = 1
 const everywhere = '0.0.0.0'
+/** The default of apache/kafka. Nodes that each chose a random ID couldn't form a cluster. */
+const imageClusterId = '5L6g3nShT-eMCtK--X86sw'
 
 export interface BrokerOptions {
   readonly config?: string
@@ -39,6 +41,7 @@ export async function broker(context: Context, options: BrokerOptions): Promise<
   if (config !== undefined) {
     return runBroker(['--config', config, ...overrides.flatMap((each) => ['--override', each])], {
       log: await readableLog(machine),
+      onRunning: isContainer ? (broker) => adviseOnAddresses(machine, broker) : undefined,
     })
   }
   const onChanged = (message: string) => machine.stderr.write(`jackdaw: ${message}\n`)
@@ -48,7 +51,12 @@ export async function broker(context: Context, options: BrokerOptions): Promise<
     const named = configValueIn(configs, 'node.id') ?? configValueIn(configs, 'broker.id')
     const all = known.length > 0 || named === undefined ? known : [Number(named)]
     const id = brokersNamed(all, named === undefined ? [] : [named])[0] ?? firstBroker
-    return { id, usable: await prepare(host, home, { all: [id], overrides, onChanged }) }
+    const mayHaveOthers = ['voters', 'bootstrap.servers'].some((name) =>
+      configValueIn(configs, `controller.quorum.${name}`),
+    )
+    const shared = mayHaveOthers ? [`jackdaw.cluster.id=${imageClusterId}`] : []
+    const preparation = { all: [id], overrides: [...shared, ...overrides], onChanged }
+    return { id, usable: await prepare(host, home, preparation) }
   })
   // As in the images, the variable with the id of the cluster only counts for a new one.
   const ofCluster = configs.filter((each) => !each.startsWith('jackdaw.cluster.id='))
@@ -85,6 +93,13 @@ async function runWithPage({ machine, host, home }: Context, args: string[]): Pr
     onRunning(broker) {
       // Programs that start containers wait for these lines of Kafka.
       machine.stdout.write(readyText(broker, machine))
+      adviseOnAddresses(machine, broker)
+      if (broker.isSocketRedirected) {
+        machine.stderr.write(
+          'jackdaw: the schema registry and the web UI are unavailable, because they require an inter-broker listener without TLS or SASL\n',
+        )
+        return
+      }
       // The web UI uses the broker's socket, so its token would bypass authentication and ACLs.
       const isSecured =
         broker.authorizer !== undefined || Object.keys(broker.authenticating ?? {}).length > 0
@@ -104,6 +119,16 @@ async function runWithPage({ machine, host, home }: Context, args: string[]): Pr
   const running = await page
   if (running !== undefined) await host.processes.signal(running.pid, 'SIGTERM')
   return code
+}
+
+function adviseOnAddresses(machine: Context['machine'], broker: RunningBroker): void {
+  const { addresses = {}, hasAdvertisedListeners, roles } = broker
+  const local = Object.entries(addresses).filter(([, at]) => at.startsWith('localhost:'))
+  if (hasAdvertisedListeners || local.length === 0 || !roles.includes('broker')) return
+  const value = local.map(([name, at]) => `${name}://${at.replace('localhost', 'NAME')}`).join(',')
+  machine.stderr.write(
+    `jackdaw: the broker advertises ${local.map(([, at]) => at).join(', ')}, which other containers can't use. For them, set KAFKA_ADVERTISED_LISTENERS=${value}, where NAME is this container's name.\n`,
+  )
 }
 
 /** Whether the configurations name other nodes, as those of several containers do. */
