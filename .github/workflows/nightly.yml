@@ -50,12 +50,12 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        platform: [musl, gvisor, podman, arm64]
+        platform: [musl, gvisor, podman, docker, bubblewrap, arm64]
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
       - name: Install the tools
         run: |
           git config --global --add safe.directory "$PWD"
           apt-get update
-          apt-get install -y iproute2 jq podman python3-pip runc unzip
+          apt-get install -y bubblewrap iproute2 jq kcat podman python3-pip runc unzip
       - run: npm ci && npm run test:platforms -- ${{ matrix.platform }}

@@ -1,9 +1,11 @@
 #!/usr/bin/env bash
-# npm run test:platforms [-- PLATFORM...]: runs session.sh on musl, gvisor, podman and arm64. It
-# requires root on Debian 12 for x64, and jq, pip and unzip. It uses no image registry, installs
-# nothing, and gives each platform a network of its own. `podman` requires Podman and runc, and
-# `arm64` Linux 6.7 or later. JACKDAW_PACKAGES may name a directory with the tarball and the images.
+# npm run test:platforms [-- PLATFORM...]: runs session.sh on each of $platforms. It requires root
+# on Debian 12 for x64, and jq, pip and unzip. It uses no image registry, installs nothing, and gives
+# each platform a network of its own. `podman` requires Podman and runc, `docker` runc and kcat,
+# `bubblewrap` bwrap, and `arm64` Linux 6.7 or later.
+# JACKDAW_PACKAGES may name a directory with the tarball and the images.
 set -u
+platforms='musl gvisor podman docker bubblewrap arm64'
 here=$(cd "$(dirname "$0")" && pwd)
 project=$here/../..
 work=$(mktemp -d)
@@ -139,13 +141,25 @@ podman() {
   done
 }
 
-[ $# -gt 0 ] || set -- musl gvisor podman arm64
+docker() {
+  fetchTools docker.io docker-cli docker-compose containerd
+  # The runc of Debian 13 needs a newer glibc, so the machine's own is used.
+  PATH=$PWD/tools/usr/bin:$PWD/tools/usr/sbin:$PATH "${isolate[@]}" --mount-proc \
+    bash "$here/docker.sh" "$(findImage x64)" "$PWD/tools/usr/libexec/docker/cli-plugins"
+}
+
+bubblewrap() {
+  unpackImage x64
+  furnishRoot
+  "${isolate[@]}" --mount-proc bash "$here/bubblewrap.sh" "$path"
+}
+
+[ $# -gt 0 ] || set -- $platforms
 failed=0
 for platform in "$@"; do
-  case $platform in
-    musl | gvisor | podman | arm64) ;;
-    *) echo "There is no platform $platform, only musl, gvisor, podman and arm64." >&2 && exit 1 ;;
-  esac
+  if [[ " $platforms " != *" $platform "* ]]; then
+    echo "There is no platform $platform, only: $platforms" >&2 && exit 1
+  fi
   echo "$platform"
   began=$SECONDS
   mkdir "$work/$platform"
