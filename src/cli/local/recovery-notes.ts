@@ -84,10 +84,10 @@ export function describeLostQuorum(
   { home }: Local,
   brokers: readonly BrokerStatus[],
 ): string | null {
-  const waiting = brokers.find(({ brokerProcess }) => brokerProcess?.waiting)
-  if (waiting) return `broker ${waiting.id} is ${waiting.brokerProcess!.waiting}`
   const plan = brokers.some(({ state }) => state === 'starting') ? findQuorumPlan(brokers) : null
-  return plan && describeQuorumPlan(plan, home)
+  if (plan !== null) return describeQuorumPlan(plan, home)
+  const waiting = brokers.find(({ brokerProcess }) => brokerProcess?.waiting)
+  return waiting ? `broker ${waiting.id} is ${waiting.brokerProcess!.waiting}` : null
 }
 
 /** Only asks the cluster if a broker is stopped. */

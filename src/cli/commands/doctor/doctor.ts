@@ -211,6 +211,13 @@ async function findLocalAddresses(machine: Machine, home: string | undefined): P
     advice: 'start one with "jackdaw start", or specify an address: "jackdaw doctor HOST:PORT"',
   })
   const brokers = answeringBrokers(clusterHost, findHome(home, machine.env))
+  const hostless = brokers.find(({ address }) => address.startsWith(':'))
+  if (hostless !== undefined) {
+    throw new ClusterError(
+      `broker ${hostless.id} advertises ${hostless.address}, which has no host\n` +
+        'Restart it with this release, which advertises the host name instead.',
+    )
+  }
   const others = brokers.map(({ address }) => address).filter((address) => address !== '')
   return [...sockets, ...others.flatMap(parseBootstrap)]
 }
