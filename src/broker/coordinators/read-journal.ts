@@ -8,7 +8,7 @@
 import type { PartitionLog } from '../../log/partition-log.ts'
 import { salvageSegment } from '../../log/recovery/salvage.ts'
 import { isIntact } from '../../protocol/batch/integrity.ts'
-import { batches, findNextOffset } from '../../protocol/batch/layout.ts'
+import { lastOffsetOf, sizeOf } from '../../protocol/batch/layout.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import { offsetsTopic } from '../../protocol/names.ts'
 import type { DamagedJournals } from '../recovery/damaged-journals.ts'
@@ -33,11 +33,10 @@ export async function readJournal(
   try {
     for (let offset = log.logStartOffset; offset < upTo; ) {
       await pauseIfDue()
-      const bytes = readIntact(log, offset, upTo)
-      if (bytes?.length === 0) break
-      if (bytes !== null) {
-        onBatches(bytes)
-        offset = findNextOffset(bytes)!
+      const read = readIntact(log, offset, upTo)
+      if (read !== null) {
+        onBatches(read.bytes)
+        offset = read.nextOffset
         continue
       }
       const salvaged = salvageSegment(log, offset)
@@ -48,7 +47,7 @@ export async function readJournal(
         }
         damage.reportSkipped(log, range)
       }
-      for (const batch of salvaged.batches) if (findNextOffset(batch)! <= upTo) onBatches(batch)
+      for (const batch of salvaged.batches) if (lastOffsetOf(batch) < upTo) onBatches(batch)
       offset = salvaged.endOffset
     }
   } catch (error) {
@@ -62,11 +61,19 @@ export async function readJournal(
 }
 
 /** Null if the read meets damage. */
-function readIntact(log: PartitionLog, offset: bigint, upTo: bigint): Uint8Array | null {
+function readIntact(
+  log: PartitionLog,
+  offset: bigint,
+  upTo: bigint,
+): { bytes: Uint8Array; nextOffset: bigint } | null {
   try {
     const { bytes } = log.read(offset, { bytesMax, upTo, atLeastOneBatch: true })
-    for (const at of batches(bytes)) if (!isIntact(bytes, at)) return null
-    return bytes
+    let last = -1
+    for (let at = 0; at < bytes.length; at += sizeOf(bytes, at)) {
+      if (!isIntact(bytes, at)) return null
+      last = at
+    }
+    return { bytes, nextOffset: last < 0 ? upTo : lastOffsetOf(bytes, last) + 1n }
   } catch (error) {
     if (error instanceof KafkaError && error.error === 'CORRUPT_MESSAGE') return null
     throw error
