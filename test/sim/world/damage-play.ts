@@ -90,14 +90,16 @@ class DamageWorld extends RestartWorld {
     await this.#startAll()
     await this.waitForSync()
     const isReported = () =>
-      victim.node!.incidents.all().some(({ text }) => !text.startsWith('rebuilt'))
+      victim
+        .node!.incidents.all()
+        .some(({ isUnloaded, text }) => isUnloaded || /skipped/.test(text))
     await this.until(soonMs, 'the damaged commit is reported', isReported)
     if (brokers.length === 1) {
       const offset = await this.#readCommit()
       ensure(listIncidents(victim, 'loss').length > 0, 'no loss is reported')
       return ensure(this.#commits.has(offset as bigint), `${offset} was never committed`)
     }
-    if (listIncidents(victim, 'refill').length > 0) await this.#refill(victim, `/data/${name}`)
+    await this.#refill(victim, `/data/${name}`)
     await this.#judgeRepaired()
   }
 

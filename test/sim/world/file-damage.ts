@@ -45,11 +45,11 @@ export function damageOne(disk: SimDisk, { random, earlier, isWanted }: Choice):
   return { path, kind, harm }
 }
 
-/** Flips a bit that the checksum of one of the file's batches covers. */
+/** Flips a bit that a batch's checksum covers. It spares the last, which a start would check. */
 export function flipCheckedBit(disk: SimDisk, path: string, random: SeededRandom): void {
   const bytes = Buffer.from(disk.readFile(path))
   const starts = [...batches(bytes)]
-  const start = starts[random.below(starts.length)]!
+  const start = starts[random.below(starts.length - 1)]!
   bytes[start + crcStart + random.below(sizeOf(bytes, start) - crcStart)]! ^= 1 << random.below(8)
   disk.writeFile(path, bytes)
 }
