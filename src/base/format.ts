@@ -1,8 +1,8 @@
 /** Formats numbers, sizes and times for people. */
 import { durationText } from './duration.ts'
 
-/** Shown for unknown values. */
-export const unknown = '-'
+/** Shown where there is no value. A value that exists but wasn't measured is `?`. */
+export const noValue = '-'
 
 const exactMax = 10_000_000
 /** Made at the first use: the first format of a process takes 10 ms. */
@@ -19,7 +19,7 @@ export function countText(count: number | bigint | null): string {
 
 /** All digits, in groups of three. */
 export const exactText = (count: number | bigint | null): string =>
-  count === null ? unknown : count.toLocaleString('en')
+  count === null ? noValue : count.toLocaleString('en')
 
 /** Writes the whole number in a text such as `≤12000` as `exactText` would. */
 export const groupDigits = (text: string): string =>
@@ -29,7 +29,7 @@ const byteUnits = ['B', 'KiB', 'MiB', 'GiB', 'TiB', 'PiB']
 
 /** `512 B`, `1.5 KiB` */
 export function bytesText(bytes: number | bigint | null): string {
-  if (bytes === null) return unknown
+  if (bytes === null) return noValue
   let value = Number(bytes)
   let unit = 0
   for (; value >= 1024 && unit < byteUnits.length - 1; unit++) value /= 1024
@@ -38,12 +38,12 @@ export function bytesText(bytes: number | bigint | null): string {
 
 /** Records per second: `0/s`, `0.5/s`, `1,234/s` */
 export function rateText(perSecond: number | null): string {
-  if (perSecond === null) return unknown
+  if (perSecond === null) return noValue
   if (perSecond >= 10 || perSecond < 0.05) return `${countText(Math.round(perSecond))}/s`
   return `${perSecond.toFixed(1)}/s`
 }
 
-export const timeText = (ms: number | null): string => (ms === null ? unknown : durationText(ms))
+export const timeText = (ms: number | null): string => (ms === null ? noValue : durationText(ms))
 
 /**
  * Scales the last `width` values to heights from 0 to 1, for a small line. Null where nothing was

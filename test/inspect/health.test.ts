@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import type { BrokerStatus } from '../../src/cluster/brokers.ts'
 import { healthOf } from '../../src/inspect/health.ts'
+import { Unknown } from '../../src/inspect/tally.ts'
 import { topic } from '../support/topic-description.ts'
 
 const broker = (id: number, state: BrokerStatus['state'] = 'running'): BrokerStatus => ({
@@ -54,6 +55,20 @@ test.each([
     answers: null,
     verdict: 'down',
     problems: ['no broker is reachable'],
+  },
+  {
+    why: 'the quorum is slow',
+    brokers: all,
+    answers: { controllerId: new Unknown('late'), topics: [inSync] },
+    verdict: 'unknown',
+    problems: ['no answer yet from the metadata quorum'],
+  },
+  {
+    why: "the quorum doesn't answer, and most voters are stopped",
+    brokers: [broker(1), broker(2, 'stopped'), broker(3, 'stopped')],
+    answers: { controllerId: new Unknown('late'), topics: [inSync] },
+    verdict: 'down',
+    problems: ['broker 2 is stopped', 'broker 3 is stopped', 'the metadata quorum has no leader'],
   },
   {
     why: 'no broker runs',

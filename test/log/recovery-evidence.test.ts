@@ -150,6 +150,11 @@ test.each<[string, Files, Partial<LoadOptions>]>([
   await recover(files, { topic, flushedTo: 1n })
 })
 
+test('a log whose records were all deleted needs no file of epochs', async () => {
+  const { log } = await recover({ '0.log': [0, 1] }, { clean: true, logStartOffset: 2n })
+  expect(log.damage.repairs).not.toContain('leader-epoch-checkpoint')
+})
+
 test.each([
   ['right', '0\n1\n3 0\n', false],
   ['missing', undefined, true],

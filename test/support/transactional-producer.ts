@@ -46,7 +46,7 @@ export class TransactionalProducer {
     this.#take({ producerId, producerEpoch })
   }
 
-  async send(topic: string, partition: number, value: string): Promise<void> {
+  async send(topic: string, partition: number, value: string, baseTimestamp = 0n): Promise<void> {
     const at = `${topic}-${partition}`
     const baseSequence = this.#sequences.get(at) ?? 0
     const topicId = await idOf(this.#connection, topic)
@@ -64,7 +64,7 @@ export class TransactionalProducer {
                 {
                   index: partition,
                   records: encodeBatch(
-                    { ...this.#identity, baseSequence, transactional: true, baseTimestamp: 0n },
+                    { ...this.#identity, baseSequence, transactional: true, baseTimestamp },
                     [{ key: null, value: Buffer.from(value) }],
                   ),
                 },

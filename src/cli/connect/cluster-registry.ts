@@ -1,6 +1,7 @@
 import type { Cluster } from '../../client/cluster.ts'
 import type { SchemaRegistry } from '../../registry/client/schema-registry.ts'
 import { withOwnRegistry } from '../../registry/server/own-registry.ts'
+import { printWarning } from '../output/messages.ts'
 import type { Context } from '../run/context.ts'
 import { findRegistryOfRecords, isOfThisMachine, isRegistryNamed } from './find-registry.ts'
 import { ensurePaired } from './registry-owner.ts'
@@ -21,6 +22,6 @@ export async function withRegistryOf<T>(
     if (writes && !cluster.settings.isReadOnly) await ensurePaired(cluster, options, machine)
     return work(await findRegistryOfRecords(options, machine))
   }
-  const warn = (text: string) => machine.stderr.write(`jackdaw: ${text}\n`)
+  const warn = (text: string) => printWarning(machine, text)
   return withOwnRegistry(cluster, context, warn, work)
 }

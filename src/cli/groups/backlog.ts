@@ -16,8 +16,8 @@ const unknownPredicates: Readonly<Record<UnknownReason, Predicate>> = {
   late: unknownLag(' (no answer yet)'),
   denied: unknownLag(' (access denied)'),
   failed: unknownLag(''),
-  hidden: ['has no offsets that you may see', 'have no offsets that you may see'],
   unasked: ["wasn't checked", "weren't checked"],
+  hidden: ['has no offsets, or you may not see them', 'have no offsets, or you may not see them'],
 }
 
 /** Says how many groups are behind, and how many weren't measured. Null if all are idle. */

@@ -24,9 +24,10 @@ export async function list(
   const hasStates = options.has('state')
   const groups = await listGroupsOf(admin, type, hasStates ? wanted : null)
   const form = chosenForm(options, machine)
-  if (groups.length > 0 && isScreen(form, machine)) {
+  const isComplete = !admin.gaps?.missing.length
+  if ((groups.length > 0 || !isComplete) && isScreen(form, machine)) {
     const { formatGroupList } = await import('./list-table.ts')
-    const how = { cluster: admin.cluster, isFolded: false, isComplete: !admin.gaps?.missing.length }
+    const how = { cluster: admin.cluster, isFolded: false, isComplete }
     machine.stdout.write(await formatGroupList(groups, how, { options, machine }))
     return
   }

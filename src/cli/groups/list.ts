@@ -18,11 +18,11 @@ export async function list({ options, admin, machine }: Run): Promise<undefined>
   const isFiltered = options.has('type') || options.has('state')
   const groups = await listConsumerGroups(admin, isFiltered ? filter : null)
   const columns = { type: options.has('type'), state: options.has('state') }
+  const isComplete = !admin.gaps?.missing.length
   if (form === 'json') machine.stdout.write(jsonLine(groups))
   else if (form === 'plain') machine.stdout.write(plainList(groups, columns))
-  else if (groups.length > 0 && isScreen(form, machine)) {
+  else if ((groups.length > 0 || !isComplete) && isScreen(form, machine)) {
     const { formatGroupList } = await import('./list-table.ts')
-    const isComplete = !admin.gaps?.missing.length
     const how = {
       cluster: admin.cluster,
       isFolded: !isFiltered,

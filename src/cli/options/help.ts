@@ -31,7 +31,7 @@ export function helpText(tool: ToolDeclaration, commands: CommandNames): string 
   }
   if (ownRows.length > 0) lines.push('', 'Options added by Jackdaw:', ...columns(ownRows, left))
   if (tool.examples.length > 0) lines.push('', 'Examples:')
-  lines.push(...nameExamples(tool, commands.of).flatMap(formatExample))
+  lines.push(...nameExamples(tool, commands.of).flatMap((example) => formatExample(example)))
   return `${lines.map((line) => line.trimEnd()).join('\n')}\n`
 }
 
@@ -41,7 +41,9 @@ export function askedHelp(
   machine: Pick<Machine, 'commands' | 'stdin' | 'stdout' | 'stderr'>,
   summary = tool.summary,
 ): string {
-  const first = nameExamples(tool, machine.commands.of).slice(0, 1).flatMap(formatExample)
+  const first = nameExamples(tool, machine.commands.of)
+    .slice(0, 1)
+    .flatMap((example) => formatExample(example))
   const head = shows('guidance', machine)
     ? [...wrap(summary, widthMax), '', ...first, '']
     : [summary]

@@ -3,7 +3,7 @@ import type { ShownFinding } from '../../inspect/why/cause.ts'
 import { listDetailLines } from '../../inspect/why/finding-lines.ts'
 import type { Machine } from '../run/machine.ts'
 import { colours } from './colours.ts'
-import { getWidth, wrapProse } from './prose.ts'
+import { getWidth, wrapCommand, wrapProse } from './prose.ts'
 
 const indent = '   '
 
@@ -17,7 +17,11 @@ export function causeLines(
   return [
     `${mark}${colour.bold(first.slice(mark.length))}`,
     ...rest.map((line) => colour.bold(line)),
-    ...listDetailLines(finding).flatMap((line) => wrapProse(indent + terminalText(line), width)),
-    `${indent}${colour.cyan(finding.command)}`,
+    ...listDetailLines(finding).flatMap((line) =>
+      wrapProse(indent + terminalText(line), width, line.startsWith('- ') ? 2 : 0),
+    ),
+    ...wrapCommand(indent + finding.command, width).map(
+      (line) => indent + colour.cyan(line.slice(indent.length)),
+    ),
   ]
 }

@@ -4,7 +4,7 @@ import type { Finding } from '../connect/reachability.ts'
 import type { Machine } from '../run/machine.ts'
 import { colours, paint } from './colours.ts'
 import { shows } from './display.ts'
-import { getWidth, wrapProse } from './prose.ts'
+import { getWidth, wrapCommand, wrapProse } from './prose.ts'
 
 const marks = {
   good: { word: 'ok', piped: 'ok' },
@@ -14,17 +14,26 @@ const marks = {
 
 const margin = ' '.repeat('warning  '.length)
 
-/** `more` has further lines of advice. */
-export function formatFinding(finding: Finding, machine: Machine, ...more: string[]): string {
-  const { text, advice } = finding
+/** `more` has further lines of advice. A `command` comes last, on a line of its own. */
+export function formatFinding(
+  finding: Finding & { readonly command?: string },
+  machine: Machine,
+  ...more: string[]
+): string {
+  const { text, advice, command } = finding
+  const commands = command === undefined ? [] : [command]
   const tone = finding.isWarning ? 'warning' : finding.verdict
   const { word, piped } = marks[tone]
   const colour = colours(machine)
   const details = [...(advice === undefined ? [] : [advice]), ...more]
   if (!shows('layout', machine))
-    return `${[`${paint(piped, tone, colour)} ${text}`, ...details].join('\n    ')}\n`
-  const lines = [text.replace(/^warning: /, ''), ...details].flatMap((line) =>
-    wrapProse(margin + terminalText(line), getWidth(machine.stdout)),
-  )
+    return `${[`${paint(piped, tone, colour)} ${text}`, ...details, ...commands].join('\n    ')}\n`
+  const width = getWidth(machine.stdout)
+  const lines = [
+    ...[text.replace(/^warning: /, ''), ...details].flatMap((line) =>
+      wrapProse(margin + terminalText(line), width),
+    ),
+    ...commands.flatMap((line) => wrapCommand(margin + terminalText(line), width)),
+  ]
   return `${paint(word, tone, colour)}${lines.join('\n').slice(word.length)}\n`
 }

@@ -1,6 +1,6 @@
 /** The one form of an error, a warning and a confirmation. */
 import { terminalText } from '../../base/terminal-text.ts'
-import type { Machine } from '../run/machine.ts'
+import { commandName, type Machine } from '../run/machine.ts'
 import { type Form, isScreen } from './form.ts'
 import { getWidth, wrapProse } from './prose.ts'
 
@@ -14,6 +14,12 @@ export function printProblem(
   ...lines: readonly [sentence: string, ...hints: string[]]
 ): void {
   stderr.write(`${command}: ${lines.join('\n')}\n`)
+}
+
+/** A warning of code that several commands share. A terminal gets the running command's name. */
+export function printWarning(machine: Pick<Machine, 'stderr' | 'command'>, sentence: string): void {
+  const { stderr, command } = machine
+  printProblem(machine, commandName('jackdaw', { stderr, ...(command && { command }) }), sentence)
 }
 
 /**

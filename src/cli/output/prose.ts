@@ -66,6 +66,32 @@ function joinSentences(words: readonly string[], width: number): string[] {
   })
 }
 
+/**
+ * Continues a command that is too long on further lines, after backslashes, so that it can still
+ * be pasted into a shell. The lines keep its indentation.
+ */
+export function wrapCommand(text: string, width: number): string[] {
+  if (measure(text) <= width) return [text]
+  const indent = text.slice(0, text.length - text.trimStart().length)
+  const margin = `${indent}  `
+  const room = width - ' \\'.length
+  const [first, ...phrases] = splitPhrases(text, room - margin.length)
+  const lines = fill([indent + first, ...phrases.map((phrase) => ` ${phrase}`)], room, margin)
+  return lines.map((line, index) => (index < lines.length - 1 ? `${line} \\` : line))
+}
+
+/** Keeps quoted text together, and an option with its value if they fit on one line. */
+function splitPhrases(command: string, width: number): string[] {
+  const phrases: string[] = []
+  for (const [part] of command.matchAll(/(?:\\.|\$'(?:\\.|[^'])*'|'[^']*'|"[^"]*"|\S)+/g)) {
+    const longer = `${phrases.at(-1)} ${part}`
+    const isStart = phrases.length === 0 || /^(--|[|&])/.test(part)
+    if (isStart || measure(longer) > width) phrases.push(part)
+    else phrases[phrases.length - 1] = longer
+  }
+  return phrases
+}
+
 /** Wraps each line of a text. An indented line is a command or a listing, and stays whole. */
 export const wrapLines = (text: string, width: number): string =>
   text.replace(/^(?! ).+/gm, (line) => wrapProse(line, width).join('\n'))

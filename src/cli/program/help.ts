@@ -2,9 +2,10 @@
 import { jackdawVersion } from '../../base/version.ts'
 import { commandGroups } from '../options/command.ts'
 import { kafkaVersion } from '../options/common.ts'
+import { wrapProse } from '../output/prose.ts'
 import { toolNames } from '../tools.ts'
 import { commands, documentedCommands, findNestedName } from './commands.ts'
-import { formatRows, joinLines, wrap } from './layout.ts'
+import { formatRows, joinLines, standardWidth } from './layout.ts'
 import { toolGroups } from './tool-summaries.ts'
 
 export const versions = `jackdaw ${jackdawVersion}, with Node ${process.versions.node}; speaks the protocol of Apache Kafka ${kafkaVersion}`
@@ -22,28 +23,33 @@ const featured = [
 
 const featuredTools = ['console-producer', 'console-consumer', 'consumer-groups']
 
+const headingWidth = 13
+
 /** Fits a terminal of 80 by 24 characters. */
-export function formatOverview(): string {
+export function formatOverview(width = standardWidth): string {
   const shown = featured.flatMap(([names]) => names.split(', '))
+  const wrapList = (heading: string, list: string) =>
+    wrapProse(`${heading}:`.padEnd(headingWidth) + list, width, headingWidth)
   const others = commandGroups.flatMap((group) => {
     const names = documentedCommands
       .filter((command) => command.group === group && !shown.includes(command.name))
       .map(({ name }) => name)
-    return names.length === 0 ? [] : [`${`${group}:`.padEnd(13)}${names.join(', ')}`]
+    return names.length === 0 ? [] : wrapList(group, names.join(', '))
   })
   const moreTools = toolNames.filter((name) => ![...shown, ...featuredTools].includes(name))
   return joinLines([
-    'A Kafka-compatible broker and CLI for local development and testing.',
+    ...wrapProse('A Kafka-compatible broker and CLI for local development and testing.', width),
     '',
     'Usage: jackdaw <command> [options]',
     '',
-    ...formatRows(featured),
+    ...formatRows(featured, { width }),
     '',
     ...others,
-    `Kafka tools: ${featuredTools.join(', ')} and ${moreTools.length} more`,
+    ...wrapList('Kafka tools', `${featuredTools.join(', ')} and ${moreTools.length} more`),
     '',
-    ...wrap(
+    ...wrapProse(
       'Add -h to a command for its main options, or --help for all of them. "jackdaw help --all" lists every command, and "jackdaw --version" prints the version.',
+      width,
     ),
   ])
 }

@@ -1,7 +1,7 @@
 /** Lays out help text. */
 
 import type { Output } from '../../host/stdio.ts'
-import { getWidth } from '../output/prose.ts'
+import { getWidth, wrapProse } from '../output/prose.ts'
 
 /** For a pipe, and for text that must fit any terminal. */
 export const standardWidth = 80
@@ -22,16 +22,9 @@ export function findHelpWidth(output: Output): number {
 export const joinLines = (lines: readonly string[]): string =>
   lines.map((line) => `${line.trimEnd()}\n`).join('')
 
-export function wrap(text: string, { indent = 0, width = standardWidth } = {}): string[] {
-  const lines: string[] = []
-  for (const word of text.split(' ')) {
-    const last = lines.at(-1)
-    if (last !== undefined && last.length + 1 + word.length <= width)
-      lines[lines.length - 1] += ` ${word}`
-    else lines.push(' '.repeat(indent) + word)
-  }
-  return lines
-}
+/** One-screen help keeps its layout on any terminal that has room for it. */
+export const findBriefWidth = (output: Output): number =>
+  Math.min(standardWidth, findHelpWidth(output))
 
 /** The width of the column of terms. Rows that are formatted apart can share it. */
 export const measureTerms = (rows: readonly Row[]): number =>
@@ -45,7 +38,9 @@ export function formatRows(
   // A Java class name can be wider than the column of descriptions.
   const outdentIfWide = (line: string) => line.trimStart().padStart(Math.min(line.length, width))
   return rows.flatMap(([term, description]) => {
-    const [first = '', ...rest] = wrap(description, { indent, width }).map(outdentIfWide)
+    const [first = '', ...rest] = wrapProse(' '.repeat(indent) + description, width).map(
+      outdentIfWide,
+    )
     if (term.length > termWidth) return [`  ${term}`, first, ...rest]
     return [`  ${term}`.padEnd(indent) + first.trimStart(), ...rest]
   })

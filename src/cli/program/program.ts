@@ -47,8 +47,9 @@ async function dispatch(machine: Machine): Promise<number> {
     return 0
   }
   const { formatAllCommands, formatOverview, versions } = await import('./help.ts')
+  const { findBriefWidth } = await import('./layout.ts')
   if (name === undefined && !applies('greet', machine)) {
-    stderr.write(formatOverview())
+    stderr.write(formatOverview(findBriefWidth(stderr)))
     return 1
   }
   const tool = resolveToolAlias(words[0] ?? '', [])
@@ -56,7 +57,7 @@ async function dispatch(machine: Machine): Promise<number> {
   else if (name !== undefined && !['help', '--help', '-h'].includes(name)) throw rejectUnknown(name)
   else if (words.includes('--all')) stdout.write(formatAllCommands())
   else if (words.length === 0 || ['help', '--help', '-h'].includes(words[0]!))
-    stdout.write(formatOverview())
+    stdout.write(formatOverview(findBriefWidth(stdout)))
   else if (asksForToolHelp([tool, ...words.slice(1)])) {
     const { printToolHelp } = await import('./print-help.ts')
     const action = findAction(tool, words[1] ?? '') && words[1]

@@ -1,7 +1,7 @@
 /** The columns of the tables in the terminal and on the page. */
 
 import { compareNames } from '../../base/compare-names.ts'
-import { bytesText, countText, exactText, rateText, timeText, unknown } from '../../base/format.ts'
+import { bytesText, countText, exactText, noValue, rateText, timeText } from '../../base/format.ts'
 import {
   type GivenUp,
   type InFlight,
@@ -35,6 +35,8 @@ export interface Column<Row> {
   readonly value: (row: Row) => string | number | bigint | null
   /** Whether the value wasn't measured, or only in part. It may be the worst, so it comes first. */
   readonly isUnknown?: (row: Row) => boolean
+  /** Whether the row is of little interest, and follows the others. */
+  readonly isMinor?: (row: Row) => boolean
   /** Whether the value is a quantity. It is aligned to the right, and the largest comes first. */
   readonly isNumber?: boolean
   /** Whether the number is an id. The smallest comes first. */
@@ -62,7 +64,7 @@ const text = <Row>(
   title: string,
   value: (row: Row) => string | null,
   more: Pick<Column<Row>, 'help' | 'rank'> & Partial<Column<Row>>,
-): Column<Row> => ({ title, value, text: (row) => value(row) ?? unknown, ...more })
+): Column<Row> => ({ title, value, text: (row) => value(row) ?? noValue, ...more })
 
 const sumOf = (values: readonly (number | null)[]) =>
   values.reduce<number>((sum, each) => sum + (each ?? 0), 0)
@@ -94,11 +96,18 @@ export const topicStateColumn: Column<TopicHealth> = text('STATE', formatTopicSt
   rank: 2,
 })
 
+/** The journals of `copy` and `redrive` are ordinary topics, whose names would sort first. */
+export const isMinorTopic = ({
+  name,
+  isInternal,
+}: Pick<TopicView, 'name' | 'isInternal'>): boolean => isInternal || name.startsWith('_jackdaw_')
+
 export const topicColumns: readonly Column<TopicView>[] = [
   text('TOPIC', ({ name }) => name, {
     help: "The topic's name.",
     rank: 0,
-    tone: ({ isInternal }) => (isInternal ? 'dim' : 'plain'),
+    isMinor: isMinorTopic,
+    tone: (topic) => (isMinorTopic(topic) ? 'dim' : 'plain'),
   }),
   number('RECORDS', ({ records }) => records, {
     heading: 'Records (max)',
@@ -152,13 +161,13 @@ const lagTone = ({ lag }: Pick<GroupView, 'lag'>): Tone =>
 /** A group that has no partitions or wasn't measured yet has no figure, not an unknown one. */
 export function formatGroupLag(group: GroupSummary, format = countText): string {
   const { lag, isLagLowerBound, isLagUpperBound } = group
-  if (lag === null && !isLagLowerBound) return unknown
+  if (lag === null && !isLagLowerBound) return noValue
   return markUpperBound(formatCell(lag, isLagLowerBound, format), isLagUpperBound)
 }
 
 export function formatGroupBehind(group: GroupSummary): string {
   const { timeLagMs, isTimeLagLowerBound, isTimeLagUpperBound } = group
-  if (timeLagMs === null && !isTimeLagLowerBound) return unknown
+  if (timeLagMs === null && !isTimeLagLowerBound) return noValue
   return markUpperBound(formatCell(timeLagMs, isTimeLagLowerBound, timeText), isTimeLagUpperBound)
 }
 
@@ -179,7 +188,7 @@ export const groupSummaryColumns: Readonly<
   }),
   behind: number('BEHIND', ({ timeLagMs }) => timeLagMs, {
     help: 'Time lag: the age of the oldest unconsumed record.',
-    text: (group) => (group.lag === 0n ? unknown : formatGroupBehind(group)),
+    text: (group) => (group.lag === 0n ? noValue : formatGroupBehind(group)),
     piped: formatGroupBehind,
     isUnknown: ({ isTimeLagLowerBound = false }) => isTimeLagLowerBound,
     rank: 1,
@@ -218,7 +227,7 @@ export const groupColumns: readonly Column<GroupView>[] = [
   }),
   number('DRAINED IN', ({ drainedInMs }) => drainedInMs, {
     help: 'The estimated time to catch up at the current rates, if every part of the lag is being consumed.',
-    text: ({ drainedInMs, trend }) => (trend === 'draining' ? timeText(drainedInMs) : unknown),
+    text: ({ drainedInMs, trend }) => (trend === 'draining' ? timeText(drainedInMs) : noValue),
     rank: 3,
   }),
   {
@@ -277,7 +286,7 @@ export const brokerColumns: readonly Column<BrokerView>[] = [
     help: 'The active controller elects partition leaders.',
     rank: 1,
   }),
-  text('ADDRESS', ({ host, port }) => (host === '' ? unknown : `${host}:${port}`), {
+  text('ADDRESS', ({ host, port }) => (host === '' ? noValue : `${host}:${port}`), {
     help: 'The address that clients connect to.',
     tone: () => 'dim',
     rank: 4,
@@ -511,10 +520,11 @@ export function isDescending<Row>({ column, isReversed }: Sorting<Row>): boolean
 
 /** Sorts numbers from the largest on, and texts from A on. Unknown values come first. */
 export function sorted<Row>(rows: readonly Row[], sorting: Sorting<Row>): Row[] {
-  const { value, isUnknown = () => false } = sorting.column
+  const { value, isUnknown = () => false, isMinor = () => false } = sorting.column
   const direction = isDescending(sorting) ? -1 : 1
   // The sort is stable, so rows with equal values keep their order.
   return [...rows].sort((a, b) => {
+    if (isMinor(a) !== isMinor(b)) return isMinor(a) ? 1 : -1
     if (isUnknown(a) !== isUnknown(b)) return isUnknown(a) ? -1 : 1
     const [left, right] = [value(a), value(b)]
     if (left === right) return 0

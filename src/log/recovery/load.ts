@@ -167,6 +167,8 @@ function ensureEpochs(
     rebuildEpochs(store.segments, epochs)
     epochs.saveNow()
   }
+  // The file has no entry for deleted records, and needn't exist if there are no others.
+  if ((options.logStartOffset ?? 0n) >= logEndOffset) return
   options.context.logger.warn({ file: `${folder}/${leaderEpochFile}` }, 'the file was rebuilt')
   damage.repairs.push(leaderEpochFile)
 }

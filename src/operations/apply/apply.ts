@@ -115,7 +115,11 @@ interface Preparation {
   readonly prune?: boolean | undefined
   readonly recreate?: boolean | undefined
   readonly suggest: Suggest
+  /** How the plan writes a topic config's value. By default, as it is. */
+  readonly formatValue?: FormatValue | undefined
 }
+
+type FormatValue = (name: string, value: string) => string
 
 /**
  * Compares the cluster with the file. Throws all errors in the file, before anything is changed.
@@ -123,7 +127,16 @@ interface Preparation {
 export async function planApply(
   cluster: Cluster,
   { topics, settings, schemas, errorOf }: FileWithSchemas,
-  { host, home, path, registry, prune = false, recreate = false, suggest }: Preparation,
+  {
+    host,
+    home,
+    path,
+    registry,
+    prune = false,
+    recreate = false,
+    suggest,
+    formatValue,
+  }: Preparation,
 ): Promise<Prepared> {
   // Other topics only matter for pruning, and for the collisions of a new one.
   const [{ nodes, clusterId }, listed] = await Promise.all([
@@ -176,7 +189,7 @@ export async function planApply(
     kept: prune ? listed.filter(isOther).map(nameOf) : [],
     lines: [
       ...(schemaPlan?.lines.map(terminalText) ?? []),
-      ...changes.map((change) => lineOf(change, created)),
+      ...changes.map((change) => lineOf(change, created, formatValue)),
       ...settingsPlan.changes.flatMap(({ lines }) => lines.map(terminalText)),
     ],
     notes: [...new Set(warnings), ...(schemaPlan?.notes ?? []), ...settingsPlan.notes].map(
@@ -273,10 +286,17 @@ export function keptText(names: readonly string[], path: string): string {
   return `not deleted, because "jackdaw apply ${path}" did not create them: ${names.slice(0, shownMax).join(', ')}${more}`
 }
 
-function lineOf(change: Change, created: ReadonlyMap<string, CreatedTopic>): string {
+function lineOf(
+  change: Change,
+  created: ReadonlyMap<string, CreatedTopic>,
+  formatValue: FormatValue = (_, value) => value,
+): string {
   if (change.kind === 'delete') return `delete ${change.name}`
   const { topic } = change
-  const details = change.kind === 'change' ? changedParts(change) : newParts(topic, created)
+  const details =
+    change.kind === 'change'
+      ? changedParts(change, formatValue)
+      : newParts(topic, created, formatValue)
   const { length } = topic.records
   const isSeeded = change.kind !== 'change' || change.hasRecords
   if (isSeeded && length > 0) details.push(length === 1 ? '1 record' : `${length} records`)
@@ -287,23 +307,30 @@ function lineOf(change: Change, created: ReadonlyMap<string, CreatedTopic>): str
   return `${change.kind} ${topic.name}: ${details.join(', ')}${loss}`
 }
 
-function changedParts({ partitions, replicas, configs }: Change & { kind: 'change' }): string[] {
+function changedParts(
+  { partitions, replicas, configs }: Change & { kind: 'change' },
+  formatValue: FormatValue,
+): string[] {
   return [
     ...(partitions === null ? [] : [`partitions ${partitions.from} -> ${partitions.to}`]),
     ...(replicas === null ? [] : [`replicas ${replicas.from ?? 'uneven'} -> ${replicas.to}`]),
-    ...configs.map(({ name, from, to }) => `${name} ${from ?? 'unset'} -> ${to ?? 'default'}`),
+    ...configs.map(
+      ({ name, from, to }) =>
+        `${name} ${formatValue(name, from ?? 'unset')} -> ${formatValue(name, to ?? 'default')}`,
+    ),
   ]
 }
 
 function newParts(
   { name, partitions, replicas, configs }: WantedTopic,
   created: ReadonlyMap<string, CreatedTopic>,
+  formatValue: FormatValue,
 ): string[] {
   const resolved = created.get(name)
   const given = [...configs].filter(([, { value }]) => value !== null)
   return [
     `partitions ${partitions?.value ?? resolved?.partitions ?? 'default'}`,
     `replicas ${replicas?.value ?? resolved?.replicationFactor ?? 'default'}`,
-    ...given.map(([config, { value }]) => `${config} ${value}`),
+    ...given.map(([config, { value }]) => `${config} ${formatValue(config, value!)}`),
   ]
 }

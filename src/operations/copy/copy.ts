@@ -27,6 +27,7 @@ import { configsText, planText } from './plan-text.ts'
 import { createJournal, planJournalConfigs, prepareTarget } from './prepare-target.ts'
 import type { Registries } from './registries.ts'
 import type { CopyReporter } from './reporter.ts'
+import { type Layout, toResult } from './reporter.ts'
 import { withSchemaPlan } from './schema-plan.ts'
 import { planSettings } from './settings.ts'
 import { isSameCluster, type Side, type Sides } from './sides.ts'
@@ -101,11 +102,12 @@ export async function previewSample(
   source: Side,
   origin: TopicDescription,
   slice: Slice,
+  layout: Layout,
 ): Promise<string> {
   const bounds = await readBounds(source.cluster, listPartitions(origin), slice)
   const ranges = findMissingRanges(bounds, () => [])
   const records = await planRecords(source.cluster, bounds, ranges)
-  return sampleText(source, { origin, records, isContinued: false })
+  return sampleText(source, { origin, records, isContinued: false }, layout)
 }
 
 async function ensureOther(sides: Sides, one: Job['one']): Promise<void> {
@@ -121,8 +123,11 @@ async function ensureOther(sides: Sides, one: Job['one']): Promise<void> {
 const sampleText = (
   source: Side,
   { origin, records, isContinued }: Pick<TopicPlan, 'origin' | 'records' | 'isContinued'>,
-): string =>
-  `${origin.name} of ${source.name}: ${planText(records, { partitions: origin.partitions.length, isContinued })}`
+  layout: Layout,
+): string => {
+  const text = planText(records, { partitions: origin.partitions.length, isContinued }, layout)
+  return toResult(`${origin.name} of ${source.name}: ${text}`, layout, { startsWithName: true })
+}
 
 async function plan(job: Job): Promise<Omit<Overview, 'schemas'>> {
   const { sides, journals, one, isSample, slice, options } = job
@@ -204,8 +209,8 @@ function listNeeds({ options }: Job, topics: readonly TopicPlan[], groups: Group
 function showPlan({ sides, isSample, reporter }: Job, overview: Overview): void {
   const { topics, schemas, access, settings } = overview
   const lines = isSample
-    ? [sampleText(sides.source, topics[0]!)]
-    : describeOverview(sides, overview)
+    ? [sampleText(sides.source, topics[0]!, reporter)]
+    : describeOverview(sides, overview, reporter)
   if (lines.length > 0) reporter.info(...lines)
   for (const warning of [...topics, schemas, access].flatMap(({ warnings }) => warnings)) {
     reporter.warn(...warning.split('\n'))
@@ -221,7 +226,7 @@ async function confirmPlan({ sides, reporter }: Job): Promise<boolean> {
         'Add --yes to run without a terminal.',
     )
   }
-  if (!isConfirmed) reporter.info('nothing was copied')
+  if (!isConfirmed) reporter.info(toResult('nothing was copied', reporter))
   return isConfirmed
 }
 
@@ -238,7 +243,7 @@ async function executePlan(job: Job, overview: Overview): Promise<boolean> {
     topics = await prepareTopics(job, overview)
     if (access.change !== null) {
       await access.change.apply()
-      reporter.info(`copied ${access.change.subject}`)
+      reporter.info(toResult(`copied ${access.change.subject}`, reporter))
     }
     const { ids } = schemas
     for (const { cluster } of [job.sides.source, job.sides.target]) cluster.outages.persist()
@@ -276,10 +281,23 @@ async function reportBalance(
   if (!isComplete || isSample || notes.length > 0) return isComplete
   const isSliced = Object.values(slice).some((limit) => limit !== undefined)
   if (topics.some(({ hasMissed }) => hasMissed)) {
-    reporter.info(`${target.name} has the records that remain in ${source.name}`)
+    reporter.info(
+      toResult(`${target.name} has the records that remain in ${source.name}`, reporter, {
+        startsWithName: true,
+      }),
+    )
   } else if (hasChanges(sides, overview)) {
-    reporter.info(`${target.name} has all ${isSliced ? 'selected ' : ''}records`)
-  } else reporter.info(`${target.name} is up to date: there is nothing to copy`)
+    reporter.info(
+      toResult(`${target.name} has all ${isSliced ? 'selected ' : ''}records`, reporter, {
+        startsWithName: true,
+      }),
+    )
+  } else
+    reporter.info(
+      toResult(`${target.name} is up to date: there is nothing to copy`, reporter, {
+        startsWithName: true,
+      }),
+    )
   return true
 }
 
@@ -320,11 +338,12 @@ async function prepareTopics(
     const { copy, pinned } = await prepareTarget(target, topic.name, topic.target)
     ready.push(linkTopic(sides, topic, copy))
     if (Object.keys(pinned).length > 0)
-      reporter.info(`set ${configsText(pinned)} for ${topic.name}`)
-    if (isSample) reporter.info(...describePrepared(target, topic))
+      reporter.info(toResult(`set ${configsText(pinned)} for ${topic.name}`, reporter))
+    if (isSample) reporter.info(...describePrepared(target, topic, reporter))
   }
   const created = ready.filter((topic) => topic.target.existing === null).length
-  if (!isSample && created > 0) reporter.info(`created ${plural(created, 'topic')}`)
+  if (!isSample && created > 0)
+    reporter.info(toResult(`created ${plural(created, 'topic')}`, reporter))
   return ready
 }
 
@@ -340,7 +359,7 @@ async function applyChange(
 ): Promise<boolean> {
   try {
     await apply()
-    reporter.info(`copied ${subject}`)
+    reporter.info(toResult(`copied ${subject}`, reporter))
     return true
   } catch (error) {
     if (!(error instanceof KafkaError)) throw error

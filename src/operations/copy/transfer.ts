@@ -1,6 +1,6 @@
 /** Copies the planned records, topic by topic, and reports the progress. */
 
-import { exactText, plural, sizeText } from '../../base/format.ts'
+import { exactText, plural } from '../../base/format.ts'
 import { terminalText } from '../../base/terminal-text.ts'
 import { UserError } from '../../base/user-error.ts'
 import { zeroUuid } from '../../base/uuid.ts'
@@ -15,6 +15,7 @@ import { type CopyRange, findMissingRanges } from './plan.ts'
 import { RecordCopier } from './record-copier.ts'
 import type { RecordIds } from './record-ids.ts'
 import type { CopyReporter } from './reporter.ts'
+import { formatSize, toResult } from './reporter.ts'
 import type { Side, Sides } from './sides.ts'
 import { StepWriter } from './step-writer.ts'
 import type { TopicPlan } from './topics.ts'
@@ -158,7 +159,11 @@ async function copyTopic(
     const seconds = ((clock.monotonic() - startedAt) / 1000).toFixed(1)
     // The balance accounts for offsets that the source has deleted.
     if (isFinished || left.length === 0)
-      reporter.info(`${count}, ${sizeText(size)}, in ${seconds} s`)
+      reporter.info(
+        toResult(`${count}, ${formatSize(size, reporter)}, in ${seconds} s`, reporter, {
+          startsWithName: isOfMany,
+        }),
+      )
     else {
       reporter.info(`${count}, then stopped; these offsets remain`)
       reporter.table(tabulateRanges(left))

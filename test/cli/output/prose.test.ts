@@ -1,6 +1,7 @@
+import { execFileSync } from 'node:child_process'
 import { expect, test } from 'vitest'
 import { rewordKafkaText } from '../../../src/cli/output/kafka-wording.ts'
-import { wrapLines, wrapProse } from '../../../src/cli/output/prose.ts'
+import { wrapCommand, wrapLines, wrapProse } from '../../../src/cli/output/prose.ts'
 
 test.each([
   {
@@ -84,4 +85,14 @@ test.each([
   ['there is no group cat(s)', 'there is no group cat(s)'],
 ])('a person reads "%s" as "%s"', (text, reworded) => {
   expect(rewordKafkaText(text)).toBe(reworded)
+})
+
+test.each([
+  'jackdaw consumer-groups --reset-offsets --group audit --topic orders:0 --to-earliest --execute',
+  String.raw`jackdaw lag --group 'it'\''s  a  group' --topic "two  words" --cluster production`,
+])('a shell reads the same words from a wrapped command: %s', (command) => {
+  const lines = wrapCommand(`   ${command}`, 40)
+  const readWords = (text: string) => String(execFileSync('sh', ['-c', `printf '%s\\n' ${text}`]))
+  expect(lines.filter((line) => line.length > 40)).toEqual([])
+  expect(readWords(lines.join('\n'))).toBe(readWords(command))
 })

@@ -37,18 +37,15 @@ describe.concurrent("the coordinator hasn't loaded yet", () => {
     context.expect(String(stderr)).toMatch(/NOT_COORDINATOR/)
   })
 
-  test.for(gates.filter((gate) => !gate.includes('--until-lag')))(
-    '%s waits for it, and finds the lag',
-    async (gate, context) => {
-      const { proxy, finished } = await start(gate, { loadingIndex: 1 }, context)
-      await until(() => context.expect(proxy.traffic.refusals).toBeGreaterThan(1))
-      proxy.repair()
-      const { code, stderr } = await finished
-      context
-        .expect([code, String(stderr)])
-        .toEqual([1, context.expect.stringContaining(site.names.FAR)])
-    },
-  )
+  test.for(gates)('%s waits for it, and finds the lag', async (gate, context) => {
+    const { proxy, finished } = await start(`${gate} --timeout 15000`, { loadingIndex: 1 }, context)
+    await until(() => context.expect(proxy.traffic.refusals).toBeGreaterThan(1))
+    proxy.repair()
+    const { code, stderr } = await finished
+    context
+      .expect([code, String(stderr)])
+      .toEqual([1, context.expect.stringContaining(site.names.FAR)])
+  })
 })
 
 describe.concurrent('on a healthy cluster', () => {

@@ -252,7 +252,7 @@ It will skip:
   test.skipIf(!hasTerminals)('a person who says no changes nothing', async () => {
     const typed = [{ prompt: 'Change staging? [y/N] ', keys: 'n\n' }]
     const { text } = await atTerminal(session, shell(`jackdaw copy ${all}`), typed)
-    expect(text).toContain('nothing was copied')
+    expect(text).toContain('Nothing was copied.')
     expect(await listTopics(there)).toEqual([])
   })
 

@@ -1,6 +1,11 @@
 import { expect, test } from 'vitest'
 import { bytesText, countText, heights, rateText } from '../../../src/base/format.ts'
-import { type Column, sorted } from '../../../src/inspect/watch/columns.ts'
+import {
+  type Column,
+  groupSummaryColumns,
+  sorted,
+  topicColumns,
+} from '../../../src/inspect/watch/columns.ts'
 
 type Row = { name: string; lag: bigint | null }
 
@@ -53,4 +58,22 @@ test('a chart line joins values, keeps gaps, and ends with the newest value', ()
   expect(heights(values, { width: 3, valuesMax: 6 })).toEqual([null, 0.25, 1])
   expect(heights([8], { width: 3, valuesMax: 3 })).toEqual([null, null, 1])
   expect(heights([0, 0, 0], { width: 3, valuesMax: 3 })).toEqual([0, 0, 0])
+})
+
+test('an unknown lag sorts first, and a group without partitions last', () => {
+  const groups = [
+    { id: 'idle', lag: null },
+    { id: 'done', lag: 0n },
+    { id: 'far', lag: 900n },
+    { id: 'partly', lag: 5n, isLagLowerBound: true },
+    { id: 'unknown', lag: null, isLagLowerBound: true },
+  ].map((group) => ({ type: '', state: '', members: 0, topics: [], timeLagMs: null, ...group }))
+  const order = sorted(groups, { column: groupSummaryColumns.lag, isReversed: false })
+  expect(order.map(({ id }) => id)).toEqual(['unknown', 'partly', 'far', 'done', 'idle'])
+})
+
+test("the journals of copy and redrive follow the user's topics", () => {
+  const topics = ['_jackdaw_redrives', 'orders'].map((name) => ({ name, isInternal: false }))
+  const order = sorted(topics as never[], { column: topicColumns[0]!, isReversed: false })
+  expect(order).toEqual(topics.toReversed())
 })

@@ -14,7 +14,10 @@ import { withNamedCluster } from '../../connect/cluster.ts'
 import { withRegistryOf } from '../../connect/cluster-registry.ts'
 import { findNamed, listRegistryUrls } from '../../connect/find-registry.ts'
 import { offerMoreBrokers } from '../../local/needed-brokers.ts'
-import { announceLine } from '../../output/messages.ts'
+import { formatConfigValue } from '../../output/config-value.ts'
+import { shows } from '../../output/display.ts'
+import { announceLine, printWarning } from '../../output/messages.ts'
+import { getWidth, wrapProse } from '../../output/prose.ts'
 import type { Context } from '../../run/context.ts'
 
 export interface ApplyOptions extends ConnectOptions {
@@ -42,13 +45,14 @@ export async function apply(
     if (isLocalCluster(options) && !plan) await offerMoreBrokers(context, brokers)
     const run = async (registry: SchemaRegistry | null) => {
       const suggest: Suggest = (words) => formatCommand(words, options, machine.commands.of)
-      const at = { host, home, path, registry, prune, recreate, suggest }
+      const formatValue = shows('layout', machine) ? formatConfigValue : undefined
+      const at = { host, home, path, registry, prune, recreate, suggest, formatValue }
       const prepared = await planApply(cluster, file, at)
       const { lines, kept, notes, expired } = prepared
-      for (const line of lines) stdout.write(`${line}\n`)
+      for (const line of lines) stdout.write(`${wrapProse(line, getWidth(stdout), 2).join('\n')}\n`)
       if (lines.length === 0) announceLine({ machine }, `nothing to change for ${path}`)
-      if (kept.length > 0) stderr.write(`jackdaw: ${keptText(kept, path)}\n`)
-      for (const note of [...notes, ...expired]) stderr.write(`jackdaw: ${note}\n`)
+      if (kept.length > 0) printWarning(machine, keptText(kept, path))
+      for (const note of [...notes, ...expired]) printWarning(machine, note)
       const inherited =
         registry && findNamed(options, machine) === null && machine.env.SCHEMA_REGISTRY_URL
       if (inherited && prepared.changesSchemas) {

@@ -23,6 +23,8 @@ export async function checkpoint(
   const { machine, host, home } = context
   if (options.delete) return removeCheckpoint(context)
   ensureRuns({ host, home })
+  if (answeringBrokers(host, home).length < brokerIds(host, home).length)
+    await (await import('./absent-replicas.ts')).refuseAbsentReplicas(context)
   await withBrokers(host, home, (brokers) => takeCheckpoint(brokers))
   machine.stdout.write(
     'Created a checkpoint. Run "jackdaw revert" or "jackdaw rollback" to restore it.\n',

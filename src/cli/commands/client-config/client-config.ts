@@ -1,6 +1,7 @@
 import { ClusterError } from '../../../cluster/brokers.ts'
 import { isPrivateFile } from '../../../host/private-folder.ts'
 import { clientConfigs, loginOf } from '../../local/client-settings.ts'
+import { printWarning } from '../../output/messages.ts'
 import type { Context } from '../../run/context.ts'
 
 export function clientConfig(
@@ -16,9 +17,9 @@ export function clientConfig(
   }
   machine.stdout.write(clientConfigs[client]!(loginOf({ host, home }, user)))
   if (machine.stdout.isFile && !isPrivateFile(standardOutput)) {
-    machine.stderr.write(
-      'jackdaw: this file contains the password and is readable by other users; run chmod ' +
-        '600 FILE\n',
+    printWarning(
+      machine,
+      'this file contains the password and is readable by other users; run chmod 600 FILE',
     )
   }
 }

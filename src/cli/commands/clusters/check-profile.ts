@@ -1,4 +1,5 @@
 /** The checks that `clusters add` prints at a terminal. The first one that fails ends them. */
+
 import { terminalText } from '../../../base/terminal-text.ts'
 import { describeCluster } from '../../../client/admin/cluster.ts'
 import { Cluster } from '../../../client/cluster.ts'
@@ -24,6 +25,7 @@ import { resolveVariables } from '../../connect/settings/providers.ts'
 import { openRoute } from '../../connect/settings/route-flags.ts'
 import { protectionOf } from '../../connect/settings/security/protection.ts'
 import { formatFinding } from '../../output/findings.ts'
+import { printWarning } from '../../output/messages.ts'
 import type { Machine } from '../../run/machine.ts'
 
 const timeoutMs = 10_000
@@ -47,7 +49,7 @@ async function* examineProfile(profile: NamedCluster, machine: Machine): AsyncGe
   const [isTls, isSasl] = [protocol.endsWith('SSL'), protocol.startsWith('SASL')]
   const options = { isTls, isSasl, route, flags: profile.login }
   const { login, warnings, isVerified, ...protection } = protectionOf(configs, options)
-  for (const warning of warnings) machine.stderr.write(`jackdaw: ${terminalText(warning)}\n`)
+  for (const warning of warnings) printWarning(machine, terminalText(warning))
   const { net, clock } = protection.host ?? systemHost
   const limits = { connectTimeoutMs: timeoutMs, requestTimeoutMs: timeoutMs }
   const connecting = { net, clock, clientId: 'jackdaw', isReadOnly: true, ...limits }

@@ -30,7 +30,7 @@ import {
 import { resolveVariables } from '../../connect/settings/providers.ts'
 import { openRoute, type RouteFlags, selectRouteFlags } from '../../connect/settings/route-flags.ts'
 import { shows } from '../../output/display.ts'
-import { announceLine } from '../../output/messages.ts'
+import { announceLine, printWarning } from '../../output/messages.ts'
 import { sheetOf, toned } from '../../output/sheet.ts'
 import { formatTable } from '../../output/table.ts'
 import type { Context } from '../../run/context.ts'
@@ -182,9 +182,9 @@ function reportUnknown(settings: ReadonlyMap<string, string>, machine: Machine):
     const meant = nearest(name, names)
     const hint = meant === null ? '' : `; did you mean ${meant}?`
     const what = describeName(name, settings, names)
-    return `jackdaw: ${what} is not a known Kafka client setting${hint}\n`
+    return `${what} is not a known Kafka client setting${hint}`
   })
-  for (const warning of new Set(warnings)) machine.stderr.write(warning)
+  for (const warning of new Set(warnings)) printWarning(machine, warning)
 }
 
 /** Makes paths absolute, because the tools can run in any folder. */

@@ -24,8 +24,9 @@ export async function describeCauses(
   options: ConnectOptions,
 ): Promise<string> {
   const why = formatCommand(['why'], options)
-  const warn = (text: string, ...more: string[]) =>
-    formatFinding({ verdict: 'good', isWarning: true, text }, machine, ...more)
+  const format = (summary: Summary) =>
+    formatFinding({ verdict: 'good', isWarning: true, ...summary }, machine)
+  const warn = (text: string) => format({ text })
   try {
     const count = [...cluster.cache.topics.values()].reduce(
       (sum, { partitions }) => sum + partitions.length,
@@ -35,10 +36,7 @@ export async function describeCauses(
       return formatNotes([`To check the topics and groups too, run "${why}".`], machine)
     const { explain } = await import('../../../inspect/why/explain.ts')
     const { causes } = await explain(cluster, null, { ...options, watchMs: 0 })
-    if (shows('layout', machine))
-      return summarize(causes, why)
-        .map((lines) => warn(...lines))
-        .join('')
+    if (shows('layout', machine)) return summarize(causes, why).map(format).join('')
     const lines = causes
       .slice(0, shownCausesMax)
       .flatMap((cause) => causeLines(cause, { mark: '!! ', machine }))
@@ -56,16 +54,18 @@ export async function describeCauses(
   }
 }
 
+type Summary = { readonly text: string; readonly advice?: string; readonly command?: string }
+
 /** A sentence for each kind of cause. A command never comes without its warning. */
-function summarize(causes: readonly ShownFinding[], why: string): [string, ...string[]][] {
+function summarize(causes: readonly ShownFinding[], why: string): Summary[] {
   return [...groupBy(causes, ({ kind }) => kind).values()].map((alike) => {
     const [first, ...others] = alike.sort((a, b) => compareNames(a.text, b.text))
     const { text, command } = first!
     if (others.length > 0) {
       const more = `There ${others.length === 1 ? 'is' : 'are'} ${exactText(others.length)} more like it.`
-      return [`${text} ${more} Run "${why}".`]
+      return { text: `${text} ${more} Run "${why}".` }
     }
-    const warning = findWarning(first!)
-    return warning === undefined ? [`${text} Run "${command}".`] : [text, warning, command]
+    const advice = findWarning(first!)
+    return advice === undefined ? { text: `${text} Run "${command}".` } : { text, advice, command }
   })
 }

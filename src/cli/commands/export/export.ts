@@ -1,4 +1,5 @@
 /** `jackdaw export` */
+
 import { UserError } from '../../../base/user-error.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import type { ConnectOptions } from '../../../inspect/connect-options.ts'
@@ -12,6 +13,7 @@ import { isOfThisMachine, isRegistryNamed } from '../../connect/find-registry.ts
 import type { TargetOptions } from '../../connect/target.ts'
 import { warnAboutData } from '../../output/data-warning.ts'
 import { type Missing, reportMissing, toMissing } from '../../output/gaps.ts'
+import { printWarning } from '../../output/messages.ts'
 import type { Context } from '../../run/context.ts'
 
 export interface ExportOptions extends ConnectOptions {
@@ -79,7 +81,7 @@ async function readSchemas(
     if (address !== undefined || !isForeseen) throw error
     if (isRefusal(error))
       onHidden(names, new KafkaError('TOPIC_AUTHORIZATION_FAILED', error.message))
-    else machine.stderr.write(`jackdaw: exported without schemas: ${error.message}\n`)
+    else printWarning(machine, `exported without schemas: ${error.message}`)
     return new Map()
   }
 }

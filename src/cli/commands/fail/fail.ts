@@ -8,6 +8,7 @@ import {
 } from '../../../client/admin/faults.ts'
 import { answeringBrokers, brokerIds, ClusterError } from '../../../cluster/brokers.ts'
 import { brokersNamed } from '../../local/ids.ts'
+import { announce } from '../../output/messages.ts'
 import type { Context } from '../../run/context.ts'
 import { durationMs } from '../../time/duration.ts'
 
@@ -40,11 +41,15 @@ export async function fail(context: Context, options: FailOptions): Promise<void
   const sockets = answeringBrokers(host, home).map(({ socket }) => socket)
   if (sockets.length === 0) throw new ClusterError(`no broker is running in ${home.root}`)
   if (options.end === true) {
+    const removed = new Set<string>()
     for (const socket of sockets) {
       const faults = await changeFaults(socket, {})
       await changeFaults(socket, { removed: [...faults.keys()] })
+      for (const id of faults.keys()) removed.add(id)
     }
-    return
+    const outcome =
+      removed.size > 0 ? `Removed ${plural(removed.size, 'fault')}.` : 'No fault is active.'
+    return announce({ machine }, outcome)
   }
   const isOfNetwork = options.cutOff !== undefined || options.slow !== undefined
   const id = uuidFrom(host.random)

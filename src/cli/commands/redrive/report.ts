@@ -1,7 +1,7 @@
 /** The output of `jackdaw redrive`. */
 
 import { durationText } from '../../../base/duration.ts'
-import { exactText, joinWords, plural, unknown } from '../../../base/format.ts'
+import { exactText, joinWords, noValue, plural } from '../../../base/format.ts'
 import { terminalText } from '../../../base/terminal-text.ts'
 import type { RedriveRequest } from '../../../operations/redrive/redrive.ts'
 import {
@@ -11,7 +11,7 @@ import {
 } from '../../../operations/redrive/summary.ts'
 import type { Readers } from '../../../operations/redrive/targets.ts'
 import { jsonLine } from '../../output/json.ts'
-import { formatTable } from '../../output/table.ts'
+import { formatNotes, formatTable } from '../../output/table.ts'
 import type { Machine } from '../../run/machine.ts'
 
 type Report = {
@@ -26,8 +26,12 @@ type Report = {
 
 const groupsShownMax = 10
 
-const formatLines = (lines: readonly (string | false)[]): string =>
-  lines.map((line) => (line === false ? '' : `${terminalText(line)}\n`)).join('')
+const formatLines = (machine: Machine, lines: readonly (string | false)[]): string =>
+  formatNotes(
+    lines.flatMap((line) => (line === false ? [] : terminalText(line))),
+    machine,
+  )
+
 const countSent = ({ sent }: Summary): number => [...sent.values()].reduce((a, b) => a + b, 0)
 
 const findOtherGroups = ({ readers, summary }: Report, topic: string) =>
@@ -57,9 +61,9 @@ export function formatJson(report: Report): string {
 }
 
 export const formatText = (report: Report, machine: Machine): string =>
-  report.request.isDryRun ? formatPreview(report, machine) : formatOutcome(report)
+  report.request.isDryRun ? formatPreview(report, machine) : formatOutcome(report, machine)
 
-function formatOutcome({ request, summary }: Report): string {
+function formatOutcome({ request, summary }: Report, machine: Machine): string {
   const { sent, skipped, sentEarlier, aborted, uncertain } = summary
   const parts = [...sent].map(([topic, count]) => `${plural(count, 'record')} to ${topic}`)
   const sentences = [
@@ -71,7 +75,7 @@ function formatOutcome({ request, summary }: Report): string {
       `Skipped ${exactText(skipped)} that ${skipped === 1 ? 'has' : 'have'} already come back ` +
         `${plural(request.maxAttempts, 'time')} (--max-attempts).`,
   ]
-  return formatLines([sentences.filter(Boolean).join(' '), ...listProblems(summary)])
+  return formatLines(machine, [sentences.filter(Boolean).join(' '), ...listProblems(summary)])
 }
 
 function formatPreview(report: Report, machine: Machine): string {
@@ -81,9 +85,9 @@ function formatPreview(report: Report, machine: Machine): string {
   const earlier = sentEarlier === 0 ? '' : `; ${describeEarlier(sentEarlier)}`
   const rows = reasons.map(({ count, target, reason, newest }) => [
     exactText(count),
-    terminalText(target ?? unknown),
-    terminalText(reason || unknown),
-    newest < 0 ? unknown : `${durationText(Math.max(now - newest, 0))} ago`,
+    terminalText(target ?? noValue),
+    terminalText(reason || noValue),
+    newest < 0 ? noValue : `${durationText(Math.max(now - newest, 0))} ago`,
   ])
   const head = ['COUNT', 'TO', 'REASON', 'NEWEST']
   const count = countSent(summary)
@@ -93,9 +97,11 @@ function formatPreview(report: Report, machine: Machine): string {
       ? 'There is nothing to send'
       : `Nothing was sent. Add ${flags} to send ${plural(count, 'record')}`
   return (
-    formatLines([`${request.topic} has ${plural(total, 'dead letter')}${writers}${earlier}.`]) +
+    formatLines(machine, [
+      `${request.topic} has ${plural(total, 'dead letter')}${writers}${earlier}.`,
+    ]) +
     formatTable({ head, rows, shapes: ['right', 'left', 'prose', 'left'] }, machine) +
-    formatLines([
+    formatLines(machine, [
       ...[...summary.sent.keys()].map((topic) => describeReaders(report, topic)),
       readers?.isComplete === false &&
         "Some groups couldn't be checked, and may get these records too.",

@@ -17,6 +17,7 @@ import { summarize } from '../../../registry/client/versions.ts'
 import { findRegistry, type RegistryOptions } from '../../connect/find-registry.ts'
 import { warnAboutData } from '../../output/data-warning.ts'
 import { announceLine } from '../../output/messages.ts'
+import { formatNotes } from '../../output/table.ts'
 import type { Machine } from '../../run/machine.ts'
 
 interface FileOptions extends RegistryOptions {
@@ -66,7 +67,7 @@ export async function checkSchema(
     summary === null
       ? `${basename(file)} is a valid schema, but the registry has no subject ${subject}${formatSuggestion(subject, await registry.listSubjects())}`
       : `${basename(file)} is compatible with ${subject} (${summary.compatibility})`
-  machine.stdout.write(`${terminalText(text)}\n`)
+  machine.stdout.write(formatNotes([terminalText(text)], machine))
   return 0
 }
 
@@ -93,7 +94,7 @@ async function open(
 }
 
 function reportFaults(
-  { stdout }: Machine,
+  machine: Machine,
   { file, subject }: { readonly file: string; readonly subject: string },
   faults: readonly string[],
 ): void {
@@ -101,5 +102,5 @@ function reportFaults(
     `${basename(file)} cannot be registered under ${subject}:`,
     ...faults.map((each) => `  ${each}`),
   ]
-  stdout.write(`${lines.map(terminalText).join('\n')}\n`)
+  machine.stdout.write(formatNotes(lines.map(terminalText), machine))
 }

@@ -8,9 +8,13 @@ import { withReadOnlyCluster } from '../../connect/cluster.ts'
 import { padToWidth, widthOf } from '../../output/characters.ts'
 import { colours } from '../../output/colours.ts'
 import { jsonLine } from '../../output/json.ts'
+import { getWidth, wrapProse } from '../../output/prose.ts'
 import { formatTime } from '../../output/times.ts'
 import type { Context } from '../../run/context.ts'
 import { withoutStart } from '../../run/without-start.ts'
+
+/** With less room beside the names, each event starts on a line of its own. */
+const textWidthMin = 30
 
 /** Exits with 1 if there is nothing to show. */
 export async function printTimeline(
@@ -33,8 +37,15 @@ export async function printTimeline(
   const width = lines.reduce((most, { who }) => Math.max(most, widthOf(who)), 0)
   for (const { at, who, kind, text } of lines) {
     const paint = kind === 'error' || kind === 'removed' ? colour.red : (plain: string) => plain
-    const time = colour.dim(formatTime(at, machine, { hasMs: true }))
-    machine.stdout.write(`${time}  ${padToWidth(who, width)}  ${paint(terminalText(text))}\n`)
+    const time = formatTime(at, machine, { hasMs: true })
+    const lead = `${colour.dim(time)}  ${padToWidth(who, width)}`
+    const leadWidth = time.length + 2 + width + 2
+    const room = getWidth(machine.stdout) - leadWidth
+    const isBeside = room >= textWidthMin
+    const margin = ' '.repeat(isBeside ? leadWidth : 2)
+    const parts = wrapProse(terminalText(text), getWidth(machine.stdout) - margin.length)
+    const body = parts.map((part) => paint(part)).join(`\n${margin}`)
+    machine.stdout.write(isBeside ? `${lead}  ${body}\n` : `${lead.trimEnd()}\n${margin}${body}\n`)
   }
   const isEmpty = lines.length === 0 && lanes.missing.length === 0
   const remarks = isEmpty

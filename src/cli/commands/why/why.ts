@@ -14,7 +14,7 @@ import { abridgeReports, findAwaited } from '../../local/recovery-notes.ts'
 import { causeLines } from '../../output/cause-lines.ts'
 import { colours, paint } from '../../output/colours.ts'
 import { jsonLine } from '../../output/json.ts'
-import { getWidth, wrapProse } from '../../output/prose.ts'
+import { getWidth, wrapCommand, wrapProse } from '../../output/prose.ts'
 import type { Context } from '../../run/context.ts'
 import { withoutStart } from '../../run/without-start.ts'
 import { listMissing } from './missing.ts'
@@ -73,7 +73,11 @@ export async function why(
     const fits = possible.every(({ text }) => width + text.length + 5 <= getWidth(machine.stdout))
     for (const { text, command } of possible) {
       if (fits) lines.push(`   ${colour.cyan(command.padEnd(width))}  ${text}`)
-      else lines.push(...wrap(`   ${text}`, 'plain'), `     ${colour.cyan(command)}`)
+      else {
+        const parts = wrapCommand(`     ${command}`, getWidth(machine.stdout))
+        const painted = parts.map((part) => part.replace(/\S.*/, (words) => colour.cyan(words)))
+        lines.push(...wrap(`   ${text}`, 'plain'), ...painted)
+      }
     }
   }
   machine.stdout.write(`${lines.join('\n')}\n`)

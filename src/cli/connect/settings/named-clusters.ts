@@ -13,6 +13,7 @@ import { systemDisk } from '../../../host/disk.ts'
 import { readTextFile } from '../../../host/files.ts'
 import { isPrivateFile } from '../../../host/private-folder.ts'
 import { JaasError, parseJaas } from '../../../security/jaas.ts'
+import { printWarning } from '../../output/messages.ts'
 import type { Machine } from '../../run/machine.ts'
 import { translateLibrdkafkaSettings } from './librdkafka-settings.ts'
 import { type LoginFlags, loginFlagNames } from './login-flags.ts'
@@ -63,16 +64,16 @@ export const clustersFile = (env: Machine['env']): string =>
  * The clusters by name. Empty if the file does not exist. If other users can read the file, warns
  * about it on stderr.
  */
-export function readClusters({
-  env,
-  stderr,
-}: Pick<Machine, 'env' | 'stderr'>): Map<string, NamedCluster> {
+export function readClusters(
+  machine: Pick<Machine, 'env' | 'stderr' | 'command'>,
+): Map<string, NamedCluster> {
+  const { env } = machine
   const file = clustersFile(env)
   if (systemDisk.stat(file) === null) return new Map()
   if (!isPrivateFile(file)) {
-    stderr.write(
-      `jackdaw: ${file} may contain passwords and is readable by other users; run chmod 600 ` +
-        `${file}\n`,
+    printWarning(
+      machine,
+      `${file} may contain passwords and is readable by other users; run chmod 600 ${file}`,
     )
   }
   return new Map(clustersIn(readTextFile(file), file).map((each) => [each.name, each]))

@@ -1,8 +1,10 @@
 /** `--ssh`, `--proxy` and `--connect-to`. Like the login flags, no properties file can set them. */
+
 import { refused } from '../../../compat/tool-error.ts'
 import { formatTcpAddress, type TcpAddress } from '../../../host/routes/dial.ts'
 import { type ProxyServer, parseProxyUrl } from '../../../host/routes/proxy-settings.ts'
 import type { Route, RoutePlan } from '../../../host/routes/route.ts'
+import { printWarning } from '../../output/messages.ts'
 import type { Machine } from '../../run/machine.ts'
 
 export interface RouteFlags {
@@ -25,7 +27,7 @@ export async function openRoute(
 ): Promise<Route | undefined> {
   if (flags === undefined) return undefined
   const plan = parseRoute(flags)
-  const warn = machine && ((text: string) => void machine.stderr.write(`jackdaw: ${text}\n`))
+  const warn = machine && ((text: string) => printWarning(machine, text))
   return (await import('../../../host/routes/route.ts')).createRoute(plan, warn)
 }
 

@@ -2,7 +2,7 @@ import { plural } from '../../../base/format.ts'
 import { createAcls, deleteAcls, describeAcls } from '../../../client/admin/acls.ts'
 import { exceptionText, javaError, ofRequest, textOf } from '../../../compat/exceptions.ts'
 import { ToolError, usageError } from '../../../compat/tool-error.ts'
-import { formatCommand } from '../../../inspect/connect-options.ts'
+import { formatCommand, isLocalCluster } from '../../../inspect/connect-options.ts'
 import { findHostWarning, rangesUnsupported } from '../../../protocol/acl-hosts.ts'
 import {
   type Acl,
@@ -17,6 +17,7 @@ import { readTargetOptions } from '../../connect/target.ts'
 import { principalsOf } from '../../options/principals.ts'
 import { confirm } from '../../output/confirm.ts'
 import { warnAboutData } from '../../output/data-warning.ts'
+import { findKafkaError } from '../../output/gaps.ts'
 import { announce } from '../../output/messages.ts'
 import { show } from '../../output/show.ts'
 import { adminTool, type Run } from '../../run/admin-tool.ts'
@@ -55,10 +56,12 @@ const admin = adminTool(aclsDeclaration, {
   },
   act: ({ wanted: action, ...run }) => actions[action](run),
   failure: (error) => failure(error),
-  callFailure: (error, call) =>
-    describeError(ofRequest(error)).includes(rangesUnsupported)
-      ? failure(error, describeUpgrade(call))
-      : error,
+  callFailure(error, call) {
+    if (describeError(ofRequest(error)).includes(rangesUnsupported))
+      return failure(error, describeUpgrade(call))
+    const isDisabled = findKafkaError(error)?.error === 'SECURITY_DISABLED'
+    return isDisabled ? failure(error, describeAuthorizer(call)) : error
+  },
   parserFailure: withHelp,
 })
 
@@ -68,6 +71,17 @@ const wildcardWarning = [
   '* is only a wildcard when it is the whole name of a literal pattern; here it matches a literal *.',
   'To match names that start with "orders", use the name orders with --resource-pattern-type prefixed.',
 ] as const
+
+const authorizer = 'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer'
+
+function describeAuthorizer({ options }: Call<AclsOption>): string {
+  const target = readTargetOptions(options)
+  if (!isLocalCluster(target)) return `To enforce ACLs, restart the brokers with ${authorizer}`
+  const [stop, start] = [['stop'], ['start', '--override', authorizer]].map((words) =>
+    formatCommand(words, target),
+  )
+  return `To enforce ACLs, run:\n  ${stop} && ${start}`
+}
 
 function describeUpgrade({ options }: Call<AclsOption>): string {
   const upgrade = ['features', 'upgrade', '--release-version', '4.4']

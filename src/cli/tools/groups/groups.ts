@@ -36,7 +36,8 @@ export const tool = adminTool(groupsDeclaration, {
   },
   async act({ options, cluster, wanted: { filter, showsState }, form, machine, gaps }) {
     const found = await listMatching(cluster, filter, gaps)
-    if (found.length === 0 || !isScreen(form, machine))
+    const isComplete = gaps.missing.length === 0
+    if ((found.length === 0 && isComplete) || !isScreen(form, machine))
       return show(shown(found, showsState), { form, machine })
     const [{ formatGroupList }, { listed }] = await Promise.all([
       import('../../groups/list-table.ts'),
@@ -45,7 +46,7 @@ export const tool = adminTool(groupsDeclaration, {
     const how = {
       cluster,
       isFolded: !showsState,
-      isComplete: gaps.missing.length === 0,
+      isComplete,
       otherProtocols: new Set(found.flatMap((group) => (readsTopics(group) ? [] : group.groupId))),
     }
     machine.stdout.write(await formatGroupList(found.map(listed), how, { options, machine }))

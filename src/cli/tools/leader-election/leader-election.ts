@@ -1,18 +1,26 @@
-import { plural } from '../../../base/format.ts'
+import { exactText, joinWords, plural } from '../../../base/format.ts'
+import { groupBy } from '../../../base/group-by.ts'
 import {
   type Elected,
   type ElectionType,
   electLeaders,
 } from '../../../client/admin/elect-leaders.ts'
-import { keyOf } from '../../../client/topic-partition.ts'
+import { comparePartitions, keyOf } from '../../../client/topic-partition.ts'
 import { javaError, javaText } from '../../../compat/exceptions.ts'
 import { javaHashMapOrder, topicPartitionHash } from '../../../protocol/java-hash-map.ts'
+import { describeOfflineBrokers } from '../../connect/offline-brokers.ts'
 import { refuseTogether } from '../../options/checks.ts'
+import { isScreen } from '../../output/form.ts'
 import { type Shown, show } from '../../output/show.ts'
+import { formatTable } from '../../output/table.ts'
 import { adminTool } from '../../run/admin-tool.ts'
 import { traced } from '../../run/reports.ts'
 import { leaderElectionDeclaration } from './declaration.ts'
 import { electionRequest, ensureComplete } from './request.ts'
+
+/** With more partitions, a terminal gets a line for each outcome. */
+const listedPartitionsMax = 20
+const namesMax = 3
 
 export const tool = adminTool(leaderElectionDeclaration, {
   check(options, { needsServer }) {
@@ -20,9 +28,23 @@ export const tool = adminTool(leaderElectionDeclaration, {
     ensureComplete(options, { needsServer })
     return electionRequest(options)
   },
-  async act({ cluster, form, machine, wanted: { type, partitions } }) {
+  async act(run) {
+    const { cluster, form, machine } = run
+    const { type, partitions } = run.wanted
     const results = await electLeaders(cluster, type, partitions)
-    await show(shown(type, results), { form, machine })
+    const all = shown(type, results)
+    if (!isScreen(form, machine) || results.length === 0) await show(all, { form, machine })
+    else {
+      const hasFailures = results.some((result) => outcome(result) === 'failed')
+      const offline = hasFailures ? [...(await describeOfflineBrokers(run)).values()] : []
+      const notes = offline.map((sentence) => `${sentence[0]!.toUpperCase()}${sentence.slice(1)}.`)
+      const table = all.table()
+      const isFolded = results.length > listedPartitionsMax
+      const sheet = isFolded
+        ? { ...table, rows: [], notes: [...summarize(results), ...notes] }
+        : { ...table, notes }
+      machine.stdout.write(formatTable(sheet, machine))
+    }
     ensureElected(results)
   },
   failure: (error) => traced(error),
@@ -40,6 +62,19 @@ export const tool = adminTool(leaderElectionDeclaration, {
 function outcome({ result }: Elected): 'elected' | 'valid' | 'failed' {
   if (result.ok) return 'elected'
   return result.error.error === 'ELECTION_NOT_NEEDED' ? 'valid' : 'failed'
+}
+
+function summarize(results: readonly Elected[]): string[] {
+  const describe = (elected: Elected) => {
+    const { result } = elected
+    if (result.ok) return 'elected'
+    return outcome(elected) === 'valid' ? 'already the leader' : `failed with ${result.error.error}`
+  }
+  return [...groupBy(results, describe)].map(([text, alike]) => {
+    const names = alike.toSorted(comparePartitions).slice(0, namesMax).map(keyOf)
+    const more = alike.length > namesMax ? [`${exactText(alike.length - namesMax)} more`] : []
+    return `${joinWords([...names, ...more])}: ${text}`
+  })
 }
 
 function ensureElected(results: readonly Elected[]): void {

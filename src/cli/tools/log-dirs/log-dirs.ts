@@ -1,3 +1,4 @@
+import { bytesText } from '../../../base/format.ts'
 import { describeCluster } from '../../../client/admin/cluster.ts'
 import { describeLogDirs, type LogDir, type ReplicaInDir } from '../../../client/admin/log-dirs.ts'
 import type { Cluster } from '../../../client/cluster.ts'
@@ -8,17 +9,26 @@ import { javaSplit } from '../../../compat/java/text.ts'
 import { ToolError } from '../../../compat/tool-error.ts'
 import { javaHashMapOrder, topicPartitionHash } from '../../../protocol/java-hash-map.ts'
 import { javaHashCode } from '../../../protocol/names.ts'
+import { describeOfflineBrokers } from '../../connect/offline-brokers.ts'
 import type { Options } from '../../options/options.ts'
+import { warnAboutData } from '../../output/data-warning.ts'
+import { shows } from '../../output/display.ts'
 import type { Missing } from '../../output/gaps.ts'
 import { type Shown, show } from '../../output/show.ts'
 import { type Act, adminTool } from '../../run/admin-tool.ts'
+import { isKafkaScript } from '../../run/audience.ts'
 import { traced } from '../../run/reports.ts'
 import type { LogDirsOption } from './declaration.ts'
 import { logDirsDeclaration } from './declaration.ts'
 
-const act: Act<LogDirsOption> = async ({ options, cluster, machine, form, gaps }) => {
+const act: Act<LogDirsOption> = async (run) => {
+  const { options, cluster, machine, form, gaps, presentation } = run
   const topics = new Set(items(options, 'topic-list'))
-  const brokers = await chooseBrokers(cluster, items(options, 'broker-list'))
+  const wanted = items(options, 'broker-list')
+  const offline = isKafkaScript(machine)
+    ? new Map<number, string>()
+    : await describeOfflineBrokers(run)
+  const brokers = await chooseBrokers(cluster, wanted, offline)
   const { stdout } = machine
   if (form === 'plain') stdout.write('Querying brokers for log directories information\n')
   const found = await Promise.all(
@@ -37,7 +47,11 @@ const act: Act<LogDirsOption> = async ({ options, cluster, machine, form, gaps }
     const ids = found.filter(({ missing }) => missing === undefined).map(({ id }) => id)
     stdout.write(`Received log directory information from brokers ${ids.join(',')}\n`)
   }
-  await show(shown(found, topics), { form, machine })
+  await show(shown(found, topics, shows('layout', machine)), { form, machine })
+  for (const [id, sentence] of wanted.length === 0 ? offline : []) {
+    if (!brokers.includes(id))
+      warnAboutData(machine, presentation.name, `some directories are missing, because ${sentence}`)
+  }
 }
 
 export const tool = adminTool(logDirsDeclaration, {
@@ -49,7 +63,11 @@ export const tool = adminTool(logDirsDeclaration, {
 const items = (options: Options<LogDirsOption>, name: LogDirsOption) =>
   javaSplit(options.text(name) ?? '', ',').filter((each) => each !== '')
 
-async function chooseBrokers(cluster: Cluster, wanted: readonly string[]): Promise<number[]> {
+async function chooseBrokers(
+  cluster: Cluster,
+  wanted: readonly string[],
+  offline: ReadonlyMap<number, string>,
+): Promise<number[]> {
   const existing = (await describeCluster(cluster)).nodes.map(({ id }) => id)
   const wrong = wanted.find((each) => !isJavaInteger(each))
   if (wrong !== undefined) {
@@ -59,6 +77,7 @@ async function chooseBrokers(cluster: Cluster, wanted: readonly string[]): Promi
   if (ids.length === 0) return existing
   const missing = ids.filter((id) => !existing.includes(id))
   if (missing.length === 0) return ids
+  if (missing.every((id) => offline.has(id))) throw new ToolError(offline.get(missing[0]!)!)
   const message = `ERROR: The given brokers do not exist from --broker-list: ${missing.join(',')}. Current existent brokers: ${existing.join(',')}`
   throw new ToolError(message)
 }
@@ -69,7 +88,11 @@ type BrokerDirs = {
   readonly missing?: Missing
 }
 
-function shown(found: readonly BrokerDirs[], topics: ReadonlySet<string>): Shown {
+function shown(
+  found: readonly BrokerDirs[],
+  topics: ReadonlySet<string>,
+  isLaidOut: boolean,
+): Shown {
   const isWanted = ({ topic }: ReplicaInDir) => topics.size === 0 || topics.has(topic)
   return {
     json: () =>
@@ -89,23 +112,24 @@ function shown(found: readonly BrokerDirs[], topics: ReadonlySet<string>): Shown
       ? ''
       : 'These brokers have no replicas of these topics.\n',
     table: () => ({
-      head: ['BROKER', 'DIRECTORY', 'TOPIC', 'PARTITION', 'BYTES', 'LAG', ''],
+      head: ['BROKER', 'DIRECTORY', 'TOPIC', 'PARTITION', isLaidOut ? 'SIZE' : 'BYTES', 'LAG', ''],
       rows: found.flatMap(({ id, dirs }) =>
         dirs.flatMap(({ path, error, replicas }) =>
           error === null
-            ? replicas.filter(isWanted).map((each) => replicaRow(id, path, each))
+            ? replicas.filter(isWanted).map((each) => replicaRow(id, path, each, isLaidOut))
             : [[String(id), path, '', '', '', '', error.message]],
         ),
       ),
-      shapes: ['right', 'heading', 'left', 'right', 'count', 'count', 'prose'],
+      shapes: ['right', 'heading', 'left', 'right', 'right', 'count', 'prose'],
     }),
   }
 }
 
-function replicaRow(id: number, path: string, each: ReplicaInDir): string[] {
+function replicaRow(id: number, path: string, each: ReplicaInDir, isLaidOut: boolean): string[] {
   const note = each.isFuture ? 'moving here' : ''
   const { topic, partition, sizeBytes, offsetLag } = each
-  return [String(id), path, topic, String(partition), String(sizeBytes), String(offsetLag), note]
+  const size = isLaidOut ? bytesText(sizeBytes) : String(sizeBytes)
+  return [String(id), path, topic, String(partition), size, String(offsetLag), note]
 }
 
 /** Kafka's JSON, in the order of Java's hash maps. Scripts read the first line that is JSON. */

@@ -2,7 +2,7 @@
 import { compareNames } from '../../../base/compare-names.ts'
 import { bytesText, plural } from '../../../base/format.ts'
 import { formatBound, sumFigure } from '../../../inspect/lag/figure.ts'
-import { topicStateColumn } from '../../../inspect/watch/columns.ts'
+import { isMinorTopic, topicStateColumn } from '../../../inspect/watch/columns.ts'
 import type { Measurement } from '../../../inspect/watch/measure-topics.ts'
 import { isInternalTopic } from '../../../inspect/watch/topic-samples.ts'
 import { shareColumn, sheetOf, toned } from '../../output/sheet.ts'
@@ -13,9 +13,9 @@ import { countProblems, judgeHealth } from './health.ts'
 
 type Named = { readonly name: string; readonly isInternal: boolean }
 
-/** By name, with the internal topics last. */
+/** By name, with the internal topics and the journals last. */
 export const compareTopics = (a: Named, b: Named): number =>
-  Number(a.isInternal) - Number(b.isInternal) || compareNames(a.name, b.name)
+  Number(isMinorTopic(a)) - Number(isMinorTopic(b)) || compareNames(a.name, b.name)
 
 export async function formatTopicList(names: readonly string[], run: Run): Promise<string> {
   const { cluster, machine } = run
@@ -48,7 +48,7 @@ export async function formatTopicList(names: readonly string[], run: Run): Promi
   const sheet = sheetOf(
     topics,
     [
-      ['TOPIC', 'left', ({ name, isInternal }) => toned(name, isInternal ? 'dim' : 'plain')],
+      ['TOPIC', 'left', (topic) => toned(topic.name, isMinorTopic(topic) ? 'dim' : 'plain')],
       ['PARTITIONS', 'count', (topic) => topic.partitions.length || '?'],
       ['REPLICAS', 'count', (topic) => topic.partitions[0]?.replicas.length ?? '?'],
       ['RECORDS', 'right', ({ records }) => records],

@@ -1,9 +1,11 @@
 import { type Form, isScreen } from '../../output/form.ts'
 import { jsonLine } from '../../output/json.ts'
+import { printProblem } from '../../output/messages.ts'
 import type { Run } from '../../run/admin-tool.ts'
+import { isForPerson } from '../../run/audience.ts'
 import type { Machine } from '../../run/machine.ts'
 import type { TopicsOption } from './declaration.ts'
-import { findTopics } from './selection.ts'
+import { explainWildcard, findTopics } from './selection.ts'
 
 export async function list(run: Run<TopicsOption>): Promise<void> {
   const { options, cluster, machine, form } = run
@@ -14,6 +16,8 @@ export async function list(run: Run<TopicsOption>): Promise<void> {
   }
   const none = options.has('topic') ? 'No matching topics.' : 'There are no topics yet.'
   await showNames(found, { form, machine, none })
+  const hint = found.length === 0 ? explainWildcard(options.text('topic') ?? '') : null
+  if (hint !== null && isForPerson(machine)) printProblem(machine, run.presentation.name, hint)
 }
 
 async function showNames(

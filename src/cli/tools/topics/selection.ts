@@ -37,8 +37,15 @@ export async function findTopicsOrFail(
   )
   const sentence = /^[\w.-]+$/.test(pattern)
     ? describeMissingName('topic', pattern, known)
-    : `no topic matches "${pattern}"`
+    : [`no topic matches "${pattern}"`, explainWildcard(pattern) ?? []].flat().join('; ')
   throw illegalArgument(`Topic '${pattern}' does not exist as expected`, sentence)
+}
+
+/** Null unless the pattern looks like a shell's, in which a `*` or `?` stands alone. */
+export function explainWildcard(pattern: string): string | null {
+  if (!/^[\w.*?-]+$/.test(pattern) || !/[\w-][*?]/.test(pattern)) return null
+  const meant = pattern.replace(/(?<!\.)\*/g, '.*').replaceAll('?', '.')
+  return `a pattern is a regular expression, so try '${meant}'`
 }
 
 const words = {

@@ -58,6 +58,8 @@ export function PartField(options: PartFieldOptions) {
   const example = isOpaque
     ? original.raw
     : (decoded ?? (schema && fillExample(schema, Math.max(0, chosen))))
+  /** Typing into a part that is absent adds it, with the schema that the checkbox would give it. */
+  const blank = example && { ...example, text: '' }
   const isEncoded = written?.schema !== undefined
   const toggleSchema = ({ text, isHex }: Written): Written | null => {
     if (isEncoded) return (text === example?.text && original?.raw) || { text, isHex: false }
@@ -70,11 +72,13 @@ export function PartField(options: PartFieldOptions) {
           ref={box}
           rows={isEncoded ? Math.min(14, Math.max(rows, written.text.split('\n').length)) : rows}
           spellcheck={false}
-          disabled={written === null}
+          placeholder={written === null ? without : undefined}
           aria-invalid={fault !== null}
           aria-describedby={fault === null ? undefined : faultId}
           value={showIn('textarea', written?.text ?? '')}
-          onInput={({ currentTarget: { value } }) => onChange(editText('textarea', written, value))}
+          onInput={({ currentTarget: { value } }) =>
+            onChange(editText('textarea', written ?? blank, value))
+          }
         />
       </Field>
       {fault !== null && (

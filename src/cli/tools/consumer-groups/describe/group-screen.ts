@@ -53,7 +53,7 @@ export function formatGroupLag(
 export function explainGaps(groups: readonly GroupLag[]): Cell[] {
   const isMarked = groups.some(({ rows }) => rows.some(hasGaps))
   const lines = [
-    isMarked && '≤ counts offsets, which may include compacted records or transaction markers',
+    isMarked && '≤ counts offsets, which may include compacted records and transaction markers',
     describePossibleGaps(groups),
   ]
   return lines.flatMap((line) => (line ? toned(line, 'dim') : []))
@@ -137,7 +137,7 @@ export function judgeGroup(measured: GroupLag, view: { readonly mayHide: boolean
     if (backlog === 'caughtUp') return `${group} is caught up.`
     if (backlog === 'idle') return `${group} has no committed offsets or assigned partitions.`
     if (backlog instanceof Unknown && backlog.reason === 'hidden')
-      return `${group} has no offsets that you may see.`
+      return `${group} has no offsets, or you may not see them.`
     if (getKnown(lag) === null) return `The lag of ${group} is unknown.`
     return `${group} has a lag of ${formatRecords(lag)}${behind === null ? '' : `, and is ${behind}`}.`
   }

@@ -25,6 +25,7 @@ import { listMissing } from '../lag/missing.ts'
 import {
   formatNoGroups,
   formatNoPartitions,
+  isGate,
   type LagScope,
   type Measurement,
   sampleScope,
@@ -68,7 +69,8 @@ export function formatLagScreen(groups: readonly GroupLag[], scope: LagScope, ru
   const { admin, options, machine } = run
   const mayHide = mayHideOffsets(admin.cluster)
   const isBrief = options.has('any-type') && !options.has('verbose')
-  return isBrief && (options.has('all-groups') || scope.isTopicName)
+  const isOverview = isBrief && (options.has('all-groups') || scope.isTopicName)
+  return isOverview || (isGate(run) && groups.length > 1)
     ? formatLagOverview(groups, scope, { options, machine, mayHide })
     : groups.map((group) => formatGroupLag(group, { isBrief, mayHide, machine })).join('\n')
 }

@@ -10,20 +10,28 @@ import { refused } from '../../../../compat/tool-error.ts'
 import { pause } from '../../../../host/clock.ts'
 import { type Limits, listExcesses } from '../../../../inspect/lag/limits.ts'
 import { failureOf } from '../../../../inspect/lag/offsets.ts'
-import { LagSampler } from '../../../../inspect/lag/sampler.ts'
-import { type GroupLag, type LagReport, LagTracker } from '../../../../inspect/lag/tracker.ts'
+import { type LagSample, LagSampler } from '../../../../inspect/lag/sampler.ts'
+import {
+  type GroupLag,
+  GroupTracker,
+  type LagReport,
+  LagTracker,
+} from '../../../../inspect/lag/tracker.ts'
 import { isErrorIn, KafkaError } from '../../../../protocol/errors.ts'
 import type { Run } from '../../../groups/requests.ts'
 import type { Options } from '../../../options/options.ts'
 import { warnAboutData } from '../../../output/data-warning.ts'
 import { shows } from '../../../output/display.ts'
-import { chosenForm } from '../../../output/form.ts'
+import { chosenForm, isScreen } from '../../../output/form.ts'
 import { describeMissing } from '../../../output/gaps.ts'
 import { jsonLine } from '../../../output/json.ts'
 import { inTurn, redrawn } from '../../../output/screen.ts'
+import { toned } from '../../../output/sheet.ts'
+import { formatNotes } from '../../../output/table.ts'
 import { commandName, exitCodeOf, type Machine, type Signal } from '../../../run/machine.ts'
 import { durationMs } from '../../../time/duration.ts'
 import type { ConsumerGroupsOption } from '../declaration.ts'
+import { formatLagScreen } from '../describe/lag-table.ts'
 import { lagJson } from './json.ts'
 import { listMissing } from './missing.ts'
 import { prometheusText } from './prometheus.ts'
@@ -38,7 +46,11 @@ import {
 } from './scope.ts'
 import { formatWarnings, lagText, lagTextWithin } from './text.ts'
 
-type Measurement = { readonly report: LagReport; readonly scope: LagScope }
+type Measurement = {
+  readonly report: LagReport
+  readonly scope: LagScope
+  readonly sample: LagSample
+}
 /** A confirmed measurement stands alone, so it has no rates. */
 type Measure = (options: { mustConfirm: boolean }) => Promise<Measurement>
 
@@ -50,9 +62,9 @@ export async function lag(request: Run): Promise<number> {
   const limits = limitsOf(options)
   const measurement = await measure({ mustConfirm: isGate(request) })
   const { groups } = measurement.report
-  machine.stdout.write(shown(measurement, request))
   const violations = listViolations(measurement, limits, request)
   const gaps = listGaps(measurement)
+  machine.stdout.write(formatOutcome(measurement, violations.length + gaps.length === 0, request))
   // Prometheus output can't include explanatory sentences.
   const isMetrics = options.text('output') === 'prometheus'
   const notes = isMetrics ? formatWarnings(groups) : []
@@ -76,7 +88,7 @@ function warn(lines: readonly string[], machine: Machine): void {
 /** Selects the groups each time, because they can appear while the command waits. */
 function createMeasure(request: Run): Measure {
   const { admin, machine } = request
-  const readsGaps = isInPlace(request.options, machine)
+  const readsGaps = isForScreen(request)
   const sampler = new LagSampler(admin, { readsRetention: true, readsGaps })
   let tracker = new LagTracker()
   let hasReportedTopic = false
@@ -96,9 +108,23 @@ function createMeasure(request: Run): Measure {
     // The user may be waiting for a group that is named after its topic.
     const isAwaited = isTopicName && groupIds.length === 0
     if (options.mustConfirm) tracker = new LagTracker()
-    return { scope, report: tracker.add(isAwaited ? await sampler.sample(topics) : sample) }
+    const taken = isAwaited ? await sampler.sample(topics) : sample
+    const isMarked = readsGaps && !request.options.has('watch')
+    return { scope, sample: taken, report: tracker.add(isMarked ? omitGaps(taken) : taken) }
   }
 }
+
+/** A gate counts offsets, and decides at a terminal as it does in a pipe. */
+const omitGaps = ({ at, groups }: LagSample): LagSample => ({
+  at,
+  groups: groups.map((group) => ({
+    ...group,
+    rows: group.rows.map((row) => ({ ...row, topicGaps: undefined })),
+  })),
+})
+
+const isForScreen = ({ options, machine }: Run): boolean =>
+  options.text('output') !== 'prometheus' && isScreen(chosenForm(options, machine), machine)
 
 /** What couldn't be measured. */
 const listGaps = ({ report, scope }: Measurement): string[] =>
@@ -141,11 +167,11 @@ const isIdle = ({ rows, error, state }: GroupLag): boolean =>
   rows.length === 0 && error === null && state !== 'Dead'
 
 /** A broker silently leaves out the groups and topics that the user may not describe. */
-function warnIfUnchecked({ report: { groups }, scope }: Measurement, { stderr }: Machine): void {
-  if (scope.doubt) stderr.write(`couldn't confirm that every group was listed: ${scope.doubt}\n`)
+function warnIfUnchecked({ report: { groups }, scope }: Measurement, machine: Machine): void {
+  if (scope.doubt) warn([`couldn't confirm that every group was listed: ${scope.doubt}`], machine)
   if (groups.some(({ rows }) => rows.length > 0)) return
   const reason = groups.length === 0 ? 'no groups' : 'no committed offsets or assigned partitions'
-  stderr.write(`no lag was measured: there are ${reason}, or you may not describe them\n`)
+  warn([`no lag was measured: there are ${reason}, or you may not describe them`], machine)
 }
 
 /** A new group has no partitions during its first rebalance, but it hasn't caught up. */
@@ -171,6 +197,18 @@ function notNegative(
     throw refused(`--${name} must be a non-negative integer, not "${value}"`)
   }
   return value
+}
+
+/** A terminal gets the screen of `jackdaw lag`. Standard error says why a gate hasn't passed. */
+function formatOutcome(measurement: Measurement, hasPassed: boolean, request: Run): string {
+  const { machine } = request
+  if (!isForScreen(request)) return shown(measurement, request)
+  const groups = measurement.sample.groups.map((group) => new GroupTracker().add(0, group))
+  const existing = groups.filter(({ state }) => state !== 'Dead')
+  if (existing.length < groups.length && existing.length === 0) return ''
+  const isMeasured = hasPassed && groups.some(({ rows }) => rows.length > 0)
+  const verdict = isMeasured ? [toned('The measured lag is within the limit.', 'good')] : []
+  return formatLagScreen(existing, measurement.scope, request) + formatNotes(verdict, machine)
 }
 
 function shown(measurement: Measurement, { options, machine }: Run): string {
@@ -260,7 +298,7 @@ async function lookOnce(measure: () => Promise<Measurement>): Promise<Look> {
 
 async function until(request: Run, measure: Measure): Promise<number> {
   const { options, admin, machine } = request
-  const { clock, stdout, stderr } = machine
+  const { clock, stdout } = machine
   const limits: Limits = { ...limitsOf(options), lag: notNegative(options, 'until-lag') }
   const intervalMs = intervalOf(options)
   const deadline = clock.monotonic() + admin.timeoutMs
@@ -287,9 +325,11 @@ async function until(request: Run, measure: Measure): Promise<number> {
     const left = deadline - clock.monotonic()
     const found = look.ok ? listObstacles(look) : [look.why]
     if (found.length === 0 || left <= 0) {
-      if (look.ok) stdout.write(shown(look, request))
+      // After a timeout, the rates say whether waiting longer would have helped.
+      if (look.ok)
+        stdout.write(found.length === 0 ? formatOutcome(look, true, request) : shown(look, request))
       warn(found, machine)
-      if (found.length > 0) stderr.write(`not reached within ${admin.timeoutMs} ms (--timeout)\n`)
+      if (found.length > 0) warn([`not reached within ${admin.timeoutMs} ms (--timeout)`], machine)
       else if (look.ok) warnIfUnchecked(look, machine)
       return found.length === 0 ? 0 : 1
     }

@@ -1,0 +1,27 @@
+/** Names the brokers that belong to a cluster but are down, which its metadata leaves out. */
+import { describeCluster } from '../../client/admin/cluster.ts'
+import { KafkaError } from '../../protocol/errors.ts'
+import type { Run } from '../run/admin-tool.ts'
+
+/**
+ * A sentence for each such broker, by its ID. Only a local cluster and Kafka 4 know them (KIP-1073).
+ */
+export async function describeOfflineBrokers({
+  cluster,
+  target,
+  options,
+  machine,
+}: Pick<Run, 'cluster' | 'target' | 'options' | 'machine'>): Promise<Map<number, string>> {
+  if (target.server.kind === 'local') {
+    const { describeAbsentBrokers } = await import('../local/absent-brokers.ts')
+    return describeAbsentBrokers(machine, options.text('home'))
+  }
+  try {
+    const { nodes } = await describeCluster(cluster, { includeFenced: true })
+    const fenced = nodes.filter(({ isFenced }) => isFenced)
+    return new Map(fenced.map(({ id }) => [id, `broker ${id} is offline`]))
+  } catch (error) {
+    if (error instanceof KafkaError) return new Map()
+    throw error
+  }
+}
