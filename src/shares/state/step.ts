@@ -88,6 +88,8 @@ function recordOf(
 ): ShareStateRecord | null {
   switch (event.kind) {
     case 'initialize':
+      // A late copy of the first request would discard what the group has acknowledged since.
+      if (event.stateEpoch === state?.stateEpoch && event.startOffset < 0n) return null
       return { kind: 'snapshot', value: initialSnapshot(state, event, world) }
     case 'read': {
       const { leaderEpoch } = event
@@ -96,7 +98,7 @@ function recordOf(
       return isNew ? change(state!, { ...state!, leaderEpoch, stateBatches: [] }, world) : null
     }
     case 'write':
-      return change(state!, { ...event, leaderEpoch: state!.leaderEpoch }, world)
+      return change(state!, { ...withoutRegress(state!, event), leaderEpoch: state!.leaderEpoch }, world)
     case 'delete':
       return state && { kind: 'snapshot', value: null }
     case 'summary':
@@ -104,6 +106,18 @@ function recordOf(
     default:
       return unreachable(event)
   }
+}
+
+/**
+ * A write that has timed out can arrive after later ones. It mustn't move the start offset back,
+ * because the batches that were acknowledged before the present one are no longer stored.
+ */
+function withoutRegress({ startOffset, deliveryCompleteCount }: ShareState, write: Change): Change {
+  const isLate =
+    write.startOffset === startOffset
+      ? write.deliveryCompleteCount < deliveryCompleteCount
+      : write.startOffset >= 0n && write.startOffset < startOffset
+  return isLate ? { ...write, startOffset, deliveryCompleteCount } : write
 }
 
 function initialSnapshot(

@@ -243,3 +243,20 @@ test("Apache Kafka's records are decoded, and encoded to the same bytes", () => 
     record: { kind: 'snapshot', value: null },
   })
 })
+
+describe('a request that arrives after later ones', () => {
+  const progress = [initialize(1), accept(12, 14, { startOffset: 10n })]
+
+  test("doesn't move the start offset or the count of finished records back", () => {
+    expect(play(...progress, accept(3, 3, { startOffset: 2n })).state).toMatchObject({
+      startOffset: 10n,
+      deliveryCompleteCount: 3,
+      stateBatches: [batch(12, 14)],
+    })
+  })
+
+  test("doesn't initialize the partition again in the same state epoch", () => {
+    expect(play(...progress, initialize(1)).state).toEqual(play(...progress).state)
+    expect(play(...progress, initialize(2)).state).toMatchObject({ startOffset: -1n })
+  })
+})
