@@ -68,11 +68,11 @@ export class ControllerRunner {
   }
 
   bootstrap(records: readonly MetadataRecord[]): void {
-    this.#step({ kind: 'bootstrap', records })
+    this.#stepUnasked({ kind: 'bootstrap', records })
   }
 
   distrustMetadata(): void {
-    this.#step({ kind: 'metadata-lost', quorumEpoch: this.#options.epoch })
+    this.#stepUnasked({ kind: 'metadata-lost', quorumEpoch: this.#options.epoch })
   }
 
   submit<A extends AnyApi>(
@@ -94,7 +94,7 @@ export class ControllerRunner {
   }
 
   brokerGone(id: number): void {
-    this.#step({ kind: 'broker-gone', id })
+    this.#stepUnasked({ kind: 'broker-gone', id })
   }
 
   /**
@@ -153,6 +153,16 @@ export class ControllerRunner {
     }
   }
 
+  /** A step that no request waits for, so nobody would catch its error. */
+  #stepUnasked(event: ControllerEvent): void {
+    try {
+      this.#step(event)
+    } catch (error) {
+      // A disk that fails closes this controller, and the node then stops with that error.
+      if (!this.#isClosed) throw error
+    }
+  }
+
   #step(event: ControllerEvent): unknown {
     const { clock, logger } = this.#options
     const effects = this.#decideAndAppend(event)
@@ -185,7 +195,7 @@ export class ControllerRunner {
   #scheduleSweep(delayMs: number): void {
     this.#cancelSweep()
     const { clock } = this.#options
-    this.#cancelSweep = clock.schedule(delayMs, () => void this.#step({ kind: 'sweep' }), {
+    this.#cancelSweep = clock.schedule(delayMs, () => this.#stepUnasked({ kind: 'sweep' }), {
       mayRunEarly: true,
     })
   }
@@ -194,8 +204,8 @@ export class ControllerRunner {
     const { clock, idleIntervalMs, endOffset } = this.#options
     if (idleIntervalMs <= 0) return
     this.#cancelIdle = clock.schedule(idleIntervalMs, () => {
-      if (endOffset() === previousEnd) this.#step({ kind: 'idle' })
-      this.#scheduleIdle(endOffset())
+      if (endOffset() === previousEnd) this.#stepUnasked({ kind: 'idle' })
+      if (!this.#isClosed) this.#scheduleIdle(endOffset())
     })
   }
 }
