@@ -48,9 +48,6 @@ const slowVariants: Readonly<Record<string, RegExp>> = {
   'log/crash/rounds': /seed 3\)/,
   'migration/copy': /with seed ([2-9]|10)$/,
   'sim/bugs': /a simulation finds.*(replicas of a dele|a controller describes)/,
-  'sim/world/outages': /seed 5\)/,
-  'sim/world/readers': /seed [4-6]\)/,
-  'sim/world/transactions': /seed [4-8]\)/,
 }
 
 const { testPath } = expect.getState()

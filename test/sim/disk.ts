@@ -147,6 +147,17 @@ export class SimDisk implements Disk {
     )
   }
 
+  /** Makes all that was written safe, as the system does in the background. */
+  writeBack(folder: FolderNode = this.root): void {
+    folder.safe.clear()
+    folder.pending = []
+    for (const [name, node] of folder.entries) {
+      folder.safe.set(name, node)
+      if (node instanceof FolderNode) this.writeBack(node)
+      else for (const change of node.pending.splice(0)) node.safe.apply(change)
+    }
+  }
+
   /** The disk after a power failure: all that was synced, and by chance some of the rest. */
   afterPowerCut(random: SeededRandom, torn: Torn | null = null): SimDisk {
     const pending = (file: FileNode) =>

@@ -11,7 +11,9 @@ import { playOffsetsSeed } from './world/offsets-play.ts'
 import { playOutagesSeed } from './world/outages-play.ts'
 import { playSeed } from './world/play.ts'
 import { playReadersSeed } from './world/readers-play.ts'
+import { playRegistrySeed } from './world/registry-play.ts'
 import { playReplicasSeed } from './world/replicas-play.ts'
+import { playRollbacksSeed } from './world/rollbacks-play.ts'
 import { playSharesSeed } from './world/shares-play.ts'
 import { playTransactionsSeed } from './world/transactions-play.ts'
 
@@ -27,6 +29,8 @@ export type Sim =
   | 'logs'
   | 'replicas'
   | 'handovers'
+  | 'registry'
+  | 'rollbacks'
   | 'damage'
   | 'disasters'
   | 'elections'
@@ -58,6 +62,10 @@ export const plays: Record<Sim, Play> = {
   replicas: playReplicasSeed,
   /** Whole brokers that take over before they are ready, and batches that are split. */
   handovers: playHandoversSeed,
+  /** Whole brokers with the schema registry. */
+  registry: playRegistrySeed,
+  /** Whole brokers with rollbacks and reverts whose client may give up. */
+  rollbacks: playRollbacksSeed,
   /** Whole brokers, one of which has a damaged file after a full outage. */
   damage: playDamageSeed,
   /** Whole brokers after many elections, with any damage on any number of them. */

@@ -116,7 +116,9 @@ export class Rollback {
     if (saved === undefined || this.#wanted()!.restored.has(log.topicId)) return
     const { folder, logs, clock, logger, image } = this.#options
     const assignment = image().topicsById.get(log.topicId)?.partitions[log.partition]
-    if ((assignment?.rollbacks?.at(-1)?.leaderEpoch ?? -1) <= hosted.state.leaderEpoch) return
+    if ((assignment?.rollbacks?.at(-1)?.leaderEpoch ?? -1) <= hosted.state.leaderEpoch) {
+      return logger.debug({ log: log.name }, 'a failover during a rollback')
+    }
     const [from, to] = [log.logEndOffset, saved.logEndOffset]
     logger.info({ log: log.name, from, to }, 'rolling back')
     hosted.rollBack((old) => logs.restore(old, folder!.log(saved)), clock.monotonic())

@@ -153,6 +153,7 @@ export class CoordinatorState<Event, Outcome> {
 
   /** Repeats a step of the coordinator's own after a pause. It replaces one with the same key. */
   retryLater(key: string, retry: () => void): void {
+    this.#debug('postponing a write')
     this.#ownWrites.postpone(key, retry)
   }
 
@@ -167,6 +168,7 @@ export class CoordinatorState<Event, Outcome> {
   }
 
   close(): void {
+    if (this.#writes.isPending) this.#debug('unloading with pending writes')
     this.#phase = 'closed'
     this.#forget(() => 'NOT_COORDINATOR')
   }
@@ -259,10 +261,13 @@ export class CoordinatorState<Event, Outcome> {
     }
     check()
     if (this.#phase === 'active') return
+    this.#debug('waiting for the high watermark')
     // The partition's core is in the middle of a step when it notifies.
     const removeListener = journal.onChange(partition, () => queueMicrotask(check))
     const cancelTimer = clock.schedule(journal.replicationTimeoutMs, () => {
-      if (this.#phase === 'loading') this.#isStalled = true
+      if (this.#phase !== 'loading') return
+      this.#debug('the load has stalled')
+      this.#isStalled = true
     })
     this.#stopWatching = () => {
       removeListener()
@@ -272,15 +277,22 @@ export class CoordinatorState<Event, Outcome> {
 
   #enter(phase: 'active' | 'unreplicated'): void {
     if (phase === 'active') this.#stopWatching()
+    else this.#debug('answering only reads: too few replicas are in sync')
     this.#phase = phase
     this.#isStalled = false
     this.#options.onLoaded()
   }
 
   #reload(): void {
+    this.#debug('loading again: enough replicas are in sync again')
     this.#phase = 'loading'
     this.#forget(() => 'COORDINATOR_NOT_AVAILABLE')
     void this.#load()
+  }
+
+  #debug(message: string): void {
+    const { what, partition, logger } = this.#options
+    logger.debug({ what, partition }, message)
   }
 
   #mark(): () => boolean {

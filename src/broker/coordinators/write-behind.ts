@@ -43,6 +43,10 @@ export class WriteBehind {
     this.#options = options
   }
 
+  get isPending(): boolean {
+    return this.#batches.length > 0
+  }
+
   /** Writes the records of one step, in one batch if they fit. */
   write(records: readonly JournalRecord[], producer?: JournalProducer): void {
     const bytes = records.reduce((sum, each) => sum + sizeOf(each), 0)

@@ -21,7 +21,8 @@ import { VoterRequests, type VoterRequestsOptions } from './voter-requests.ts'
 
 type QuorumHandler = (request: never, controller: ControllerRunner) => Promise<unknown>
 
-type Options = VoterRequestsOptions & Pick<QuorumOptions, 'clock' | 'nodeId' | 'isRollbackWanted'>
+type Options = VoterRequestsOptions &
+  Pick<QuorumOptions, 'clock' | 'logger' | 'nodeId' | 'isRollbackWanted'>
 
 export class ControllerRequests {
   readonly #options: Options
@@ -55,9 +56,10 @@ export class ControllerRequests {
   }
 
   async #rollBack(request: RequestOf<typeof rollBackMetadata>, controller: ControllerRunner) {
-    const { nodeId, isRollbackWanted } = this.#options
+    const { nodeId, logger, isRollbackWanted } = this.#options
     const isConnected = request.connectedIds.includes(nodeId)
     if (isConnected && (await isRollbackWanted?.(request.rollbackId)) === false) {
+      logger.info({}, 'refusing a rollback whose client has left')
       throw new KafkaError(
         'INVALID_REQUEST',
         'the client has lost its connection to the controller',

@@ -146,6 +146,7 @@ export class MetadataQuorum {
     })
     this.#requests = new ControllerRequests({
       clock,
+      logger,
       nodeId,
       isRollbackWanted: options.isRollbackWanted,
       raft: this.#raft,

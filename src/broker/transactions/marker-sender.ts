@@ -10,6 +10,7 @@ import { writeTxnMarkers } from '../../protocol/apis/write-txn-markers.ts'
 import { type ErrorName, errorName, KafkaError } from '../../protocol/errors.ts'
 import type { Markers } from '../../transactions/events.ts'
 import { markerFate } from '../../transactions/marker-fate.ts'
+import type { Logger } from '../logger.ts'
 import type { NodeConnections } from '../network/node-connections.ts'
 import type { TopicPartition } from '../replication/replicas.ts'
 import type { Marker } from './write-marker.ts'
@@ -17,6 +18,7 @@ import type { Marker } from './write-marker.ts'
 export interface MarkerSenderOptions {
   readonly brokerId: number
   readonly clock: Clock
+  readonly logger: Logger
   readonly connections: NodeConnections
   readonly image: () => MetadataImage
   readonly requestTimeoutMs: number
@@ -52,8 +54,10 @@ export class MarkerSender {
       const rounds = await Promise.all(this.#sendToLeaders(markers, left))
       const results = rounds.flat()
       if (results.some(({ error }) => markerFate(error) === 'fenced')) return false
-      left = results.filter(({ error }) => markerFate(error) === 'retry').map(({ at }) => at)
-      if (left.length === 0) return true
+      const unwritten = results.filter(({ error }) => markerFate(error) === 'retry')
+      if (unwritten.length === 0) return true
+      this.#options.logger.debug(unwritten[0]!, 'repeating a marker')
+      left = unwritten.map(({ at }) => at)
       await pause(this.#options.clock, retryDelayMs)
       if (!isWanted()) return false
     }

@@ -78,6 +78,7 @@ export class TransactionCoordinator {
     this.#markers = new MarkerSender({
       brokerId,
       clock,
+      logger: options.logger,
       connections: forMarkers,
       image,
       requestTimeoutMs,

@@ -6,12 +6,13 @@ import { BrokerNode } from '../../../src/broker/node.ts'
 import { formatDirectory } from '../../../src/broker/quorum/format.ts'
 import { isFormatted } from '../../../src/broker/quorum/formatted.ts'
 import { KafkaError } from '../../../src/protocol/errors.ts'
-import { silentLogger } from '../../support/silent-logger.ts'
 import { SimDisk } from '../disk.ts'
 import { SeededRandom } from '../random.ts'
+import { noteLogLine } from '../reach.ts'
 import { ensure } from './history.ts'
 import { Machine } from './machine.ts'
 import type { SimNet } from './net.ts'
+import { SpinGuard } from './spin-guard.ts'
 import type { WorldTime } from './time.ts'
 
 export interface BrokerOptions {
@@ -66,6 +67,9 @@ export class SimBroker {
   isStopping = false
   /** The messages of all its warnings. */
   readonly warnings: string[] = []
+  readonly spinGuard = new SpinGuard()
+  /** Called instead of setting `failure` when the broker ends because its disk has failed. */
+  onDiskFailure: (() => void) | null = null
   #isRetired = false
 
   constructor(options: BrokerOptions) {
@@ -73,6 +77,7 @@ export class SimBroker {
     this.#options = options
     this.machine = new Machine(hostOf(options.id), options.time, options.clockRate)
     this.#seeds = new SeededRandom(options.random.below(2 ** 31))
+    this.machine.onClockRead = () => this.spinGuard.noteClockRead(options.time.steps)
     const { slowMsMax } = options
     if (slowMsMax > 0) this.machine.latenessMs = () => this.#seeds.number() * slowMsMax
     this.disk = this.#diskOver(new SimDisk())
@@ -106,7 +111,8 @@ export class SimBroker {
         this.#trace('refuses to start:', error.message)
         this.refusal = error
         this.#endWithDisk()
-      } else this.failure = error
+      } else if (this.onDiskFailure !== null) this.onDiskFailure()
+      else this.failure = error
     }
     const { id, directories, isLikeApache = false } = this.#options
     const properties = this.#properties()
@@ -117,8 +123,13 @@ export class SimBroker {
         formatDirectory(host, node, { clusterId, voters: [] })
       }
     }
-    const logger = { ...silentLogger, warn: (_: object, text: string) => this.warnings.push(text) }
-    BrokerNode.open({ host, loggers: new Loggers(logger, 'info'), properties }).then((node) => {
+    const warn = (fields: object, message: string) => {
+      this.warnings.push(message)
+      this.spinGuard.noteWarning(message)
+      noteLogLine(fields, message)
+    }
+    const logger = { debug: noteLogLine, info: noteLogLine, warn, error: warn }
+    BrokerNode.open({ host, loggers: new Loggers(logger, 'debug'), properties }).then((node) => {
       if (life.dead) return
       this.node = node
       node.failed.then(fail)
@@ -171,7 +182,9 @@ export class SimBroker {
         done()
       },
       (error) => {
-        if (!life.dead) this.failure = error
+        if (life.dead) return
+        if (this.onDiskFailure !== null) this.onDiskFailure()
+        else this.failure = error
       },
     )
   }
@@ -194,6 +207,7 @@ export class SimBroker {
     this.node = null
     this.isReady = false
     this.isStopping = false
+    this.onDiskFailure = null
   }
 
   #diskOver(disk: SimDisk): SimDisk {

@@ -6,6 +6,7 @@ import { Cluster } from '../../../src/client/cluster.ts'
 import type { ProducerOptions } from '../../../src/client/producer/settings.ts'
 import { Producer, type ProducerTopic } from '../../../src/client/producer.ts'
 import { SeededRandom } from '../random.ts'
+import { reached } from '../reach.ts'
 import type { Trace } from '../trace.ts'
 import { bootstrapOf } from './broker.ts'
 import { Machine } from './machine.ts'
@@ -22,7 +23,10 @@ export class SimClient {
   #into: ProducerTopic | null = null
   readonly written: string[] = []
   readonly acknowledged = new Set<string>()
+  /** The records that have failed although they shouldn't have. */
   readonly refused: string[] = []
+  /** The records that the producer may give up on. Each is written once or not at all. */
+  readonly abandoned = new Set<string>()
 
   constructor(
     brokers: readonly number[],
@@ -51,9 +55,9 @@ export class SimClient {
       onFailure: () => {},
     })
     this.#producer = new Producer(options, {
+      deliveryTimeoutMs: 3_600_000,
       ...settings,
       lingerMs: 0,
-      deliveryTimeoutMs: 3_600_000,
       onDelivered: ({ ranges }) => {
         for (const { first, count } of ranges) {
           for (let i = first; i < first + count; i++) this.acknowledged.add(this.written[i]!)
@@ -61,10 +65,22 @@ export class SimClient {
         }
       },
       onFailure: ({ ranges, error }) => {
-        for (const { first, count } of ranges)
-          this.refused.push(`${first}+${count} ${error.message}`)
+        // A part of a split batch can't get a new sequence if its first attempt may have arrived.
+        const isPinned = error.error === 'OUT_OF_ORDER_SEQUENCE_NUMBER' && 'batchSize' in settings
+        const isLate = error.error === 'REQUEST_TIMED_OUT' && 'deliveryTimeoutMs' in settings
+        if (isPinned || isLate) reached.add('a producer gave up on a record')
+        for (const { first, count } of ranges) {
+          if (!isPinned && !isLate) this.refused.push(`${first}+${count} ${error.message}`)
+          else
+            for (const value of this.written.slice(first, first + count)) this.abandoned.add(value)
+        }
       },
     })
+  }
+
+  /** Whether every record is acknowledged or abandoned. */
+  get isSettled(): boolean {
+    return this.acknowledged.size + this.abandoned.size === this.written.length
   }
 
   async open(topic: string): Promise<void> {

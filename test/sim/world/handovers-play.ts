@@ -14,6 +14,7 @@ import type { Trace } from '../trace.ts'
 import { ensure } from './history.ts'
 import { LedgerWorld } from './ledger-world.ts'
 import { faultOf } from './play.ts'
+import { chooseShape } from './shape.ts'
 import { partitions, topic } from './topics.ts'
 import { Witness } from './witness.ts'
 
@@ -110,6 +111,7 @@ export function playHandoversSeed(seed: number, trace?: Trace): Promise<string |
   const world = new HandoverWorld({
     ...{ seed, voters, others: 3 - voters, troubleMs: 5000, trace },
     slowMsMax,
+    shape: chooseShape(seed),
     producer: { batchSize: 300, batchSizeMax: 3000 },
   })
   return faultOf(seed, world, play(world))

@@ -75,6 +75,10 @@ export class History {
   /** True if a broker has lost some or all of its records. */
   hasLostOne = false
   hasRollbacks = false
+  /** Their replicas differ, because each broker compacts in its own time. */
+  readonly compactedTopics = new Set<string>()
+  /** Called when a batch is below a high watermark for the first time. */
+  onCommitted: (topic: string, batch: Buffer) => void = () => {}
   /** The brokers whose files were damaged. The invariants don't hold for them. */
   readonly damagedIds = new Set<number>()
   /** Whether the quorum has one leader in each epoch, even among those brokers. */
@@ -183,6 +187,7 @@ export class History {
   #mayLose(name: string): boolean {
     return (
       name === loose ||
+      this.compactedTopics.has(name) ||
       (name === passing && this.hasLostOne) ||
       (name === topic && this.hasRollbacks)
     )
@@ -290,13 +295,14 @@ export class History {
     for (const batch of batchesOf(log, from, safe)) {
       const baseOffset = baseOffsetOf(batch)
       ensure(baseOffset <= end, `${key}: the offsets from ${end} to ${baseOffset} are missing`)
-      this.#commit(name, key, batch)
+      if (this.#commit(name, key, batch)) this.onCommitted(log.topic, batch)
       end = lastOffsetOf(batch) + 1n
     }
     ensure(end >= safe, `${key}: the log has no batch at ${end}, below the high watermark ${safe}`)
   }
 
-  #commit(name: string, key: string, batch: Buffer): void {
+  /** Returns true if the batch is new. */
+  #commit(name: string, key: string, batch: Buffer): boolean {
     let committed = this.#committed.get(name)
     if (committed === undefined) {
       committed = new Map()
@@ -306,6 +312,7 @@ export class History {
     const known = committed.get(baseOffset)
     ensure(known?.equals(batch) !== false, `${key}: another batch was committed at ${baseOffset}`)
     if (known === undefined) committed.set(baseOffset, batch)
+    return known === undefined
   }
 }
 

@@ -21,9 +21,10 @@ export class LedgerWorld extends ClusterWorld {
     for (const broker of brokers) broker.start()
     await this.until(soonMs, 'all come up', () => brokers.every(({ isReady }) => isReady))
     let isMade = false
-    const configs = { 'min.insync.replicas': '2' }
+    const { replicas, minInSync } = this.shape
+    const configs = { 'min.insync.replicas': String(minInSync) }
     createTopics(client.admin, [
-      { name: topic, partitions: partitionCount, replicationFactor: 3, configs },
+      { name: topic, partitions: partitionCount, replicationFactor: replicas, configs },
     ])
       .then(then)
       .then(() => {

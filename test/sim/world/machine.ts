@@ -22,12 +22,16 @@ export class Machine implements Clock {
    * state of the process.
    */
   turns = 0
+  /** Counts the timers that the process has set, and the requests that it has sent. */
+  initiatives = 0
   /** The time of the world at which the process has done the work that it has begun. */
   #busyUntil = 0
   /** How late the next timer runs. */
   latenessMs = () => 0
   /** How far the wall clock has been set forward. */
   clockOffsetMs = 0
+  /** Called whenever the process reads its clock. */
+  onClockRead = () => {}
   #isPaused = false
   #missed: (() => void)[] = []
 
@@ -46,6 +50,7 @@ export class Machine implements Clock {
   }
 
   monotonic(): number {
+    this.onClockRead()
     return (this.#time.now + this.#aheadMs) * this.#rate
   }
 
@@ -60,6 +65,7 @@ export class Machine implements Clock {
   }
 
   schedule(delayMs: number, run: () => void): Cancel {
+    this.initiatives++
     return this.after(Math.max(0, delayMs) / this.#rate + this.latenessMs(), run)
   }
 

@@ -38,6 +38,8 @@ export class SimNet {
   hiccupMs = 0
   /** Every message takes this much longer. */
   slowMs = 0
+  /** The number of requests from machines that aren't brokers. */
+  clientRequests = 0
   /** Called when a request is sent. A cut that it makes holds this request back too. */
   onRequest: ((request: { api: string; from: Machine; to: Machine }) => void) | null = null
 
@@ -172,6 +174,8 @@ class Pair {
       if (isRequest) this.#requests.set(correlationId, apiNames.get(int16At(bytes, at + 4)) ?? '?')
       const what = isRequest ? 'request' : 'response'
       const api = this.#requests.get(correlationId)
+      if (isRequest) from.machine.initiatives++
+      if (isRequest && !from.machine.name.startsWith('broker')) this.#net.clientRequests++
       if (!isRequest) this.#requests.delete(correlationId)
       else this.#net.onRequest?.({ api: api!, from: from.machine, to: from.other.machine })
       this.#net.trace.add(

@@ -7,6 +7,7 @@ import { ensure } from './history.ts'
 import { Keeper } from './keeper.ts'
 import { LedgerWorld, soonMs } from './ledger-world.ts'
 import { faultOf } from './play.ts'
+import { chooseShape } from './shape.ts'
 import { partitions } from './topics.ts'
 
 async function play(world: LedgerWorld): Promise<void> {
@@ -30,11 +31,13 @@ async function play(world: LedgerWorld): Promise<void> {
     })
   for (const each of keepers) void each.run()
   await until('offsets are committed', () => keepers.every(({ commits }) => commits > 0))
+  world.aimedApis.push('OffsetCommit', 'DeleteTopics')
   trouble.begin()
   await world.run(8000)
   // About half of the clients stop and delete their topic while there are still failures.
   for (const each of keepers) each.isOver = random.chance(0.5)
   await world.run(2000)
+  await trouble.outlast()
   trouble.end()
   for (const each of keepers) each.isOver = true
   await until('all have ended', () => keepers.every(({ isIdle }) => isIdle))
@@ -56,6 +59,13 @@ async function play(world: LedgerWorld): Promise<void> {
 
 /** Returns null if all went well, otherwise the failure and its time. */
 export function playOffsetsSeed(seed: number, trace?: Trace): Promise<string | null> {
-  const world = new LedgerWorld({ seed, voters: 3, others: seed % 2, troubleMs: 0, trace })
+  const world = new LedgerWorld({
+    seed,
+    shape: chooseShape(seed),
+    voters: 3,
+    others: seed % 2,
+    troubleMs: 0,
+    trace,
+  })
   return faultOf(seed, world, play(world))
 }

@@ -332,7 +332,8 @@ export class Operator {
         if (hosted.move !== null) return `${name}-${index} still moves to another directory`
         if (each.directories[each.replicas.indexOf(id)] !== logs.directoryIdOf(hosted.log))
           return `${name}-${index} is in another directory than the metadata say`
-        const minInSync = Number(configsOf(image, 'topic', name).get('min.insync.replicas') ?? 1)
+        const configured = configsOf(image, 'topic', name).get('min.insync.replicas')
+        const minInSync = Number(configured ?? this.#world.shape.coordinatorsMinInSync)
         if (hosted.state.minInSync !== Math.min(minInSync, each.replicas.length))
           return `${name}-${index} uses another min.insync.replicas`
       }

@@ -1,7 +1,8 @@
 /**
  * Plays one seed of consumers that lose what they depend on: their coordinator for longer than a
  * session timeout, the log of a leader whose records are in their buffers, the responses to their
- * commits, or a leader that returns without its last records. The seed chooses one of the four.
+ * commits, or a leader that returns without its last records. The seed chooses one of the four, or
+ * long faults of the brokers.
  */
 import { groupOffsets } from '../../../src/client/admin/group-offsets.ts'
 import { createTopics } from '../../../src/client/admin/topics.ts'
@@ -12,6 +13,7 @@ import { ensure } from './history.ts'
 import { LedgerWorld, soonMs } from './ledger-world.ts'
 import { faultOf } from './play.ts'
 import { Poller } from './poller.ts'
+import { chooseShape } from './shape.ts'
 import { loose, partitions, topic } from './topics.ts'
 
 const sessionTimeoutMs = 3000
@@ -207,12 +209,41 @@ async function lostCommits(world: LedgerWorld, protocol: ConsumerOptions): Promi
   for (const each of readers) each.close()
 }
 
+/** Brokers fail for longer than their timeouts, while members commit automatically. */
+async function longOutages(world: LedgerWorld, protocol: ConsumerOptions): Promise<void> {
+  const { client, random, time, trouble } = world
+  await world.prepare(partitions, () => client.open(topic))
+  const options = { groupId: 'g', autoCommitIntervalMs: 300, ...protocol }
+  const readers = [new Poller(world, options), new Poller(world, options)]
+  for (const reader of readers) reader.subscribe(topic)
+  let isWriting = true
+  const write = () => {
+    client.write(random.below(partitions))
+    if (isWriting) time.after(random.number() * 100, write)
+  }
+  write()
+  await world.until(soonMs, 'a member reads', () => readers.some(({ count }) => count > 0))
+  world.aimedApis.push('OffsetCommit')
+  await trouble.run(10_000)
+  trouble.end()
+  isWriting = false
+  await world.run(200)
+  const isRead = (value: string) => readers.some(({ values }) => values.has(value))
+  await world.until(soonMs, 'all is read', () => client.isSettled && client.written.every(isRead))
+  for (const reader of readers) reader.close()
+}
+
 /** Returns null if all went well, otherwise the failure and its time. */
 export function playOutagesSeed(seed: number, trace?: Trace): Promise<string | null> {
-  const world = new LedgerWorld({ seed, voters: 3, others: 0, troubleMs: 0, trace })
-  // The last story always goes the same way, so one seed in ten is enough for it.
-  if (seed % 10 === 1) return faultOf(seed, world, returningLeader(world))
+  const options = { seed, voters: 3, others: 0, troubleMs: 0, trace }
   const protocol = protocols[Math.floor(seed / 3) % protocols.length]!
+  if (seed % 4 === 0) {
+    const world = new LedgerWorld({ ...options, shape: chooseShape(seed) })
+    return faultOf(seed, world, longOutages(world, protocol))
+  }
+  const world = new LedgerWorld(options)
+  // This story always goes the same way, so one seed in ten is enough for it.
+  if (seed % 10 === 1) return faultOf(seed, world, returningLeader(world))
   const stories = [coordinatorAway, uncleanElection, lostCommits]
   return faultOf(seed, world, stories[seed % stories.length]!(world, protocol))
 }

@@ -1,5 +1,6 @@
 /** Plays one seed of the simulated world of brokers. */
 import type { Trace } from '../trace.ts'
+import { chooseShape } from './shape.ts'
 import { ClusterWorld, type WorldOptions } from './world.ts'
 
 /** The seed chooses the kind of the world. */
@@ -18,6 +19,9 @@ export function optionsOf(seed: number): WorldOptions {
   const seesPauses = seed % 3 === 0
   return {
     seed,
+    shape: chooseShape(seed),
+    // Such a producer gives up during a long fault.
+    ...(seed % 4 === 3 && { producer: { deliveryTimeoutMs: 3000 } }),
     troubleMs: 8000,
     isOperated,
     directories,

@@ -10,6 +10,7 @@ import { ensure } from './history.ts'
 import { LedgerWorld, soonMs } from './ledger-world.ts'
 import { faultOf } from './play.ts'
 import { Ledger, Reader } from './reader.ts'
+import { chooseShape } from './shape.ts'
 import { topic } from './topics.ts'
 
 const partitionCount = 6
@@ -184,9 +185,11 @@ async function play(world: LedgerWorld, seed: number): Promise<void> {
       return condition()
     })
   await until('a member commits', () => crowd.ledger.commits > 0)
+  world.aimedApis.push('OffsetCommit')
   trouble.begin()
   crowd.begin()
   await world.run(8000)
+  await trouble.outlast()
   trouble.end()
   crowd.end()
   isWriting = false
@@ -204,6 +207,13 @@ async function play(world: LedgerWorld, seed: number): Promise<void> {
 
 /** Returns null if all went well, otherwise the failure and its time. */
 export function playReadersSeed(seed: number, trace?: Trace): Promise<string | null> {
-  const world = new LedgerWorld({ seed, voters: 3, others: seed % 2, troubleMs: 0, trace })
+  const world = new LedgerWorld({
+    seed,
+    shape: chooseShape(seed),
+    voters: 3,
+    others: seed % 2,
+    troubleMs: 0,
+    trace,
+  })
   return faultOf(seed, world, play(world, seed))
 }

@@ -12,6 +12,7 @@ import { ensure } from './history.ts'
 import { LedgerWorld } from './ledger-world.ts'
 import { formatAt, knowsAll, levels, upgradeTo } from './old-metadata.ts'
 import { faultOf } from './play.ts'
+import { chooseShape } from './shape.ts'
 import { topic } from './topics.ts'
 import { UncleanWorld, uncleanElections } from './unclean-elections.ts'
 import { ClusterWorld } from './world.ts'
@@ -258,7 +259,12 @@ export function playReplicasSeed(seed: number, trace?: Trace): Promise<string | 
       return play(new ClusterWorld(quiet), steadyLoad)
     case 2:
       return play(
-        new ClusterWorld({ ...quiet, troubleMs: 8000, directories: 1 + (seed % 2) }),
+        new ClusterWorld({
+          ...quiet,
+          shape: chooseShape(seed),
+          troubleMs: 8000,
+          directories: 1 + (seed % 2),
+        }),
         upgrade,
       )
     case 3:

@@ -9,6 +9,7 @@ import type { Trace } from '../trace.ts'
 import { ensure } from './history.ts'
 import { LedgerWorld, soonMs } from './ledger-world.ts'
 import { faultOf } from './play.ts'
+import { chooseShape } from './shape.ts'
 import { deliveryCountMax, ShareLedger } from './share-ledger.ts'
 import { CarelessWorker, groupId, lockMs, Worker } from './share-workers.ts'
 import { topic } from './topics.ts'
@@ -28,7 +29,6 @@ const properties = {
   'group.share.partition.max.record.locks': '100',
   'share.coordinator.state.topic.num.partitions': '2',
   'share.coordinator.state.topic.replication.factor': '3',
-  'share.coordinator.state.topic.min.isr': '2',
   'share.coordinator.snapshot.update.records.per.snapshot': '20',
   'share.coordinator.state.topic.prune.interval.ms': '1000',
 }
@@ -138,6 +138,7 @@ async function play(world: LedgerWorld, startsAt: 'earliest' | 'latest'): Promis
   trouble.begin()
   crew.begin()
   await world.run(8000)
+  await trouble.outlast()
   trouble.end()
   crew.end()
   careless.leave()
@@ -164,7 +165,15 @@ async function play(world: LedgerWorld, startsAt: 'earliest' | 'latest'): Promis
 
 /** Returns null if all went well, otherwise the failure and its time. */
 export function playSharesSeed(seed: number, trace?: Trace): Promise<string | null> {
-  const options = { seed, voters: 3, others: seed % 2, troubleMs: 0, properties, trace }
+  const options = {
+    seed,
+    shape: chooseShape(seed),
+    voters: 3,
+    others: seed % 2,
+    troubleMs: 0,
+    properties,
+    trace,
+  }
   const world = new LedgerWorld(options)
   return faultOf(seed, world, play(world, seed % 3 === 0 ? 'latest' : 'earliest'))
 }

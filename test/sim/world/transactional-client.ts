@@ -25,6 +25,8 @@ export interface ClientOptions {
   /** True if the producer epoch grows with every transaction (KIP-890). */
   readonly raises: boolean
   readonly transactionTimeoutMs: number
+  /** The attempts of one request. After them the client starts again with InitProducerId. */
+  readonly triesMax?: number
   readonly brokers: readonly number[]
   readonly time: WorldTime
   readonly net: SimNet
@@ -33,8 +35,6 @@ export interface ClientOptions {
 
 export const timeoutMs = 1000
 export const againMs = 40
-/** The attempts of one request. After them the client starts again with InitProducerId. */
-const triesMax = 12
 
 export abstract class TransactionalClient {
   readonly machine: Machine
@@ -62,9 +62,10 @@ export abstract class TransactionalClient {
     this.cluster = new Cluster({ bootstrap, host, metadataMaxAgeMs: 2000, ...settings })
   }
 
-  protected async init(): Promise<void> {
+  /** With `keepsIdentity`, the client goes on after an error instead of restarting (KIP-360). */
+  protected async init({ keepsIdentity = false } = {}): Promise<void> {
     const { transactionalId, transactionTimeoutMs } = this.options
-    const request = { transactionalId, transactionTimeoutMs }
+    const request = { transactionalId, transactionTimeoutMs, ...(keepsIdentity && this.identity) }
     const find = () => this.coordinator('transaction', transactionalId)
     this.take(await this.ask(find, initProducerId, request, (each) => each.errorCode))
   }
@@ -115,6 +116,7 @@ export abstract class TransactionalClient {
     codeOf: (answer: ResponseOf<A>) => number,
     version?: number,
   ): Promise<ResponseOf<A>> {
+    const { triesMax = 12 } = this.options
     for (let tries = 1; ; tries++) {
       const error = await this.#try(async () => {
         const connection = await find()
@@ -125,8 +127,10 @@ export abstract class TransactionalClient {
       })
       if (!(error instanceof KafkaError)) return error.answer
       if (isLost(error)) this.mayBeLate = true
-      if (error.fate === 'final' || tries >= triesMax) throw error
       this.cluster.markStale()
+      // CONCURRENT_TRANSACTIONS is part of every start, so even an impatient client waits for it.
+      const isBusy = error.error === 'CONCURRENT_TRANSACTIONS' && tries < 12
+      if (error.fate === 'final' || (tries >= triesMax && !isBusy)) throw error
       await pause(this.machine, againMs)
     }
   }

@@ -10,6 +10,7 @@ import type { Trace } from '../trace.ts'
 import { batchesOf, ensure } from './history.ts'
 import { LedgerWorld, soonMs } from './ledger-world.ts'
 import { faultOf } from './play.ts'
+import { chooseShape } from './shape.ts'
 import { partitions, topic } from './topics.ts'
 import { Transactor, transactionTimeoutMs } from './transactor.ts'
 
@@ -24,6 +25,7 @@ async function play(world: LedgerWorld, seed: number): Promise<void> {
         // The first two share an id and fence each other; the others have their own.
         transactionalId: index < 2 ? 'shared' : name,
         raises: (index + seed) % 2 === 0,
+        triesMax: random.pick([1, 3, 12]),
         brokers: ids,
         time,
         net,
@@ -39,12 +41,12 @@ async function play(world: LedgerWorld, seed: number): Promise<void> {
   await world.until(soonMs, 'a transaction is committed', () =>
     transactors.some(({ committed }) => committed.size > 0),
   )
-  trouble.begin()
-  await world.run(8000)
+  world.aimedApis.push('EndTxn')
+  await trouble.run(8000)
   trouble.end()
   const before = transactors.map(({ committed }) => committed.size)
   await world.until(soonMs, 'all clients commit again', () =>
-    transactors.every(({ committed }, i) => i < 2 || committed.size > before[i]!),
+    transactors.every(({ committed }, i) => i < 2 || committed.size > before[i]! + 5),
   )
   for (const each of transactors) each.isOver = true
   await world.until(soonMs, 'all have ended', () => transactors.every(({ isIdle }) => isIdle))
@@ -115,6 +117,13 @@ function committedIn(log: PartitionLog): string[] {
 
 /** Returns null if all went well, otherwise the failure and its time. */
 export function playTransactionsSeed(seed: number, trace?: Trace): Promise<string | null> {
-  const world = new LedgerWorld({ seed, voters: 3, others: seed % 2, troubleMs: 0, trace })
+  const world = new LedgerWorld({
+    seed,
+    shape: chooseShape(seed),
+    voters: 3,
+    others: seed % 2,
+    troubleMs: 0,
+    trace,
+  })
   return faultOf(seed, world, play(world, seed))
 }

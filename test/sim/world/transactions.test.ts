@@ -1,27 +1,23 @@
-/**
- * Transactions, and committed offsets of topics that are deleted and created again.
- * `JACKDAW_WORLDS` sets the number of seeds, `JACKDAW_SEED` the first one.
- */
-import { expect, test } from 'vitest'
+import { test } from 'vitest'
 import { playOffsetsSeed } from './offsets-play.ts'
+import { playSample } from './sample.ts'
 import { playTransactionsSeed } from './transactions-play.ts'
 
-const seeds = Number(process.env.JACKDAW_WORLDS ?? 8)
-const first = Number(process.env.JACKDAW_SEED ?? 1)
-const all = Array.from({ length: seeds }, (_, i) => first + i)
+test('each transaction is written as a whole or not at all, and ends', () =>
+  playSample(playTransactionsSeed, {
+    seeds: 4,
+    reaches: [
+      "a coordinator's write timed out",
+      'a load waited for the high watermark',
+      'a load ended with too few in-sync replicas',
+      'a producer gave up on the end of a transaction',
+      "a producer's stale epoch was refused",
+      'an older client repeated a finished EndTxn',
+    ],
+  }))
 
-test.each(all)(
-  'each transaction is written as a whole or not at all, and ends (seed %i)',
-  async (seed) => {
-    expect(await playTransactionsSeed(seed)).toBeNull()
-  },
-  240_000,
-)
-
-test.each(all)(
-  'a topic that is deleted and created again has no committed offsets (seed %i)',
-  async (seed) => {
-    expect(await playOffsetsSeed(seed)).toBeNull()
-  },
-  240_000,
-)
+test('a topic that is deleted and created again has no committed offsets', () =>
+  playSample(playOffsetsSeed, {
+    seeds: 4,
+    reaches: ['a load waited for the high watermark', 'a follower truncated its log'],
+  }))

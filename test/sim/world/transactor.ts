@@ -8,6 +8,7 @@ import { produce } from '../../../src/protocol/apis/produce.ts'
 import { encodeBatch } from '../../../src/protocol/batch/encode.ts'
 import { KafkaError } from '../../../src/protocol/errors.ts'
 import type { Connection } from '../../../src/wire/connection.ts'
+import { reached } from '../reach.ts'
 import { partitions, topic } from './topics.ts'
 import {
   againMs,
@@ -35,7 +36,7 @@ export class Transactor extends TransactionalClient {
     this.isIdle = false
     while (!this.isOver) {
       try {
-        await this.init()
+        await this.#start()
         while (!this.isOver && !this.#mustBeginAnew) await this.#transaction()
       } catch (error) {
         if (!(error instanceof KafkaError)) throw error
@@ -44,6 +45,14 @@ export class Transactor extends TransactionalClient {
       }
     }
     this.isIdle = true
+  }
+
+  async #start(): Promise<void> {
+    const keepsIdentity = this.identity.producerId >= 0n && this.random.chance(0.3)
+    await this.init({ keepsIdentity }).catch((error) => {
+      if (error.error === 'PRODUCER_FENCED') reached.add("a producer's stale epoch was refused")
+      throw error
+    })
   }
 
   /** Before KIP-890, a request whose response was lost could still reach the next transaction. */
@@ -60,10 +69,21 @@ export class Transactor extends TransactionalClient {
     }
     if (this.random.chance(0.5)) await this.commitOffset(topic, BigInt(this.begun.length))
     // Sometimes a transaction exceeds its timeout.
-    if (this.random.chance(0.05)) await pause(this.machine, transactionTimeoutMs * 2)
+    const isSlow = this.random.chance(0.05)
+    if (isSlow) await pause(this.machine, transactionTimeoutMs * 2)
     const committed = this.random.chance(0.7)
-    await this.endTransaction(committed)
+    await this.endTransaction(committed).catch((error) => {
+      if (error.fate !== 'final') reached.add('a producer gave up on the end of a transaction')
+      else if (isSlow && committed)
+        reached.add('a commit came after the timeout of its transaction')
+      throw error
+    })
     ;(committed ? this.committed : this.aborted).add(value)
+    if (!this.options.raises && this.random.chance(0.1)) {
+      // As if the response had been lost.
+      await this.endTransaction(committed)
+      reached.add('an older client repeated a finished EndTxn')
+    }
     if (!this.options.raises) this.#sequence++
   }
 

@@ -1,5 +1,6 @@
 /** Chooses the failures of the world by its seed, and ends them. */
 import type { SimBroker } from './broker.ts'
+import { LongFaults } from './long-faults.ts'
 import type { ClusterWorld } from './world.ts'
 
 export const kinds = [
@@ -12,18 +13,24 @@ export const kinds = [
   'cut one way',
   'broken connections',
   'slow disk',
+  'disk error',
   'slow network',
 ] as const
 export type Kind = (typeof kinds)[number]
 
 const everyMs = 900
 const lastingMs = 2500
+const longFaultMsMax = 60_000
 
 export class Trouble {
   readonly #world: ClusterWorld
   readonly happened = new Map<Kind, number>()
   readonly #cures = new Set<() => void>()
-  #isOver = false
+  /** How many faults hold each path or pause, so that a short one doesn't end a long one. */
+  readonly #holds = new Map<string, number>()
+  #longFaults: LongFaults | null = null
+  #cancelNext = () => {}
+  #isWatching = false
   /**
    * A broker whose disk may have lost records. Until all replicas are in sync again, no other disk
    * may lose any.
@@ -38,21 +45,74 @@ export class Trouble {
     return this.#lost !== null
   }
 
-  begin(): void {
-    this.#next()
+  /** Can be called again after `end`. With `firstApi`, its next request starts a long fault. */
+  begin(firstApi: string | null = null): void {
+    if (!this.#isWatching) this.#world.shownCommits.begin()
+    this.#isWatching = true
+    this.#longFaults = new LongFaults(this.#world, this)
+    this.#longFaults.begin(firstApi)
+    if (this.#world.shape.hasShortFaults) this.#next()
   }
 
-  /** Ends all failures. */
+  /** Begins, and runs the world for this time and until the last long fault is over. */
+  async run(ms: number): Promise<void> {
+    this.begin()
+    await this.#world.run(ms)
+    await this.outlast()
+  }
+
+  /** Starts no more long faults, and runs the world until the present one is over. */
+  async outlast(): Promise<void> {
+    const longFaults = this.#longFaults!
+    longFaults.end()
+    await this.#world.until(longFaultMsMax, 'the long fault ends', () => !longFaults.isActive)
+  }
+
+  /** Ends all short failures. */
   end(): void {
-    this.#isOver = true
+    this.#cancelNext()
     this.#world.trace.add('trouble', 'ends')
     for (const cure of [...this.#cures]) cure()
   }
 
+  /**
+   * Whether any broker may be fenced now. While one that has lost records counts as in sync, it
+   * could become the last in-sync replica, in Apache Kafka too.
+   */
+  mayFence(): boolean {
+    if (this.#world.operator.isChangingMinInSync) return false
+    return this.#lost === null || this.#world.isOutOfSync(this.#lost.id)
+  }
+
+  /** Cuts paths that are written as `from to`. Returns the function that heals them. */
+  cut(paths: readonly string[]): () => void {
+    const { net, trace } = this.#world
+    trace.add('network', 'is cut from and to', paths)
+    for (const path of paths) net.cuts.add(path)
+    const releases = paths.map((path) => this.#hold(path, () => net.cuts.delete(path)))
+    return () => {
+      for (const release of releases) release()
+      trace.add('network', 'is whole again between', paths)
+    }
+  }
+
+  /** Returns the function that resumes the broker. */
+  pause({ machine }: SimBroker): () => void {
+    machine.pause()
+    return this.#hold(machine.name, () => machine.resume())
+  }
+
+  #hold(key: string, release: () => void): () => void {
+    this.#holds.set(key, (this.#holds.get(key) ?? 0) + 1)
+    return () => {
+      this.#holds.set(key, this.#holds.get(key)! - 1)
+      if (this.#holds.get(key) === 0) release()
+    }
+  }
+
   #next(): void {
     const { time, random } = this.#world
-    time.after(random.number() * 2 * everyMs, () => {
-      if (this.#isOver) return
+    this.#cancelNext = time.after(random.number() * 2 * everyMs, () => {
       this.#happen(random.pick(kinds))
       this.#next()
     })
@@ -75,6 +135,8 @@ export class Trouble {
         // A power failure loses what was only in the page cache. Kafka keeps acknowledged records
         // as long as one in-sync replica keeps its log.
         if (this.isAtRisk || !operator.mayLoseOne || !this.#world.mayLoseOne()) return
+        // A long fault is about to shrink the in-sync replicas, perhaps to this broker.
+        if (this.#world.shape.replicas === 1 || this.#longFaults!.isActive) return
         this.#lost = victim
         this.#world.history.hasLostOne = true
         this.#down(victim, (broker) =>
@@ -85,8 +147,7 @@ export class Trouble {
         if (!victim.isReady || victim.machine.isPaused || !this.#mayEnd(victim)) return
         return victim.stop(() => this.#backSoon(victim))
       case 'pause':
-        victim.machine.pause()
-        return this.#undo(() => victim.machine.resume())
+        return this.#undo(this.pause(victim))
       case 'cut off':
         return this.#cut(victim, true, true)
       case 'cut one way':
@@ -98,12 +159,35 @@ export class Trouble {
         return this.#undo(() => {
           victim.syncMsMax = 1
         })
+      case 'disk error':
+        return this.#breakDisk(victim)
       case 'slow network':
         net.hiccupMs = 300
         return this.#undo(() => {
           net.hiccupMs = 0
         })
     }
+  }
+
+  /** The next operation of a kind fails. A broker with one log directory ends, and is restarted. */
+  #breakDisk(broker: SimBroker): void {
+    const { random, directories } = this.#world
+    if (!broker.isReady || directories.length > 1) return
+    const { faults } = broker.disk
+    const failing = random.pick(['read', 'read', 'write', 'sync'] as const)
+    const folder = `/data/${random.pick(['orders', '__consumer_offsets', '__transaction', '__cluster'])}`
+    faults.refuse = ({ kind, path }) => {
+      if (kind !== failing || !path.startsWith(folder) || !path.endsWith('.log')) return null
+      if (!this.#world.isInStep || !this.#mayEnd(broker)) return null
+      delete faults.refuse
+      this.#world.trace.add('trouble', "can't", kind, path, 'at', broker.machine.name)
+      broker.onDiskFailure = () => {
+        broker.kill()
+        this.#world.time.after(random.number() * lastingMs, () => broker.start())
+      }
+      return 'EIO'
+    }
+    this.#undo(() => delete faults.refuse, 4 * lastingMs)
   }
 
   #down(broker: SimBroker, end: (broker: SimBroker) => void): void {
@@ -139,7 +223,7 @@ export class Trouble {
 
   /** Cuts the paths from this machine to some of the others, the paths back, or both. */
   #cut({ machine }: SimBroker, outward: boolean, bothWays: boolean): void {
-    const { brokers, random, net, client } = this.#world
+    const { brokers, random, client } = this.#world
     const others = [...brokers.map((each) => each.machine), client.machine]
     const cuts: string[] = []
     for (const other of others) {
@@ -147,12 +231,7 @@ export class Trouble {
       if (outward || bothWays) cuts.push(`${machine.name} ${other.name}`)
       if (!outward || bothWays) cuts.push(`${other.name} ${machine.name}`)
     }
-    for (const cut of cuts) net.cuts.add(cut)
-    this.#world.trace.add('network', 'is cut from and to', cuts)
-    this.#undo(() => {
-      for (const cut of cuts) net.cuts.delete(cut)
-      this.#world.trace.add('network', 'is whole again between', cuts)
-    })
+    this.#undo(this.cut(cuts))
   }
 
   /** Ends a failure after a random time, or when all failures end. */

@@ -99,6 +99,8 @@ export async function uncleanElections(world: UncleanWorld): Promise<void> {
     await world.run(checkEveryMs)
     check()
   }
+  await trouble.outlast()
+  epochBefore = null
   trouble.end()
   isWriting = false
   await world.until(healMs, 'all is acknowledged and in sync', () => {

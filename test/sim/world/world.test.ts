@@ -1,22 +1,20 @@
-/**
- * Whole brokers and real clients in a simulated world. `JACKDAW_WORLDS` sets the number of seeds,
- * `JACKDAW_SEED` the first one. `npm run simulate` plays more (docs/internals/simulation.md).
- */
+/** Whole brokers and real clients in a simulated world. */
 import { expect, test } from 'vitest'
 import { optionsOf, playSeed } from './play.ts'
+import { playSample } from './sample.ts'
 import { ClusterWorld } from './world.ts'
 
-const seeds = Number(process.env.JACKDAW_WORLDS ?? 30)
 const first = Number(process.env.JACKDAW_SEED ?? 1)
 
-test('brokers keep acknowledged records through failures and recover afterwards', async () => {
-  const faults: string[] = []
-  for (let seed = first; seed < first + seeds && faults.length < 3; seed++) {
-    const fault = await playSeed(seed)
-    if (fault !== null) faults.push(fault)
-  }
-  expect(faults).toEqual([])
-}, 600_000)
+test(
+  'brokers keep acknowledged records through failures and recover afterwards',
+  () =>
+    playSample(playSeed, {
+      seeds: 12,
+      reaches: ['a follower truncated its log', 'a producer gave up on a record'],
+    }),
+  600_000,
+)
 
 // In the second world an operator changes the cluster.
 test.each([first, first + 5])(

@@ -12,6 +12,8 @@ import { SimClient } from './client.ts'
 import { ensure, History, Violation } from './history.ts'
 import { SimNet } from './net.ts'
 import { factOf, Operator } from './operator.ts'
+import { listProperties, type Shape } from './shape.ts'
+import { ShownCommits } from './shown-commits.ts'
 import { WorldTime } from './time.ts'
 import { loose, partitions, topic } from './topics.ts'
 import { Trouble } from './trouble.ts'
@@ -22,6 +24,8 @@ export interface WorldOptions {
   readonly voters: number
   readonly others: number
   readonly troubleMs: number
+  /** By default, three replicas of which two must be in sync, and faults of every kind. */
+  readonly shape?: Shape
   /** True if an operator changes the cluster meanwhile. */
   readonly isOperated?: boolean
   /** The number of log directories of each broker, 1 by default. */
@@ -37,6 +41,8 @@ export interface WorldOptions {
   readonly properties?: Readonly<Record<string, string>>
   readonly trace?: Trace | undefined
 }
+
+const usualShape = { replicas: 3, minInSync: 2, coordinatorsMinInSync: 1, hasShortFaults: true }
 
 const setUpMs = 30_000
 const healMs = 120_000
@@ -55,13 +61,22 @@ export class ClusterWorld {
   readonly #checkedTurns = new Map<SimBroker, number>()
   readonly trouble: Trouble
   readonly operator: Operator
+  readonly shape: Shape
+  readonly shownCommits: ShownCommits
+  /** Timeouts of this world's clients, which some faults outlast like those of the brokers. */
+  readonly clientTimeoutsMs: number[] = []
+  /** The APIs that this world is about. Half of the long faults begin at one of them. */
+  readonly aimedApis: string[] = []
   #brokerCount = 0
   /** What a client has found to be wrong, or null. */
   fault: string | null = null
+  /** False while the simulator itself looks at the brokers, which no fault may disturb. */
+  isInStep = false
 
   constructor(options: WorldOptions) {
     const { seed, voters, others } = options
     this.#options = options
+    this.shape = options.shape ?? usualShape
     this.random = new SeededRandom(seed)
     this.trace = options.trace ?? new Trace()
     this.trace.clock = () => this.time.now
@@ -72,6 +87,7 @@ export class ClusterWorld {
     this.client = new SimClient(ids, { time, net, random }, options.producer)
     this.trouble = new Trouble(this)
     this.operator = new Operator(this)
+    this.shownCommits = new ShownCommits(this)
   }
 
   /** The log directories of each broker. */
@@ -95,7 +111,10 @@ export class ClusterWorld {
       isPaused: this.#options.seesPauses === true ? isPaused : undefined,
       slowMsMax: this.#options.slowMsMax ?? 0,
       isLikeApache: this.#options.likeApache?.includes(this.#brokerCount) === true,
-      properties: this.#options.properties ?? {},
+      properties: {
+        ...this.#options.properties,
+        ...(this.#options.shape && listProperties(this.#options.shape)),
+      },
     })
     this.brokers.push(broker)
     return broker
@@ -124,10 +143,12 @@ export class ClusterWorld {
     writing()
     this.begin()
     await this.run(this.#options.troubleMs)
+    await this.trouble.outlast()
     this.end()
     const last = this.client.written.length
+    const { written, acknowledged, abandoned } = this.client
     const isSettled = () =>
-      this.client.written.slice(0, last).every((value) => this.client.acknowledged.has(value))
+      written.slice(0, last).every((value) => acknowledged.has(value) || abandoned.has(value))
     await this.until(healMs, 'all records are acknowledged', isSettled)
     await this.until(healMs, 'all replicas are in sync', () => this.inSync())
     if (this.history.hasLostOne) this.operator.rescue()
@@ -155,10 +176,7 @@ export class ClusterWorld {
 
   async run(ms: number): Promise<void> {
     const until = this.time.now + ms
-    while (this.time.step(until)) {
-      await this.#settled()
-      this.#check()
-    }
+    while (await this.#step(until)) this.#check()
   }
 
   async until(
@@ -170,14 +188,22 @@ export class ClusterWorld {
     await this.#settled()
     this.#check()
     while (!condition()) {
-      const isNext = this.time.step(until)
+      const isNext = await this.#step(until)
       if (!isNext)
         throw new Violation(
           `not within ${withinMs} ms: ${typeof what === 'string' ? what : what()}`,
         )
-      await this.#settled()
       this.#check()
     }
+  }
+
+  /** Runs the next event and all that follows from it. Returns false if none is due by then. */
+  async #step(until: number): Promise<boolean> {
+    this.isInStep = true
+    const isNext = this.time.step(until)
+    if (isNext) await this.#settled()
+    this.isInStep = false
+    return isNext
   }
 
   /** True if every broker is ready and knows that all replicas are in sync. */
@@ -194,7 +220,7 @@ export class ClusterWorld {
   #areEqual(): boolean {
     // A broker may have stopped since all replicas were in sync.
     if (!this.brokers.every(({ isReady }) => isReady)) return false
-    if (this.client.acknowledged.size < this.client.written.length) return false
+    if (!this.client.isSettled) return false
     const ends = new Map<string, bigint>()
     for (const { node } of this.brokers) {
       for (const { log, state } of node?.replicas.all() ?? []) {
@@ -243,6 +269,12 @@ export class ClusterWorld {
     for (const broker of this.brokers) {
       if (this.#checkedTurns.get(broker) === broker.machine.turns) continue
       this.#checkedTurns.set(broker, broker.machine.turns)
+      const { spinGuard, machine } = broker
+      spinGuard.check(this.time.now, {
+        initiatives: machine.initiatives,
+        requests: this.net.clientRequests,
+      })
+      ensure(spinGuard.fault === null, `broker ${broker.id} spins: it ${spinGuard.fault}`)
       if (broker.failure !== null) {
         const { failure } = broker
         const text = failure instanceof Error ? (failure.stack ?? failure.message) : String(failure)
@@ -253,10 +285,11 @@ export class ClusterWorld {
   }
 
   async #prepare(): Promise<void> {
-    const configs = { 'min.insync.replicas': '2' }
+    const { replicas, minInSync } = this.shape
+    const configs = { 'min.insync.replicas': String(minInSync) }
     const { admin } = this.client
     let created: unknown = null
-    const wanted = { name: topic, partitions, replicationFactor: 3, configs }
+    const wanted = { name: topic, partitions, replicationFactor: replicas, configs }
     const other = { name: loose, partitions: 1, replicationFactor: 3 }
     createTopics(admin, [wanted, other]).then((results) => {
       created = results.get(topic)
