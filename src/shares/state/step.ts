@@ -98,7 +98,11 @@ function recordOf(
       return isNew ? change(state!, { ...state!, leaderEpoch, stateBatches: [] }, world) : null
     }
     case 'write':
-      return change(state!, { ...withoutRegress(state!, event), leaderEpoch: state!.leaderEpoch }, world)
+      return change(
+        state!,
+        { ...withoutRegress(state!, event), leaderEpoch: state!.leaderEpoch },
+        world,
+      )
     case 'delete':
       return state && { kind: 'snapshot', value: null }
     case 'summary':
