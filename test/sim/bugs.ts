@@ -700,9 +700,9 @@ export const bugs: readonly Bug[] = [
   {
     name: 'the controller accepts a rollback whose client has left',
     sim: 'rollbacks',
-    file: 'src/broker/checkpoints/rollback-clients.ts',
-    from: 'return this.#waiting.has(rollbackId)',
-    to: "return rollbackId !== ''",
+    file: 'src/broker/quorum/controller-requests.ts',
+    from: 'request.connectedIds.includes(nodeId)',
+    to: 'request.connectedIds.includes(-nodeId)',
   },
   {
     name: 'a failover restores the logs of a rollback that is only prepared',

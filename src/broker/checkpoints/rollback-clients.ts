@@ -5,23 +5,31 @@
  */
 import { type Clock, pause } from '../../host/clock.ts'
 
+/** A client that was heard from this recently needs no second look, which costs a timer's tick. */
+const recentMs = 50
+
 export class RollbackClients {
   readonly #clock: Clock
-  readonly #waiting = new Set<string>()
+  /** When each client's last request was handled, by the ID of its rollback. */
+  readonly #waiting = new Map<string, number>()
 
   constructor(clock: Clock) {
     this.#clock = clock
   }
 
   add(rollbackId: string, disconnected: AbortSignal): void {
-    if (disconnected.aborted || this.#waiting.has(rollbackId)) return
-    this.#waiting.add(rollbackId)
-    disconnected.addEventListener('abort', () => this.#waiting.delete(rollbackId))
+    if (disconnected.aborted) return
+    if (!this.#waiting.has(rollbackId)) {
+      disconnected.addEventListener('abort', () => this.#waiting.delete(rollbackId))
+    }
+    this.#waiting.set(rollbackId, this.#clock.monotonic())
   }
 
   async isWaiting(rollbackId: string): Promise<boolean> {
+    const heardAt = this.#waiting.get(rollbackId)
+    if (heardAt === undefined) return false
     // A process that was suspended reads the request and the client's disconnect in any order.
-    await pause(this.#clock, 0)
+    if (this.#clock.monotonic() - heardAt > recentMs) await pause(this.#clock, 0)
     return this.#waiting.has(rollbackId)
   }
 }
