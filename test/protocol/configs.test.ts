@@ -291,7 +291,9 @@ describe('DescribeConfigs', () => {
     const overrides = properties({ 'retention.ms': '1000', 'cleanup.policy': 'compact,delete' })
     const lines = describeTopic(configs.topic(overrides)).map(shown)
     expect(lines).toContain(line)
-    expect(lines).toHaveLength(37)
+    expect(lines).toHaveLength(
+      Object.values(topicConfigs).filter((config) => !config.internal).length,
+    )
   })
 
   test('describes a broker without passwords and unknown values', () => {
