@@ -14,10 +14,11 @@ import {
   listComparisons,
   parseExpression,
 } from '../../record-json/where-syntax.ts'
+import type { FilterName } from './filter-options.ts'
 
 /** An option that selects records. */
 export interface FilterOption {
-  readonly option: 'from' | 'to' | 'key' | 'grep' | 'where' | 'sample'
+  readonly option: FilterName
   /** Only `key` has several values, of which one must match. */
   readonly values: readonly string[]
 }

@@ -4,6 +4,7 @@ import { within } from '../../../client/within.ts'
 import { isException } from '../../../compat/exceptions.ts'
 import { ToolError } from '../../../compat/tool-error.ts'
 import { systemRandom } from '../../../host/random.ts'
+import { filterNames, filterTraits } from '../../../inspect/messages/filter-options.ts'
 import type { PatternGuard } from '../../../inspect/messages/pattern-guard.ts'
 import type { ToolDeclaration } from '../../options/declare.ts'
 import { defineTool, joptSimple } from '../../run/define-tool.ts'
@@ -32,7 +33,9 @@ export function consumerWith(declaration: ToolDeclaration): Tool {
 
 async function makePlan({ options, machine, resolve }: LazyInvocation<ConsoleConsumerOption>) {
   const now = machine.clock.now()
-  const mayHavePattern = options.has('grep') || options.all('where').some((text) => /~/.test(text))
+  const mayHavePattern = filterNames.some((name) =>
+    options.all(name).some(filterTraits[name].mayHavePattern),
+  )
   const guard = mayHavePattern
     ? new (await import('../../../inspect/messages/pattern-guard.ts')).PatternGuard(machine.clock)
     : null

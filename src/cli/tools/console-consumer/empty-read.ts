@@ -4,6 +4,7 @@
  */
 
 import { plural } from '../../../base/format.ts'
+import { filterTraits } from '../../../inspect/messages/filter-options.ts'
 import type { Diagnosis, FilterOption } from '../../../inspect/messages/filter-tally.ts'
 import { type Advice, formatFilters, repeatOptions } from '../../formatters/advice.ts'
 import type { Options } from '../../options/options.ts'
@@ -131,7 +132,7 @@ function buildRead(
     !setsIsolation &&
     plan.topics.names.length === 1 &&
     filters.length > 0 &&
-    filters.every(({ option, values }) => !/grep|sample/.test(option) && values.length === 1) &&
+    filters.every(({ option, values }) => filterTraits[option].isInFind && values.length === 1) &&
     !optionsOfConsume.some((name) => options.has(name))
   const repeated = [...optionsOfFind, ...optionsOfConsume].filter(
     (name) => !(setsIsolation && name === 'isolation-level'),

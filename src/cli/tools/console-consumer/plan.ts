@@ -3,6 +3,7 @@
 import { readDuration } from '../../../base/duration.ts'
 import { isJavaLong } from '../../../compat/java/numbers.ts'
 import { refused, ToolError, usageError } from '../../../compat/tool-error.ts'
+import { findFilter } from '../../../inspect/messages/filter-options.ts'
 import type { Filter } from '../../../inspect/messages/filter-tally.ts'
 import type { Given } from '../../../record-json/where.ts'
 import { findReadOnlyProfile } from '../../connect/server.ts'
@@ -53,8 +54,6 @@ export interface ConsumePlan {
   readonly groupNote: string | null
 }
 
-const filterOptions = ['key', 'grep', 'where', 'sample'] as const
-
 /** Reports mistakes in the same order as Kafka's tool. */
 export function planConsume(
   { options, machine, presentation, target }: Invocation<ConsoleConsumerOption>,
@@ -82,7 +81,7 @@ export function planConsume(
   const isOfSeveral =
     options.has('include') || (acceptsLists && listTopicNames(options, true).length > 1)
   const formatter = formatterChoice(options, presentation.notify, { isOfSeveral })
-  const filter = filterOptions.find((name) => options.has(name))
+  const filter = findFilter(options, 'skipsRecords')
   // A search with an application's settings must not move that application's group.
   const startsAtGroup = hasGroup && filter !== undefined && !properties.isGroupOnCommandLine
   const avoidsGroups =

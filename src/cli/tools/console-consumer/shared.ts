@@ -4,6 +4,7 @@ import { joinWords, plural } from '../../../base/format.ts'
 import { terminalText } from '../../../base/terminal-text.ts'
 import { isException, textOf } from '../../../compat/exceptions.ts'
 import { isClosedPipe, refused, ToolError } from '../../../compat/tool-error.ts'
+import { findFilter } from '../../../inspect/messages/filter-options.ts'
 import { describeError } from '../../../protocol/describe-error.ts'
 import { readTargetOptions } from '../../connect/target.ts'
 import type { FormatterChoice } from '../../formatters/choice.ts'
@@ -75,8 +76,7 @@ export async function schemasFor(
   const arePrinted =
     properties === undefined &&
     (form === 'pretty' || registry !== undefined || printsFormats(options))
-  if (!arePrinted && !(['where', 'grep', 'key'] as const).some((name) => options.has(name)))
-    return null
+  if (!arePrinted && findFilter(options, 'readsContent') === undefined) return null
   const formats = await loadToolFormats(options)
   const report = (reason: string) =>
     machine.stderr.write(`${commandName(tool, machine)}: ${terminalText(reason)}\n`)

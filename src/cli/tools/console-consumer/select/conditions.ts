@@ -1,4 +1,5 @@
 import { refused } from '../../../../compat/tool-error.ts'
+import { type FilterName, filterNames } from '../../../../inspect/messages/filter-options.ts'
 import type { Filter } from '../../../../inspect/messages/filter-tally.ts'
 import { recordKey, recordValue } from '../../../../protocol/batch/reader.ts'
 import { matchesText } from '../../../../record-json/json-escapes.ts'
@@ -24,15 +25,15 @@ export function parseFilters(
       .all(option)
       .map((text) => ({ option, values: [text], test: parseOrRefuse(() => parse(text)) }))
   const keys = options.all('key')
-  return [
-    ...(keys.length === 0 ? [] : [{ option: 'key' as const, values: keys, test: matchKeys(keys) }]),
-    ...parseTimeFilter(options, 'from', now),
-    ...parseTimeFilter(options, 'to', now),
-    ...parseEach('grep', (source) => grep(source, given)),
-    ...parseEach('where', (text) => parseWhere(text, { ...given, name: '--where' })),
-    // The sample comes last, so that it is taken from the records that meet the other conditions.
-    ...parseEach('sample', (text) => sample(text, random)),
-  ]
+  const parsers: Record<FilterName, (option: FilterName) => Filter[]> = {
+    key: (option) => (keys.length === 0 ? [] : [{ option, values: keys, test: matchKeys(keys) }]),
+    from: () => parseTimeFilter(options, 'from', now),
+    to: () => parseTimeFilter(options, 'to', now),
+    grep: (option) => parseEach(option, (source) => grep(source, given)),
+    where: (option) => parseEach(option, (text) => parseWhere(text, { ...given, name: '--where' })),
+    sample: (option) => parseEach(option, (text) => sample(text, random)),
+  }
+  return filterNames.flatMap((name) => parsers[name](name))
 }
 
 /** An invalid condition is an error in the command line. */
