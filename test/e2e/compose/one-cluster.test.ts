@@ -62,7 +62,8 @@ test.each([
   ['only the first as a bootstrap server', server('kafka-1')],
 ])('with %s, the first node founds no second quorum on an empty disk', async (_, settings) => {
   const project = await create(three({ environment: `${common} ${autoJoin} ${settings}` }))
-  await Promise.all([0, 1, 2].map(project.up).map(awaitStart))
+  const nodes = [0, 1, 2].map(project.up)
+  await Promise.all(nodes.map(awaitStart))
   await kcat(project.places.container, '-b c0ffee2:9092 -P -t orders', 'a')
   await expectOneCluster(project, ['orders'])
   await vi.waitFor(async () => {
@@ -71,6 +72,7 @@ test.each([
   }, patience)
 
   await project.remove(0)
+  await Promise.all(nodes.slice(1).map((node) => awaitText(node, /"leaderId":[23],/)))
   const emptied = project.up(0)
   await awaitText(emptied, /has a leader|starts no second quorum/)
   expect(String(emptied.stdout())).not.toContain('"leaderId":1,')
