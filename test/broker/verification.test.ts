@@ -67,7 +67,8 @@ test('after a refused verification, the next request is verified itself', async 
 })
 
 test.each([
-  { adds: true, markerEpoch: 4, found: 'INVALID_TXN_STATE', what: 'marker of this transaction' },
+  { adds: true, markerEpoch: 4, found: 'INVALID_PRODUCER_EPOCH', what: 'marker that ends it' },
+  { adds: false, markerEpoch: 4, found: 'INVALID_PRODUCER_EPOCH', what: 'timeout abort' },
   { adds: true, markerEpoch: 3, found: 'NONE', what: 'marker of the previous transaction' },
   { adds: false, markerEpoch: 3, found: 'INVALID_TXN_STATE', what: 'marker in the same epoch' },
 ])(

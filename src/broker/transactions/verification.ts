@@ -94,7 +94,7 @@ export class Verification {
     for (;;) {
       const { ends } = queue
       const error = await verify(claim, at)
-      if (error === 'NONE') return isLate(claim, queue, ends) ? 'INVALID_TXN_STATE' : 'NONE'
+      if (error === 'NONE') return checkNotEnded(claim, queue, ends)
       const isEnough = clock.monotonic() - since >= retryBackoffMaxMs()
       // The previous transaction is still ending, which usually takes only a moment.
       if (error !== 'CONCURRENT_TRANSACTIONS' || !claim.adds || isEnough) return error
@@ -104,12 +104,14 @@ export class Verification {
 }
 
 /**
- * Whether the verified transaction has ended since the request to the coordinator. If brokers add
- * partitions, a transaction's marker has a higher epoch than its records. A marker with the same
- * epoch belongs to the previous transaction.
+ * Checks that the verified transaction hasn't ended since the request to the coordinator. A marker
+ * with a higher epoch, as after a timeout, gives an error that clients recover from (KAFKA-19690).
+ * If brokers add partitions, a marker with the same epoch belongs to the previous transaction.
  */
-const isLate = ({ adds, producerEpoch }: Claim, { ends, endEpoch }: Queue, endsBefore: number) =>
-  adds ? endEpoch > producerEpoch : ends !== endsBefore
+function checkNotEnded(claim: Claim, { ends, endEpoch }: Queue, endsBefore: number): ErrorName {
+  if (endEpoch > claim.producerEpoch) return 'INVALID_PRODUCER_EPOCH'
+  return claim.adds || ends === endsBefore ? 'NONE' : 'INVALID_TXN_STATE'
+}
 
 const keyOf = ({ topic, partition }: TopicPartition, producerId: bigint): string =>
   `${topic}-${partition} ${producerId}`
