@@ -212,7 +212,10 @@ export function configChanges(
   const { image } = step
   const resourceType = resourceTypes[kind]
   const current = fresh ? new Map<string, string>() : configsOf(image, kind, resourceName)
-  const result = new Map(current)
+  // A stored config that this version doesn't know mustn't block other changes (KAFKA-19851).
+  const result = new Map(
+    [...current].filter(([name]) => kind === 'broker' || declared(kind, name) !== undefined),
+  )
   const made: MetadataRecord[] = []
   let minInSyncChanges = false
   for (const [name, value] of wanted) {

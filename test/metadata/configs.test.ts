@@ -1,5 +1,7 @@
 import { expect, test } from 'vitest'
+import { initialRecords } from '../../src/metadata/features.ts'
 import { configsOf } from '../../src/metadata/image.ts'
+import { record } from '../../src/metadata/records.ts'
 import { alterConfigs } from '../../src/protocol/apis/alter-configs.ts'
 import { incrementalAlterConfigs } from '../../src/protocol/apis/incremental-alter-configs.ts'
 import { errorName } from '../../src/protocol/errors.ts'
@@ -204,3 +206,19 @@ test('an append that makes a value longer than a record can hold is refused', ()
   ])
   expect(configsOf(cluster.image, 'topic', 't').get(name)).toBe(listReplicas(1))
 })
+
+test.each([
+  { resourceType: topic!, stored: 'message.format.version', name: 'retention.ms' },
+  { resourceType: group!, stored: 'removed.ms', name: 'consumer.session.timeout.ms' },
+  { resourceType: metrics!, stored: 'removed.ms', name: 'interval.ms' },
+])(
+  'a user changes $name although another Kafka version has stored $stored',
+  ({ resourceType, stored, name }) => {
+    const old = record('config', 0, { resourceType, resourceName: 't', name: stored, value: '3' })
+    const cluster = new Cluster({}, [...initialRecords(), old]).brokers(1)
+    cluster.create('t')
+    expect(alter(cluster, resourceType, 't', [name, set, '50000'])).toEqual(ok)
+    expect(alter(cluster, resourceType, 't', [stored, set, '4'])[1]).toMatch(/^Unknown /)
+    expect(alter(cluster, resourceType, 't', [stored, remove, null])).toEqual(ok)
+  },
+)
