@@ -48,13 +48,14 @@ function applyMember(
   { key, value }: Extract<ConsumerRecord, { kind: 'member' }>,
 ): void {
   const known = group.members.get(key.memberId)
+  // A member that rejoins may have another instance ID.
+  if (known?.instanceId != null && group.staticMembers.get(known.instanceId) === known.id) {
+    group.staticMembers.delete(known.instanceId)
+  }
   if (value === null) {
     if (known === undefined) return
     release(group, known)
     group.members.delete(known.id)
-    if (known.instanceId !== null && group.staticMembers.get(known.instanceId) === known.id) {
-      group.staticMembers.delete(known.instanceId)
-    }
     return
   }
   const { instanceId, classicMemberMetadata: classic } = value

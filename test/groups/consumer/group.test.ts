@@ -534,3 +534,11 @@ test('a member that joins after the clock was set back gets partitions, also aft
   new ConsumerClient(harness, 'b').join()
   expect(describe(harness)).toMatchObject({ epoch: 3, targetEpoch: 3 })
 })
+
+test('a member that rejoins with another instance ID releases its former one', () => {
+  const harness = new GroupHarness()
+  join(harness, 'a', { instanceId: 'old' })
+  join(harness, 'a', { instanceId: 'new' })
+  expect([...harness.replayed().consumer!.staticMembers]).toEqual([['new', 'a']])
+  expect(join(harness, 'b', { instanceId: 'old' }).error).toBe('NONE')
+})
