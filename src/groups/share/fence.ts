@@ -2,7 +2,7 @@
 import { sessionTimer } from '../consumer/timers.ts'
 import { addToHistory, arm, disarm, type Step } from '../effects.ts'
 import { type MemberIdentity, memberIdentity } from '../history-events.ts'
-import { deleteShareMember } from './persist.ts'
+import { deleteShareMember, persistShareTargetEpoch } from './persist.ts'
 import type { ShareGroup, ShareMember } from './state.ts'
 import { raiseShareEpoch, targetSummary } from './target.ts'
 
@@ -19,6 +19,8 @@ export function fenceShareMember(
   addToHistory(step, { ...how, member: shareIdentity(member) })
   deleteShareMember(step, member.id)
   raiseShareEpoch(step, group)
+  // Without a time, the assignment interval doesn't delay the next member (KAFKA-20442).
+  if (group.members.size === 0) persistShareTargetEpoch(step, group.epoch, 0)
 }
 
 /** The log does not say when a member sent its last heartbeat, so all sessions start again. */

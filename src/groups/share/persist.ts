@@ -20,8 +20,8 @@ export function persistShareTarget(step: Step, memberId: string, target: Partiti
   persist(step, 'shareTarget', key, { topicPartitions: listOf(target) })
 }
 
-export function persistShareTargetEpoch(step: Step, assignmentEpoch: number): void {
-  const value = { assignmentEpoch, assignmentTimestamp: BigInt(step.world.now) }
+export function persistShareTargetEpoch(step: Step, assignmentEpoch: number, at: number): void {
+  const value = { assignmentEpoch, assignmentTimestamp: BigInt(at) }
   persist(step, 'shareTargetEpoch', { groupId: step.group.id }, value)
 }
 

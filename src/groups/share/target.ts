@@ -95,7 +95,7 @@ export function assignIfDue(step: Step, group: ShareGroup): void {
       persistShareTarget(step, memberId, target)
     }
   }
-  persistShareTargetEpoch(step, group.epoch)
+  persistShareTargetEpoch(step, group.epoch, step.world.now)
   group.seenInitialized = group.initialized
   addToHistory(step, { kind: 'assigned', ...targetSummary(group) })
 }

@@ -29,6 +29,9 @@ export function removeMember(
   raiseGroupEpoch(step, group)
   if (member.endpoint !== null) group.endpointEpoch++
   if (group.members.size > 0) return
+  // Without a time, the assignment interval doesn't delay the next member (KAFKA-20442).
+  const target = { assignmentEpoch: group.epoch, assignmentTimestamp: 0n }
+  persist(step, 'streamsTargetEpoch', { groupId: group.id }, target)
   disarm(step, initialDelayTimer)
   group.awaitsMembers = false
   group.shutdownBy = null

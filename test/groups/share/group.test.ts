@@ -257,3 +257,13 @@ test('an unanswered initialization is repeated after the clock was set back', ()
   harness.now -= 600_000
   expect(shareHeartbeat(harness, { memberId: 'a', memberEpoch }).initialize).toBeTruthy()
 })
+
+test('a member that joins an emptied group does not wait for the assignment interval', () => {
+  const { harness } = started()
+  const share = { ...defaults.share('g'), assignmentIntervalMs: 1000 }
+  harness.config = { ...harness.config, share: () => share }
+  shareHeartbeat(harness, { memberId: 'a', memberEpoch: -1 })
+  const { epoch, targetEpoch } = harness.replayed().share!
+  expect(held(joinShare(harness, 'b'))).toEqual({ t: [0, 1, 2] })
+  expect(targetEpoch).toBe(epoch)
+})

@@ -300,3 +300,14 @@ test('10,000 members share 1,000 tasks and their standbys', () => {
   expect(new Set(owners('active').map(({ active }) => active)).size).toBe(1000)
   expect([owners('active').length, owners('standby').length]).toEqual([1000, 1000])
 })
+
+test('a member that joins an emptied group does not wait for the assignment interval', () => {
+  const harness = streamsHarness({ assignmentIntervalMs: 1000 })
+  const [first, second] = [new Thread(harness, 'a'), new Thread(harness, 'b')]
+  first.beat()
+  first.leave()
+  const { epoch, targetEpoch } = harness.replayed().streams!
+  expect(second.beat().statuses).toEqual([])
+  expect(second.active).toBe(first.active)
+  expect(targetEpoch).toBe(epoch)
+})
