@@ -21,8 +21,7 @@ import { VoterRequests, type VoterRequestsOptions } from './voter-requests.ts'
 
 type QuorumHandler = (request: never, controller: ControllerRunner) => Promise<unknown>
 
-type Options = VoterRequestsOptions &
-  Pick<QuorumOptions, 'clock' | 'logger' | 'nodeId' | 'isRollbackWanted'>
+type Options = VoterRequestsOptions & Pick<QuorumOptions, 'clock' | 'nodeId' | 'isRollbackWanted'>
 
 export class ControllerRequests {
   readonly #options: Options

@@ -22,7 +22,7 @@ export class NodeAddresses {
 
   of(id: number): NodeAddress | null {
     const voter = this.#node().voters.find((each) => each.id === id)
-    return this.#addressIn(voter?.endpoints ?? []) ?? this.#learned.get(id) ?? null
+    return this.findIn(voter?.endpoints ?? []) ?? this.#learned.get(id) ?? null
   }
 
   learn(id: number, address: NodeAddress): void {
@@ -30,11 +30,12 @@ export class NodeAddresses {
   }
 
   learnFrom(id: number, endpoints: readonly VoterEndpoint[]): void {
-    const address = this.#addressIn(endpoints)
+    const address = this.findIn(endpoints)
     if (address !== null) this.learn(id, address)
   }
 
-  #addressIn(endpoints: readonly VoterEndpoint[]): NodeAddress | null {
+  /** The address that the quorum uses among the endpoints of a node. */
+  findIn(endpoints: readonly VoterEndpoint[]): NodeAddress | null {
     const found = endpoints.find(({ name }) => name === this.#listenerName) ?? endpoints[0]
     return found === undefined ? null : { host: found.host, port: found.port }
   }

@@ -12,6 +12,7 @@ import { fetch } from '../../protocol/apis/fetch.ts'
 import { fetchSnapshot } from '../../protocol/apis/fetch-snapshot.ts'
 import { vote } from '../../protocol/apis/vote.ts'
 import type { Properties } from '../../protocol/configs/effective.ts'
+import { KafkaError } from '../../protocol/errors.ts'
 import type { AnyApi, RequestOf, ResponseOf } from '../../protocol/schema.ts'
 import { voterAddress } from '../configs/quorum-configs.ts'
 import type { Settings } from '../configs/settings.ts'
@@ -20,6 +21,7 @@ import {
   NodeConnections,
   type NodeConnectionsOptions,
 } from '../network/node-connections.ts'
+import type { NodeAddress } from './node-addresses.ts'
 
 export interface Peers {
   /** Rejects with a KafkaError if there is no response in time. */
@@ -29,12 +31,21 @@ export interface Peers {
     request: RequestOf<A>,
     options: { timeoutMs: number },
   ): Promise<ResponseOf<A>>
+  /** Whether the node could be reached if the quorum knew it by this address. */
+  isReachable?(nodeId: number, address: NodeAddress): Promise<boolean>
   /** Keeps a connection to the node open, so that the end of its process is noticed at once. */
   watch?(nodeId: number): void
   /** Fails the pending requests to this node. */
   drop?(nodeId: number): void
   /** Fails only the pending requests that were meant for the active controller. */
   dropForwarded?(nodeId: number): void
+}
+
+export const versionsRequest = {
+  clientSoftwareName: 'jackdaw',
+  clientSoftwareVersion: '1',
+  clusterId: null,
+  nodeId: -1,
 }
 
 /** For a quorum of one node. */
@@ -65,6 +76,7 @@ export class QuorumPeers implements Peers {
   readonly #changes: NodeConnections
   /** For ApiVersions, whose response shows that the node is alive. */
   readonly #probes: NodeConnections
+  readonly #connectionsAt: (address: NodeAddress) => NodeConnections
 
   constructor(options: QuorumPeersOptions) {
     const { host, brokerId, settings, properties, addressOf, onGone, security } = options
@@ -82,6 +94,11 @@ export class QuorumPeers implements Peers {
     this.#registration = new NodeConnections(common)
     this.#changes = new NodeConnections(common)
     this.#probes = new NodeConnections({ ...common, onGone })
+    this.#connectionsAt = (known) =>
+      new NodeConnections({
+        ...common,
+        addressOf: (id) => voterAddress(properties, settings, { id, known, disk: host.disk }),
+      })
   }
 
   call<A extends AnyApi>(
@@ -91,6 +108,19 @@ export class QuorumPeers implements Peers {
     options: { timeoutMs: number },
   ): Promise<ResponseOf<A>> {
     return this.#connectionsFor(api).call(to, api, request, options)
+  }
+
+  async isReachable(nodeId: number, address: NodeAddress): Promise<boolean> {
+    const connections = this.#connectionsAt(address)
+    try {
+      await connections.call(nodeId, apiVersions, versionsRequest, { timeoutMs: connectTimeoutMs })
+      return true
+    } catch (error) {
+      if (error instanceof KafkaError) return false
+      throw error
+    } finally {
+      connections.close()
+    }
   }
 
   watch(nodeId: number): void {

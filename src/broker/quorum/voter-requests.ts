@@ -13,11 +13,14 @@ import type { RequestOf, SentResponseOf } from '../../protocol/schema.ts'
 import { changeError, type Refusal } from '../../raft/change-voters.ts'
 import type { RaftNode } from '../../raft/node.ts'
 import type { Voter, VoterChange } from '../../raft/voters.ts'
+import type { Logger } from '../logger.ts'
+import { hostAndPort } from '../network/listener-addresses.ts'
 import { type NodeAddresses, voterEndpoint } from './node-addresses.ts'
-import type { Peers } from './peers.ts'
+import { type Peers, versionsRequest } from './peers.ts'
 import type { RaftRunner } from './raft-runner.ts'
 
 export interface VoterRequestsOptions {
+  readonly logger: Logger
   readonly raft: RaftRunner
   readonly peers: Peers
   readonly clusterId: string
@@ -33,6 +36,8 @@ export class VoterRequests {
   readonly #options: VoterRequestsOptions
   /** Static voters that have reported themselves with UpdateRaftVoter, and in which epoch. */
   readonly #reported = new Map<number, { readonly voter: Voter; readonly epoch: number }>()
+  /** For each voter, the last unreachable address that was logged. */
+  readonly #unreachable = new Map<number, string>()
 
   constructor(options: VoterRequestsOptions) {
     this.#options = options
@@ -80,6 +85,7 @@ export class VoterRequests {
     const { node } = this.#options.raft
     const { error } =
       this.#refused(request.clusterId, change) ??
+      (await this.#checkAddress(voter)) ??
       (await this.#change(change, { ackWhenCommitted: false, timeoutMs: 1 }))
     const isStatic = error === 'UNSUPPORTED_VERSION' && node.voters.some((each) => each.id === id)
     if (isStatic) this.#reported.set(id, { voter, epoch: node.epoch })
@@ -113,6 +119,29 @@ export class VoterRequests {
       }
     }
     return { error: 'NONE', message: null }
+  }
+
+  /**
+   * Refuses a new address that doesn't answer. With it in the log, the voter would get no requests
+   * for its vote, and the quorum might never elect another leader (KAFKA-20661).
+   */
+  async #checkAddress({ id, endpoints }: Voter): Promise<Refusal | null> {
+    const { addresses, peers, own, logger } = this.#options
+    const [wanted, known] = [addresses.findIn(endpoints), addresses.of(id)]
+    if (id === own.id || wanted === null || known === null) return null
+    const address = hostAndPort(wanted)
+    if (address === hostAndPort(known) || (await peers.isReachable?.(id, wanted)) !== false) {
+      this.#unreachable.delete(id)
+      return null
+    }
+    if (this.#unreachable.get(id) !== address) {
+      this.#unreachable.set(id, address)
+      logger.warn(
+        { voterId: id },
+        `controller ${id} doesn't answer at ${address}, so the quorum keeps ${hostAndPort(known)}; check its advertised.listeners`,
+      )
+    }
+    return { error: 'REQUEST_TIMED_OUT', message: null }
   }
 
   #knownVoters() {
@@ -158,13 +187,8 @@ export class VoterRequests {
 
   async #supportedLevels(id: number): Promise<Voter['kraftVersion']> {
     const { peers, requestTimeoutMs } = this.#options
-    const request = {
-      clientSoftwareName: 'jackdaw',
-      clientSoftwareVersion: '1',
-      clusterId: null,
-      nodeId: -1,
-    }
-    const versions = await peers.call(id, apiVersions, request, { timeoutMs: requestTimeoutMs() })
+    const timeoutMs = requestTimeoutMs()
+    const versions = await peers.call(id, apiVersions, versionsRequest, { timeoutMs })
     if (versions.errorCode !== 0) throw new KafkaError('UNSUPPORTED_VERSION')
     const level = versions.supportedFeatures.find(({ name }) => name === feature)
     return { min: level?.minVersion ?? 0, max: level?.maxVersion ?? 0 }

@@ -67,6 +67,8 @@ export class SimBroker {
   isStopping = false
   /** The messages of all its warnings. */
   readonly warnings: string[] = []
+  /** Properties of this broker alone, from its next start on. */
+  readonly overrides: Record<string, string> = {}
   readonly spinGuard = new SpinGuard()
   /** Called instead of setting `failure` when the broker ends because its disk has failed. */
   onDiskFailure: (() => void) | null = null
@@ -263,6 +265,7 @@ export class SimBroker {
         'transaction.abort.timed.out.transaction.cleanup.interval.ms': '500',
         'metadata.log.max.record.bytes.between.snapshots': '3000',
         ...properties,
+        ...this.overrides,
       }).map(([name, value]) => [name, value.replaceAll('{id}', String(id)).replace('{}', '{id}')]),
     )
   }
