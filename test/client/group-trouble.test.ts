@@ -171,6 +171,30 @@ describe('a retried commit', () => {
     await place.close(a)
   })
 
+  test.each([
+    { which: 'the later commit fails', earlierMs: 20_000, laterMs: 5000 },
+    { which: 'its own time runs out first', earlierMs: 5000, laterMs: 20_000 },
+  ])('that a later commit replaces fails if $which', async ({ earlierMs, laterMs }) => {
+    const { place, a, sent, mend } = await failing({ enableAutoCommit: false })
+    place.append(3)
+    await place.until(() => place.read.length === 3 * partitionCount)
+    const commit = (offset: bigint, timeoutMs: number) =>
+      a.consumer
+        .commit([{ topic: 't', partition: 0, offset, leaderEpoch: null }], { timeoutMs })
+        .then(
+          () => 'committed',
+          (error) => error.error,
+        )
+    const earlier = commit(1n, earlierMs)
+    await place.until(() => sent.length > 0)
+    const later = commit(3n, laterMs)
+    expect(await play(place.cluster.clock, earlier)).toBe('REQUEST_TIMED_OUT')
+    expect(place.groups.committed('g', 't')).toEqual(new Map())
+    mend()
+    await play(place.cluster.clock, later)
+    await place.close(a)
+  })
+
   test('fails if the partition has moved to another member', async () => {
     const { place, a, sent, mend } = await failing({ enableAutoCommit: false })
     place.append(3)
