@@ -58,8 +58,9 @@ async function startRegistry(isLeader: boolean) {
     },
     async readToEnd() {},
     async prepare() {},
-    async write(records: readonly RegistryRecord[]) {
+    async writeAt(position: bigint, records: readonly RegistryRecord[]) {
       for (const record of records) store.write(encodeRecord(record))
+      return topic.position === position + BigInt(records.length)
     },
   }
   const live = new LiveRegistry({ settings: { host: { clock: systemClock } } } as Cluster, {
