@@ -81,6 +81,10 @@ export class TransactionShard {
     for (const id of [...this.#transactions.keys()]) this.#handleOwn(id, { kind })
   }
 
+  get isLoaded(): boolean {
+    return this.#state.isLoaded
+  }
+
   /** Whether no transaction is open or ending. */
   get isIdle(): boolean {
     if (!this.#state.isLoaded) return false

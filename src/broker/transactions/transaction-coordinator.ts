@@ -189,7 +189,10 @@ export class TransactionCoordinator {
       for (const shard of shards) aborted += shard.abortAll()
       if (shards.every(({ isIdle }) => isIdle)) return aborted
       if (clock.monotonic() >= deadline) {
-        throw new KafkaError('REQUEST_TIMED_OUT', 'an open transaction could not be aborted')
+        const why = shards.every(({ isLoaded }) => isLoaded)
+          ? 'an open transaction could not be aborted'
+          : 'a partition of __transaction_state isn\'t loaded, so its transactions are unknown. "jackdaw status" reports a damaged log'
+        throw new KafkaError('REQUEST_TIMED_OUT', why)
       }
       await pause(clock, abortPollMs)
     }

@@ -354,6 +354,10 @@ async function moveUnloadedLog(brokerId: number): Promise<void> {
   await session.until('jackdaw status', (stdout) => advice.test(stdout))
   const { code, stdout } = await session.sh('jackdaw status')
   expect(code).toBe(1)
+  expect(await session.sh('jackdaw doctor')).toMatchObject({
+    code: 1,
+    stdout: expect.stringContaining("coordinator can't load it"),
+  })
   await run(`jackdaw stop ${brokerId}`)
   renameSync(advice.exec(stdout)![1]!, inHome('moved'))
   await run('jackdaw start')

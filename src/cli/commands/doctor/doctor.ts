@@ -2,8 +2,9 @@ import { plural } from '../../../base/format.ts'
 import { addressText, parseBootstrap } from '../../../client/bootstrap.ts'
 import { Cluster } from '../../../client/cluster.ts'
 import type { ClientOptions } from '../../../client/settings.ts'
-import { answeringBrokers, ClusterError } from '../../../cluster/brokers.ts'
+import { answeringBrokers, ClusterError, statusOf } from '../../../cluster/brokers.ts'
 import { findHome } from '../../../cluster/home.ts'
+import { listReports } from '../../../cluster/incidents.ts'
 import { findOrStartLocal } from '../../../cluster/local.ts'
 import { listRestartAdvice } from '../../../cluster/other-builds.ts'
 import { clusterHost } from '../../../cluster/system-host.ts'
@@ -73,7 +74,12 @@ export async function doctor(
       yield* examineCluster(client, { examined, isPlain: settings === null })
     }
     if (named === undefined) {
-      for (const text of listRestartAdvice(clusterHost, findHome(home, machine.env))) {
+      const local = findHome(home, machine.env)
+      const running = statusOf(clusterHost, local).filter(({ state }) => state === 'running')
+      for (const { kind, text } of listReports(clusterHost.disk, local, running)) {
+        if (kind === 'damage') yield { verdict: 'bad', text }
+      }
+      for (const text of listRestartAdvice(clusterHost, local)) {
         yield { verdict: 'good', isWarning: true, text }
       }
     }
