@@ -18,7 +18,7 @@ const markerName = 'no-unix-sockets'
 type Outcome = { readonly code?: string | undefined }
 
 export class UnixSocketsDenied extends UserError {
-  /** On one line, because a broker that fails to start passes on only its last one. */
+  /** The message has no line break, because `start` only shows the last line of a broker's log. */
   constructor(cause?: unknown) {
     super(
       'this system doesn\'t permit Unix sockets, which a lasting cluster requires. Use a temporary cluster, with "jackdaw run -- COMMAND", or allow Unix sockets in your sandbox.',

@@ -86,7 +86,7 @@ export class Visit {
     if (node !== true) this.inner(node, value, index)
   }
 
-  /** Adds what is wrong if something at this name or index does not fit a node. */
+  /** Validates the property or element at `key` against `node`, and reports its faults. */
   inner(node: Node, value: JsonValue, key: string | number): void {
     if (this.isDone || this.validation.fits(node, value)) return
     const outer = this.#report?.place
