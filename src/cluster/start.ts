@@ -61,8 +61,8 @@ export interface Start extends Preparation {
    * have created a cluster of another size meanwhile.
    */
   readonly prefersExisting?: boolean
-  /** Whether a supervisor restarts the brokers after a crash. */
-  readonly restart?: boolean
+  /** Whether a supervisor restarts the brokers after a crash, or the IDs of those that have one. */
+  readonly restart?: boolean | readonly number[]
   /** The brokers end with this process, however it ends, and may remove their home then. */
   readonly attached?: Attached | undefined
   /** Whether the caller runs the cluster in the foreground, and stops it if the start fails. */
@@ -160,7 +160,6 @@ export function startBrokers(
         )
       }
       const common = {
-        restart,
         attached,
         link,
         waiting,
@@ -169,7 +168,12 @@ export function startBrokers(
         abandoned: abandoned.signal,
       }
       const startOne = (id: number) =>
-        startBroker(host, usable, { ...common, id, overrides: overridesOf(id) })
+        startBroker(host, usable, {
+          ...common,
+          id,
+          overrides: overridesOf(id),
+          restart: typeof restart === 'boolean' ? restart : restart.includes(id),
+        })
       const mayLackQuorum = all.length > 1 && planned.length > 0
       const quorum = mayLackQuorum ? await import('./quorum-recovery.ts') : null
       // The brokers that stay stopped count too: they may be part of a commit's majority.

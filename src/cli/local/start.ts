@@ -18,8 +18,8 @@ export interface StartOptions {
   readonly override?: readonly string[]
   /** The number of brokers of a new cluster. */
   readonly brokers?: string
-  /** Restart brokers that crash. */
-  readonly restart?: boolean
+  /** Restart brokers that crash: all, or those with these IDs. */
+  readonly restart?: boolean | readonly number[]
   /** The port of the first broker, which is saved. */
   readonly port?: string
   /** A file with topics to create. */

@@ -5,6 +5,9 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
+import { isSupervised } from '../../../src/cluster/brokers.ts'
+import { findHome } from '../../../src/cluster/home.ts'
+import { clusterHost } from '../../../src/cluster/system-host.ts'
 import { gone } from '../../support/jackdaw-cluster.ts'
 import { retryUntil } from '../../support/retry-until.ts'
 import { newSession, type Session } from '../session.ts'
@@ -48,6 +51,18 @@ test('with --restart, a crashed broker is restarted, but not one that was killed
     expect((await session.status()).brokers[0]!.state).toBe('stopped')
     expect(await sh('jackdaw start --restart')).toMatchObject({ code: 0 })
   }
+}, 180_000)
+
+test('restart brings back a cluster in which only some brokers have a supervisor', async () => {
+  const { sh } = session
+  await sh('jackdaw start --brokers 3 --restart && jackdaw stop 1 && jackdaw start 1')
+  expect(await sh('jackdaw restart')).toMatchObject({ code: 0 })
+  const { brokers } = await session.status()
+  expect(brokers.map(({ state }) => state)).toEqual(['running', 'running', 'running'])
+  const supervised = [1, 2, 3].filter((id) =>
+    isSupervised(clusterHost, findHome(session.home, {}), id),
+  )
+  expect(supervised).toEqual([2, 3])
 }, 180_000)
 
 /** The supervisor can't run between its broker's launch and crash, as on a busy machine. */

@@ -32,10 +32,5 @@ async function stopAndStart(context: Context): Promise<void> {
   const ids = running.map(({ id }) => id)
   const supervised = ids.filter((id) => isSupervised(host, home, id))
   await stopBrokers(host, home, ids)
-  const plain = ids.filter((id) => !supervised.includes(id))
-  // Starts all brokers at the same time, because one of three has no quorum.
-  await Promise.all([
-    ...(plain.length > 0 ? [start(context, {}, plain.map(String))] : []),
-    ...(supervised.length > 0 ? [start(context, { restart: true }, supervised.map(String))] : []),
-  ])
+  if (ids.length > 0) await start(context, { restart: supervised }, ids.map(String))
 }
