@@ -47,8 +47,8 @@ export interface FoundingOptions {
   readonly isClosed: () => boolean
 }
 
-/** `running`: it knows of a quorum. `new`: it waits to join one. */
-type Answer = 'running' | 'new' | 'silent' | 'absent'
+/** `running`: it knows of a quorum. `new`: it waits to join one. `foreign`: its cluster ID differs. */
+type Answer = 'running' | 'new' | 'foreign' | 'silent' | 'absent'
 
 const roundMs = 100
 /** Longer than any node stays undecided when nobody else competes with it. */
@@ -101,6 +101,11 @@ export class Founding {
           "It has no metadata, but other nodes do, so it starts no second quorum. If it was the only voter, restore its directory, or empty the others' too",
         )
       }
+      if (answers.includes('foreign')) {
+        return this.#join(
+          'It starts no quorum, because another bootstrap server has a different cluster ID. Format all nodes of a cluster with the same ID',
+        )
+      }
       const silent = others.filter((_, index) => answers[index] === 'silent')
       const ownPosition = targets.findIndex(({ owner }) => owner === 'self')
       for (const [index, target] of targets.entries()) {
@@ -149,8 +154,7 @@ export class Founding {
       return epoch > 0 ? 'running' : 'new'
     } catch (error) {
       if (!(error instanceof KafkaError)) throw error
-      // The registration then reports the two IDs.
-      if (error.error === 'INCONSISTENT_CLUSTER_ID') return 'running'
+      if (error.error === 'INCONSISTENT_CLUSTER_ID') return 'foreign'
       return (await this.#isListening({ host, port })) ? 'silent' : 'absent'
     } finally {
       peers.close()

@@ -32,5 +32,7 @@ async function stopAndStart(context: Context): Promise<void> {
   const ids = running.map(({ id }) => id)
   const supervised = ids.filter((id) => isSupervised(host, home, id))
   await stopBrokers(host, home, ids)
-  if (ids.length > 0) await start(context, { restart: supervised }, ids.map(String))
+  if (ids.length === 0)
+    announce(context, `No broker is running in ${home.root}. Run "jackdaw start".`)
+  else await start(context, { restart: supervised }, ids.map(String))
 }
