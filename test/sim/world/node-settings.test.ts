@@ -33,7 +33,7 @@ test('a controller changes the configs of any broker, and a broker only its own'
 
 test('a broker changes the levels of its own loggers', async () => {
   const world = await threeBrokers({ seed: 1 })
-  const change = { id: 1, type: 'brokerLogger', name: 'kafka', value: 'DEBUG' } as const
+  const change = { id: 1, type: 'brokerLogger', name: 'kafka', value: 'WARN' } as const
   expect(await changeConfig(world, 1, change)).toEqual(['NONE', null])
   const wrong = [
     [{ id: 2 }, 'INVALID_REQUEST'],
@@ -45,9 +45,9 @@ test('a broker changes the levels of its own loggers', async () => {
   for (const [fields, error] of wrong) {
     expect((await changeConfig(world, 1, { ...change, ...fields }))[0]).toBe(error)
   }
-  const levels = { root: 'INFO', kafka: 'DEBUG', 'kafka.log.LogCleaner': 'DEBUG' }
+  const levels = { root: 'DEBUG', kafka: 'WARN', 'kafka.log.LogCleaner': 'WARN' }
   expect(await readConfigs(world, 1, 'brokerLogger')).toMatchObject(levels)
-  expect(await readConfigs(world, 2, 'brokerLogger')).toMatchObject({ kafka: 'INFO' })
+  expect(await readConfigs(world, 2, 'brokerLogger')).toMatchObject({ kafka: 'DEBUG' })
 })
 
 test('a broker reports a relative log directory with its absolute path', async () => {
