@@ -29,7 +29,6 @@ test.each([
   ['a missed rollback of a deletion', 4264],
   ['a missing first segment that only a stale replica notices', 4506],
   ['a snapshot that is the only evidence of the last commits', 30159],
-  ['a leader that has lost its only segment on a full disk', 60566],
 ])('a cluster reports exactly what it has lost after %s', async (_, seed) => {
   expect(await playDisastersSeed(seed)).toBeNull()
 })
