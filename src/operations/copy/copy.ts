@@ -280,24 +280,13 @@ async function reportBalance(
   }
   if (!isComplete || isSample || notes.length > 0) return isComplete
   const isSliced = Object.values(slice).some((limit) => limit !== undefined)
-  if (topics.some(({ hasMissed }) => hasMissed)) {
-    reporter.info(
-      toResult(`${target.name} has the records that remain in ${source.name}`, reporter, {
-        startsWithName: true,
-      }),
-    )
-  } else if (hasChanges(sides, overview)) {
-    reporter.info(
-      toResult(`${target.name} has all ${isSliced ? 'selected ' : ''}records`, reporter, {
-        startsWithName: true,
-      }),
-    )
-  } else
-    reporter.info(
-      toResult(`${target.name} is up to date: there is nothing to copy`, reporter, {
-        startsWithName: true,
-      }),
-    )
+  const describeTarget = (): string => {
+    if (topics.some(({ hasMissed }) => hasMissed))
+      return `has the records that remain in ${source.name}`
+    if (hasChanges(sides, overview)) return `has all ${isSliced ? 'selected ' : ''}records`
+    return 'is up to date: there is nothing to copy'
+  }
+  reporter.info(toResult(`${target.name} ${describeTarget()}`, reporter, { startsWithName: true }))
   return true
 }
 
