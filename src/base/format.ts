@@ -104,3 +104,5 @@ export function joinWords(words: Iterable<string>): string {
 
 export const describeLeaderless = (count: number): string =>
   count === 1 ? '1 partition has no leader' : `${count} partitions have no leader`
+
+export const capitalize = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1)

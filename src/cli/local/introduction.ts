@@ -1,4 +1,4 @@
-import { joinWords } from '../../base/format.ts'
+import { capitalize, joinWords } from '../../base/format.ts'
 import type { BrokerProcess } from '../../cluster/brokers.ts'
 import { announce } from '../output/messages.ts'
 import type { Machine } from '../run/machine.ts'
@@ -14,7 +14,7 @@ const nameBrokers = (ids: readonly number[]): string =>
 /** Confirms what was done, such as `stopped`: in one sentence, or in a pipe on a line for each. */
 export function announceBrokers(machine: Machine, ids: readonly number[], done: string): void {
   if (ids.length === 0) return
-  const sentence = `${done[0]!.toUpperCase()}${done.slice(1)} ${nameBrokers(ids)}.`
+  const sentence = `${capitalize(done)} ${nameBrokers(ids)}.`
   announce({ machine }, sentence, ids.map((id) => `broker ${id} ${done}\n`).join(''))
 }
 

@@ -1,4 +1,5 @@
 /** The one form of an error, a warning and a confirmation. */
+import { capitalize } from '../../base/format.ts'
 import { terminalText } from '../../base/terminal-text.ts'
 import { commandName, type Machine } from '../run/machine.ts'
 import { type Form, isScreen } from './form.ts'
@@ -38,5 +39,5 @@ export function announce(
 
 /** For a line that begins with a word of ours, which only a terminal gets as a sentence. */
 export function announceLine(at: { readonly machine: Machine }, line: string): void {
-  announce(at, `${line[0]!.toUpperCase()}${line.slice(1)}.`, `${terminalText(line)}\n`)
+  announce(at, `${capitalize(line)}.`, `${terminalText(line)}\n`)
 }

@@ -1,4 +1,5 @@
 /** Decides whether a group is behind, for the verdicts about groups. */
+import { capitalize } from '../../base/format.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { Unknown } from '../tally.ts'
 import { hasGaps, isUpperBound } from './compute.ts'
@@ -34,5 +35,5 @@ export function describePossibleGaps(groups: readonly SampledGroup[]): string | 
       rows.flatMap((row) => (row.unread && !hasGaps(row) ? (row.topicGaps ?? []) : [])),
     ),
   )
-  return possible && `${possible[0]!.toUpperCase()}${possible.slice(1)} may count as lag.`
+  return possible && `${capitalize(possible)} may count as lag.`
 }

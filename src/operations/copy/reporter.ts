@@ -1,4 +1,4 @@
-import { bytesText, sizeText } from '../../base/format.ts'
+import { bytesText, capitalize, sizeText } from '../../base/format.ts'
 import type { Reporter } from '../reporter.ts'
 
 export interface CopyReporter extends Reporter {
@@ -22,5 +22,5 @@ export function toResult(
   { startsWithName = false } = {},
 ): string {
   if (!isLaidOut) return line
-  return `${startsWithName ? line[0] : line[0]!.toUpperCase()}${line.slice(1)}.`
+  return `${startsWithName ? line : capitalize(line)}.`
 }

@@ -1,5 +1,5 @@
 /** The line with which `produce` says what it stored. */
-import { exactText, plural } from '../../../base/format.ts'
+import { capitalize, exactText, plural } from '../../../base/format.ts'
 import type { Delivery } from '../../../client/producer/settings.ts'
 import { keyOf } from '../../../client/topic-partition.ts'
 import type { InputOptions } from '../../../record-input/options.ts'
@@ -21,7 +21,7 @@ export function reportSummary({ plan, reading, doubts, failures, invocation }: J
   const place = count === 1 ? describePlace(failures.lastDelivery) : null
   machine.stderr.write(`Wrote ${records} to ${place ?? plan.topic}${how && ` (${how})`}.\n`)
   for (const { problem, advice } of doubts.list('remark')) {
-    const sentence = `${problem[0]!.toUpperCase()}${problem.slice(1)}.`
+    const sentence = `${capitalize(problem)}.`
     machine.stderr.write(`${advice === undefined ? sentence : `${sentence} ${advice}`}\n`)
   }
 }

@@ -1,4 +1,4 @@
-import { exactText, joinWords, plural } from '../../../base/format.ts'
+import { capitalize, exactText, joinWords, plural } from '../../../base/format.ts'
 import { groupBy } from '../../../base/group-by.ts'
 import {
   type Elected,
@@ -37,7 +37,7 @@ export const tool = adminTool(leaderElectionDeclaration, {
     else {
       const hasFailures = results.some((result) => outcome(result) === 'failed')
       const offline = hasFailures ? [...(await describeOfflineBrokers(run)).values()] : []
-      const notes = offline.map((sentence) => `${sentence[0]!.toUpperCase()}${sentence.slice(1)}.`)
+      const notes = offline.map((sentence) => `${capitalize(sentence)}.`)
       const table = all.table()
       const isFolded = results.length > listedPartitionsMax
       const sheet = isFolded
