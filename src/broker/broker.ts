@@ -14,6 +14,7 @@ import type { DeletionFile } from './expiry/deletion-file.ts'
 import type { ExpiryGuard } from './expiry/expiry-guard.ts'
 import type { Faults } from './faults/faults.ts'
 import type { FaultyNet } from './faults/faulty-net.ts'
+import type { EarlyFetches } from './fetching/early-fetches.ts'
 import type { FetchSessions } from './fetching/fetch-sessions.ts'
 import type { GroupCoordinator } from './groups/group-coordinator.ts'
 import type { LineFileOptions } from './groups/line-file.ts'
@@ -65,6 +66,8 @@ export interface Broker {
   readonly responseBudget: ResponseBudget
   /** The config `jackdaw.backlog.pacing`. */
   readonly pacesBacklogs: boolean
+  /** Null without `jackdaw.early.fetch`. */
+  readonly earlyFetches: EarlyFetches | null
   readonly faults: Faults
   readonly timeline: ClientTimeline
   readonly expiry: ExpiryGuard

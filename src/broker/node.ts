@@ -38,6 +38,7 @@ import { DeletionFile } from './expiry/deletion-file.ts'
 import { ExpiryGuard } from './expiry/expiry-guard.ts'
 import { Faults } from './faults/faults.ts'
 import { FaultyNet } from './faults/faulty-net.ts'
+import { EarlyFetches } from './fetching/early-fetches.ts'
 import { FetchSessions } from './fetching/fetch-sessions.ts'
 import { GroupCoordinator } from './groups/group-coordinator.ts'
 import { historyFile } from './groups/history-file.ts'
@@ -120,6 +121,7 @@ export class BrokerNode implements Broker {
   readonly fetchSessions: FetchSessions
   readonly responseBudget = new ResponseBudget()
   readonly pacesBacklogs: boolean
+  readonly earlyFetches: EarlyFetches | null
   readonly faults = new Faults()
   readonly timeline: ClientTimeline
   readonly expiry: ExpiryGuard
@@ -265,6 +267,7 @@ export class BrokerNode implements Broker {
     const slots = settings.get('max.incremental.fetch.session.cache.slots')
     this.fetchSessions = new FetchSessions({ slots, random, clock })
     this.pacesBacklogs = own(properties, 'jackdaw.backlog.pacing')
+    this.earlyFetches = own(properties, 'jackdaw.early.fetch') ? new EarlyFetches(this) : null
     this.producerIds = new ProducerIds(() => producerIdBlock(this.quorum, this.id))
     this.givenUpFile =
       historyPath === null

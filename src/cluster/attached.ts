@@ -64,7 +64,8 @@ export class AttachedCluster {
   ) {
     this.#host = home === undefined ? { ...host, disk: withoutSyncs(host.disk) } : host
     this.#all = chooseBrokerIds(host, home, brokers)
-    this.#overrides = overrides
+    // The last value counts, so the caller can turn it off.
+    this.#overrides = home === undefined ? ['jackdaw.early.fetch=true', ...overrides] : overrides
     this.#isTemporary = home === undefined
     this.#isSecured = secure
     this.#registry = registry

@@ -34,6 +34,8 @@ export const brokerOverrides = [
   'num.partitions=3',
   `default.replication.factor=${brokerCount}`,
   'min.insync.replicas=2',
+  // How long a service takes to stop or to rebalance must be what it is in production.
+  'jackdaw.early.fetch=false',
   // Members of the new group protocols learn of a rebalance only at a heartbeat.
   ...['consumer', 'streams'].flatMap((type) => [
     `group.${type}.min.heartbeat.interval.ms=500`,

@@ -47,7 +47,9 @@ export async function main(argv: readonly string[]): Promise<number> {
     console.error(`cannot run: ${cluster.reason}`)
     return 1
   }
-  const running = await cluster.value({ cluster: 1, config: {} })
+  // Users meet these clients in tests, where a temporary cluster has this setting.
+  const config = maker === 'jackdaw' ? { 'jackdaw.early.fetch': 'true' } : {}
+  const running = await cluster.value({ cluster: 1, config })
   try {
     return await runAll(chosen, running.bootstrap, maker, values.write)
   } finally {

@@ -86,11 +86,12 @@ export type JackdawOptions = {
   brokers?: number
 }
 
+/** Its fetches wait as Kafka's do, because comparisons and recorded sessions run on it. */
 export async function startJackdaw({
   brokers = 1,
   config = {},
 }: JackdawOptions = {}): Promise<Jackdaw> {
-  const kafka = await startKafka({ brokers, config })
+  const kafka = await startKafka({ brokers, config: { 'jackdaw.early.fetch': 'false', ...config } })
   const env = { JACKDAW_HOME: kafka.home }
   // The exit code says whether all brokers run. Here both answers are fine.
   const status = async (): Promise<Status> => {

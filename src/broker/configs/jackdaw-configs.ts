@@ -39,6 +39,8 @@ export const ownConfigs = table({
   'jackdaw.end.sessions': boolean(false, readOnly),
   /** Pace the responses to a librdkafka consumer that reads a backlog. */
   'jackdaw.backlog.pacing': boolean(true, readOnly),
+  /** Answer the empty fetch of a group's member early, so that it closes without a wait. */
+  'jackdaw.early.fetch': boolean(false, readOnly),
   /** The folder for a checkpoint, to which a test can roll back the cluster. */
   'jackdaw.checkpoint.folder': string(null, readOnly),
   /** The port of the schema registry. Without it, there is none. */

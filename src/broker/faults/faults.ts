@@ -1,5 +1,7 @@
 /** The faults that tests inject into requests. `faulty-net.ts` has those of the network. */
 import type { Cancel, Clock } from '../../host/clock.ts'
+import { fetch } from '../../protocol/apis/fetch.ts'
+import { shareFetch } from '../../protocol/apis/share-fetch.ts'
 import { type FaultFilter, type FaultyRequest, matches } from './match-request.ts'
 
 export interface Fault extends FaultFilter {
@@ -50,6 +52,13 @@ export class Faults {
 
   get isActive(): boolean {
     return this.#active.length > 0
+  }
+
+  get canHitConsumerFetch(): boolean {
+    return this.#active.some(
+      ({ fault: { apiKey, followers } }) =>
+        !followers && (apiKey === fetch.key || apiKey === shareFetch.key),
+    )
   }
 
   /**

@@ -4,6 +4,7 @@
  */
 
 import { uuidBytes, uuidFrom } from '../../base/uuid.ts'
+import type { AssignedPartition } from '../../groups/assigned.ts'
 import type { GroupSummary } from '../../groups/describe.ts'
 import type { OutcomeOf, RequestEvent, SavedOffset } from '../../groups/events.ts'
 import { refuse } from '../../groups/refuse.ts'
@@ -163,6 +164,13 @@ export class GroupCoordinator {
       sortLikeTimelineMap(ofShard, ({ groupId }) => groupId),
     )
     return { error: 'NONE', groups: sorted }
+  }
+
+  /** The partitions of this coordinator's members with this client ID, unless they have gone. */
+  listAssigned(clientId: string): AssignedPartition[] {
+    return [...this.#shards.values()]
+      .flatMap((shard) => shard.listAssigned(clientId))
+      .filter(({ groupId, memberId }) => !this.#connections?.isDisconnected(groupId, memberId))
   }
 
   isCoordinatorOf(groupId: string): boolean {

@@ -44,7 +44,7 @@ export class MemberConnections {
   heard(groupId: string, memberId: string, { clientHost, disconnected }: MemberOrigin): void {
     if (!isLoopback(clientHost)) return
     const now = this.#options.clock.monotonic()
-    const key = `${memberId} ${groupId}`
+    const key = keyOf(groupId, memberId)
     const known = this.#members.get(key)
     const tenure = this.#options.findTenure(groupId)
     const intervalMs = known === undefined || known.tenure !== tenure ? 0 : now - known.heardAt
@@ -60,6 +60,11 @@ export class MemberConnections {
     else disconnected.addEventListener('abort', closed, { once: true })
   }
 
+  /** Whether the connection of the member's last heartbeat or JoinGroup is known to be closed. */
+  isDisconnected(groupId: string, memberId: string): boolean {
+    return this.#members.get(keyOf(groupId, memberId))?.connection.aborted === true
+  }
+
   /** A client that is alive connects again, at the latest for its next heartbeat. */
   #closed(key: string, connection: AbortSignal, gone: (last: Known) => void): void {
     const isLast = () => this.#members.get(key)?.connection === connection
@@ -73,5 +78,7 @@ export class MemberConnections {
     })
   }
 }
+
+const keyOf = (groupId: string, memberId: string): string => `${memberId} ${groupId}`
 
 const isLoopback = (host: string): boolean => host.startsWith('127.') || host === '::1'

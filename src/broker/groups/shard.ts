@@ -2,6 +2,7 @@
 
 import { unreachable } from '../../base/assert.ts'
 import { applyTransactionEnd } from '../../groups/apply.ts'
+import { type AssignedPartition, listAssigned } from '../../groups/assigned.ts'
 import { type GroupSummary, summaryOf } from '../../groups/describe.ts'
 import type { GroupEffect } from '../../groups/effects.ts'
 import type {
@@ -129,6 +130,17 @@ export class Shard {
 
   async listCommitted(limit: number): Promise<GroupOffset[]> {
     return (await this.#state.readReplicated(() => takeOffsets(this.#groups, limit))) ?? []
+  }
+
+  /** The partitions of the members with this client ID. None while the groups aren't loaded. */
+  listAssigned(clientId: string): (AssignedPartition & { readonly groupId: string })[] {
+    if (!this.isLoaded) return []
+    return [...this.#groups].flatMap(([groupId, group]) =>
+      listAssigned(group, clientId, this.#options.topics).map((assigned) => ({
+        ...assigned,
+        groupId,
+      })),
+    )
   }
 
   /** Applies or drops the pending offsets of a transaction when its marker is replicated. */

@@ -18,7 +18,7 @@ export function assignmentSummary(group: ClassicGroup): AssignmentSummary {
 }
 
 /** Null where the assignment is not a consumer's. */
-function sharesOf(group: ClassicGroup, { assignment }: Member) {
+export function sharesOf(group: ClassicGroup, { assignment }: Member) {
   if (group.protocolType !== consumerProtocolType) return null
   return readAssignment(assignment)?.assignedPartitions ?? null
 }

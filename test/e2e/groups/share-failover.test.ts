@@ -21,6 +21,8 @@ test('accepted records stay away and all others come again, whichever broker fai
     brokers: 3,
     topics: { jobs: { partitions: 1, replicas: 3 } },
     config: {
+      // These tests send one fetch, and rely on its wait.
+      'jackdaw.early.fetch': false,
       'offsets.topic.num.partitions': 1,
       'share.coordinator.state.topic.num.partitions': 3,
       'group.share.max.record.lock.duration.ms': 600_000,

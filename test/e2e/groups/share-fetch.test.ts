@@ -48,6 +48,8 @@ const connections: Connection[] = []
 beforeAll(async () => {
   kafka = await startKafka({
     config: {
+      // These tests send one fetch, and rely on its wait.
+      'jackdaw.early.fetch': false,
       'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
       'allow.everyone.if.no.acl.found': true,
       'group.share.min.record.lock.duration.ms': 1000,

@@ -8,7 +8,9 @@ import { type Jackdaw, startJackdaw } from '../../support/jackdaw-cluster.ts'
 
 let jackdaw: Jackdaw | undefined
 beforeAll(async () => {
-  jackdaw = await startJackdaw({ config: { 'group.initial.rebalance.delay.ms': 0 } })
+  jackdaw = await startJackdaw({
+    config: { 'group.initial.rebalance.delay.ms': 0, 'jackdaw.early.fetch': 'true' },
+  })
 })
 afterAll(() => jackdaw?.stop())
 

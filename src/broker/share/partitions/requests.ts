@@ -200,7 +200,7 @@ async function fetchAll(
   const { broker, call, session } = context
   const { maxRecords, maxBytes, minBytes, batchSize } = request
   if (maxRecords <= 0 || maxBytes <= 0) return []
-  const { clock, settings, quotas, rollback } = broker
+  const { clock, settings, quotas, rollback, earlyFetches } = broker
   const { buffers, disconnected } = call
   if (rollback.isHoldingShares) {
     await waitFor({ clock, maxWaitMs, disconnected }, [rollback], () => true)
@@ -227,7 +227,9 @@ async function fetchAll(
     },
     room: (size: number) => buffers?.take(size) ?? Buffer.allocUnsafeSlow(size),
   }
-  await acquireRecords(fetched, wanted, { clock, maxWaitMs, disconnected })
+  const waitMs = Math.min(maxWaitMs, earlyFetches?.chooseWaitMs(call, request) ?? maxWaitMs)
+  await acquireRecords(fetched, wanted, { clock, maxWaitMs: waitMs, disconnected })
+  if (fetched.some(({ delivery }) => delivery !== noDelivery)) earlyFetches?.noteRecords(call)
   return fetched
 }
 
