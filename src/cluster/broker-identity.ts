@@ -2,6 +2,11 @@
  * Tells whether a process is still the broker that a file names. The lock on its log directory
  * decides, and the process table only where the lock doesn't tell. Where neither can see the
  * broker, as in a sandbox or an emulator, its socket has the last word.
+ *
+ * The holder of the lock is confirmed by its start time (from /proc on Linux, and from `ps` on
+ * macOS if that can run), and on Windows by a file that it locks. A /proc of another PID namespace
+ * counts as missing, and a lock from an earlier boot as dead. A connection to the socket, or a
+ * renewal of `.lock`, also confirms a process ID if `.lock` was written in the same PID namespace.
  */
 import { dirname } from 'node:path'
 import type { BrokerProcess } from '../broker/status-file.ts'

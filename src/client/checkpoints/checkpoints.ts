@@ -1,6 +1,25 @@
 /**
  * Takes a checkpoint of a local cluster, and rolls back to it. Only Jackdaw's brokers can do this,
- * and only for clients of their unix sockets.
+ * and only for clients of their unix sockets. A rollback has these steps:
+ *
+ * 1. Each broker aborts open transactions, verifies the copies that it would restore, and reports
+ *    which of its replicas differ from the checkpoint. One with a damaged copy takes no part.
+ * 2. The controller writes one batch (metadata/roll-back.ts) that creates and deletes topics, and
+ *    bumps the leader epoch of each partition that differs. These are ordinary Kafka records, so
+ *    other releases can read them. It refuses if its own connection to the client has closed.
+ * 3. Before a broker applies the rollback's epoch, it replaces its replica's log, so no client sees
+ *    old records in a new epoch. A recreated topic gets its records the same way.
+ * 4. The coordinators write the checkpoint's committed offsets, and members stay in their groups.
+ *    Share groups get their state back in a new state epoch, and receive no records from step 1
+ *    until the client disconnects.
+ *
+ * If the client or the controller fails before step 2, the cluster has only lost its open
+ * transactions. After that, the rollback can be repeated. The metadata keep its leader epoch and
+ * end offset, so a broker that was down removes the same records when it returns. They also name
+ * the replicas that missed it, which refill any records that they had deleted.
+ *
+ * A broker forgets the producers of a restored log, so a connected producer continues with its next
+ * sequence number. For consumers, see old-positions.ts and old-commits.ts in broker/checkpoints.
  */
 import { uuidFrom } from '../../base/uuid.ts'
 import { completeRollback } from '../../protocol/apis/complete-rollback.ts'

@@ -1,6 +1,21 @@
 /**
  * Undoes everything since the checkpoint of a local cluster, without moving an offset of a log
- * back. Each step can be repeated, so running a revert again finishes one that was interrupted.
+ * back, so a broker needs no knowledge of a client's position. revert-plan.ts makes the decisions.
+ *
+ * 1. Each broker describes its checkpoint and its replicas. If seed records are gone or a replica
+ *    is down, the revert ends here.
+ * 2. After a short wait for them to end, each broker aborts open transactions, pauses share groups,
+ *    and reports where its logs end.
+ * 3. Every replica removes the range from the checkpoint's end offset to its leader's end offset
+ *    (log/remove-range.ts), and leaves an empty batch at the end of the gap. In a partition without
+ *    seed records, the leader also advances the log start offset, and a fetch from a removed offset
+ *    continues there.
+ * 4. The controller restores configs and quotas, and recreates deleted topics that had no records.
+ * 5. The coordinators write the planned offsets, as in a rollback.
+ *
+ * Each step can be repeated, so running a revert again finishes one that was interrupted. Brokers
+ * note the removed ranges in `checkpoints/ID.reverted`, so that `lag`, `why` and the UIs can leave
+ * them out.
  */
 import { uuidFrom } from '../../base/uuid.ts'
 import { pause } from '../../host/clock.ts'
