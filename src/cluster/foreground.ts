@@ -38,7 +38,9 @@ export class ForegroundCluster {
   readonly #links = new Set<Socket>()
   #server: ServerSocket | null = null
   #onChange = () => {}
-  #failure: string | null = null
+  /** By broker ID. An exit doesn't clear one, because it may be noticed after the next launch. */
+  readonly #launchFailures = new Map<number, string>()
+  #hasLastCrashed = false
   #wasStopped = false
   #isStopping = false
 
@@ -74,7 +76,7 @@ export class ForegroundCluster {
     return this.#wasStopped
   }
 
-  /** Resolves when no broker runs and no command may start one. `failure` is about the last. */
+  /** Resolves when no broker runs and no command may start one. */
   async awaitEnd(): Promise<{ failure: string | null }> {
     while (this.#children.size > 0 || this.#links.size > 0) {
       const change = deferred<void>()
@@ -82,7 +84,8 @@ export class ForegroundCluster {
       await change.promise
     }
     this.#isStopping = true
-    return { failure: this.#failure }
+    const [launchFailure] = this.#launchFailures.values()
+    return { failure: launchFailure ?? (this.#hasLastCrashed ? 'the last one has crashed' : null) }
   }
 
   /** Shuts the remaining brokers down. Resolves with whether all of them did so cleanly. */
@@ -133,7 +136,8 @@ export class ForegroundCluster {
     const named = [...this.#children].filter(([, id]) => request.ids.includes(id))
     if (request.kind === 'stopping') {
       this.#wasStopped ||= named.length === this.#children.size
-      this.#failure = null
+      this.#launchFailures.clear()
+      this.#hasLastCrashed = false
     } else if (request.kind === 'stopped') {
       // A broker has no status file while it loads, so the command couldn't see it.
       for (const [child] of named) void this.#stop(child)
@@ -145,14 +149,16 @@ export class ForegroundCluster {
     this.#children.set(launched, id)
     try {
       const { pid, ended } = await launched
+      this.#launchFailures.delete(id)
       sendMessage(link, { kind: 'launched', id, pid })
       const exit = await ended
-      this.#failure = isCrash(exit) ? 'the last one has crashed' : null
+      this.#hasLastCrashed = isCrash(exit)
       this.#onExit({ id, ...exit })
       sendMessage(link, { kind: 'exited', pid, exit })
     } catch (error) {
       const reason = (error as Error).message
-      if (!this.#isStopping) this.#failure = `broker ${id} could not be started: ${reason}`
+      if (!this.#isStopping)
+        this.#launchFailures.set(id, `broker ${id} could not be started: ${reason}`)
       sendMessage(link, { kind: 'refused', id, reason })
     } finally {
       this.#children.delete(launched)

@@ -101,11 +101,12 @@ test('without its Node.js, a foreground cluster refuses a restart, and exits wit
     code: 1,
     stderr: expect.stringContaining('node, so nothing was stopped'),
   })
-  // What the `restart` of an earlier release does.
+  // The `restart` of an earlier release stops the broker and launches it. The foreground process
+  // may notice the exit last, which this order forces.
   const home = findHome(session.home, session.env)
   await withForeground(clusterHost, home, async (link) => {
-    await stopBrokers(clusterHost, home, [1])
     await expect(link!.launch(1, [])).rejects.toThrow('ENOENT')
+    await stopBrokers(clusterHost, home, [1])
   })
   const { code, stderr } = await foreground.finished
   expect([code, String(stderr)]).toEqual([1, expect.stringContaining('could not be started')])
