@@ -8,6 +8,7 @@ const slowVariants: Readonly<Record<string, RegExp>> = {
   'e2e/broker/log-dirs': /begins a move/,
   'e2e/broker/throttle': /limits a reassignment/,
   'e2e/broker/transactions-java': /3\.9|2\.8/,
+  'e2e/cluster/damage': /a coordinator with a damaged commit answers/,
   'e2e/cluster/disks': /^apache.*older disk/,
   'e2e/cluster/full-disk': /three brokers that have filled it/,
   'e2e/cluster/quorum': /'jackdaw' continues a directory of 'apache'/,

@@ -4,7 +4,6 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { parseProperties } from '../../../src/base/properties.ts'
 import { withProperty } from '../../../src/cluster/properties.ts'
-import { runsAll } from '../../support/level.ts'
 import { connect } from '../../support/one-broker.ts'
 import { retryUntil } from '../../support/retry-until.ts'
 import { ends, TransactionalProducer } from '../../support/transactional-producer.ts'
@@ -363,20 +362,17 @@ async function moveUnloadedLog(brokerId: number): Promise<void> {
   await run('jackdaw start')
 }
 
-test.runIf(runsAll)(
-  'a coordinator with a damaged commit answers once its replica is refilled',
-  async () => {
-    await commitOffsets(3)
-    const { stdout } = await run('topics --describe --topic __consumer_offsets')
-    const preferredId = Number(/Replicas: (\d)/.exec(stdout)![1])
-    await run(`jackdaw stop ${preferredId}`)
-    damageCommit(preferredId)
-    await run('jackdaw start')
-    await moveUnloadedLog(preferredId)
-    expect(await readNext('billing')).toBe('291')
-    await session.until('jackdaw status', (stdout) => /^healthy/m.test(stdout))
-  },
-)
+test('a coordinator with a damaged commit answers once its replica is refilled', async () => {
+  await commitOffsets(3)
+  const { stdout } = await run('topics --describe --topic __consumer_offsets')
+  const preferredId = Number(/Replicas: (\d)/.exec(stdout)![1])
+  await run(`jackdaw stop ${preferredId}`)
+  damageCommit(preferredId)
+  await run('jackdaw start')
+  await moveUnloadedLog(preferredId)
+  expect(await readNext('billing')).toBe('291')
+  await session.until('jackdaw status', (stdout) => /^healthy/m.test(stdout))
+})
 
 test('a sole broker with a damaged transaction log goes on without it', async () => {
   await run('jackdaw start --no-registry --override transaction.state.log.num.partitions=1')
