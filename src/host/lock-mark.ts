@@ -48,11 +48,16 @@ export function parseMark(text: string): Mark | null {
   }
 }
 
+/** A process keeps its boot and its namespaces, and every check of a broker asks for them. */
+let exactPlace: string | undefined
+
 export function findOwnPlace(): string {
+  if (exactPlace !== undefined) return exactPlace
   try {
     const boot = fs.readFileSync('/proc/sys/kernel/random/boot_id', 'latin1').trim()
     const spaces = ['pid', 'net'].map((name) => fs.readlinkSync(`/proc/self/ns/${name}`))
-    return [boot, ...spaces].join('/')
+    exactPlace = [boot, ...spaces].join('/')
+    return exactPlace
   } catch {
     return hostname().replaceAll(/\s/g, '-')
   }
