@@ -110,6 +110,9 @@ rejects invalid values with the same messages as Kafka. Each config falls into o
     ...section('Topics', 'topic', topicConfigs),
     ...section('Groups', 'group', groupConfigs),
     ...section('Brokers', 'broker', brokerConfigs),
+    '### Differences that you can turn off',
+    "These broker configs are Jackdaw's own. They are read-only, so set them with `--override` when you start the cluster.",
+    table(['Config', 'Default', 'Effect'], ownSwitches),
     '## Client quotas and client metrics',
     `The broker enforces [client quotas](../concepts/quotas.md) (\`jackdaw configs --entity-type users\`, \`clients\` or \`ips\`).
 
@@ -118,6 +121,24 @@ subscriptions exist.`,
     ...clientsSection(),
   ].join('\n\n')
 }
+
+const ownSwitches = [
+  [
+    '`jackdaw.backlog.pacing`',
+    '`true`',
+    '[Paces the responses](compatibility.md#reading-a-backlog-with-librdkafka) to a librdkafka consumer that reads a backlog',
+  ],
+  [
+    '`jackdaw.early.fetch`',
+    '`true` in a temporary cluster, except in drills',
+    "[Answers the empty fetch](../guides/testing.md#closing-a-consumer) of a group's member early",
+  ],
+  [
+    '`jackdaw.end.sessions`',
+    '`true` in a local or temporary cluster',
+    '[Ends the session](../guides/consumer-groups.md#restarting-a-consumer) of a killed consumer on the same machine',
+  ],
+]
 
 /** Which configurations of Kafka's clients have an effect in the tools. */
 function clientsSection(): string[] {
