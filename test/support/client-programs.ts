@@ -45,6 +45,7 @@ type Program =
   | 'workers'
   | 'printer'
   | 'copier'
+  | 'onetest'
 
 /** The command of another program of the same client. */
 export function otherProgram(client: Command, program: Program): Command {

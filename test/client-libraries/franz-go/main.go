@@ -98,6 +98,9 @@ func main() {
 	case "printer":
 		printer(os.Args[2], os.Args[3], os.Args[4])
 		return
+	case "onetest":
+		onetest(os.Args[2])
+		return
 	case "copier":
 		copier(os.Args[2], os.Args[3], os.Args[4])
 		return

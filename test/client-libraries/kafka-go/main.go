@@ -189,8 +189,12 @@ func remove(ctx context.Context) error {
 }
 
 func main() {
-	if os.Args[1] == "printer" {
+	switch os.Args[1] {
+	case "printer":
 		printer(os.Args[2], os.Args[3], os.Args[4])
+		return
+	case "onetest":
+		onetest(os.Args[2])
 		return
 	}
 	step("create", create)
