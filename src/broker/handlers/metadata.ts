@@ -19,6 +19,8 @@ type Topic = SentResponseOf<typeof metadata>['topics'][number]
 const idsSince = 12
 /** The first version with the error LISTENER_NOT_FOUND (KIP-302). */
 const listenerNotFoundSince = 6
+/** A broker that can't reach the controller calls a topic unknown after this time. */
+const catchUpMaxMs = 200
 
 /** What the response depends on. */
 interface View {
@@ -31,6 +33,7 @@ interface View {
 export default handler(metadata, async (broker, request, call) => {
   if (!isValidMetadataRequest(request, call.apiVersion))
     return refuseMetadataRequest(request, broker.clusterId)
+  if (mayLackNewTopic(broker, request)) await broker.quorum.catchUp(catchUpMaxMs)
   const created = request.allowAutoTopicCreation ? createMissing(broker, request, call) : null
   // Only local tools use the unix socket. They get the new topics in the first response.
   if (call.listener === unixListener) await created
@@ -64,6 +67,18 @@ export default handler(metadata, async (broker, request, call) => {
       : notRequested,
   }
 })
+
+/**
+ * Whether the request names an unknown topic that the controller may just have created. A client
+ * that creates a topic often asks another broker for it next, and backs off or fails after an error.
+ * Only a local cluster checks with its controller, because elsewhere any number of clients may poll
+ * for a missing topic.
+ */
+function mayLackNewTopic({ image, quorum }: Broker, { topics }: MetadataRequest): boolean {
+  const isUnknown = ({ name, topicId }: { name: string | null; topicId: string }) =>
+    !image.topicsById.has(topicId) && !image.topicsByName.has(name ?? '')
+  return topics?.some(isUnknown) === true && quorum.followsLocalLeader
+}
 
 /** Versions 10 and 11 have a field for ids, but clients must not use it. */
 export const isValidMetadataRequest = ({ topics }: MetadataRequest, apiVersion: number): boolean =>

@@ -244,6 +244,11 @@ export class MetadataQuorum {
     return role === 'leader' || following?.answered === true
   }
 
+  /** Whether this is a local cluster, and another node leads and has answered. */
+  get followsLocalLeader(): boolean {
+    return this.#options.isLocal === true && this.#raft.node.following?.answered === true
+  }
+
   /** The epoch of this broker's registration. */
   get brokerEpoch(): bigint {
     return this.#lifecycle.epoch
