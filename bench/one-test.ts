@@ -21,21 +21,17 @@ import { each, print, row } from './support/table.ts'
 
 const rounds = Number(process.env.ROUNDS ?? 5)
 /** A broker's warm-up ends after this time, or once each client has run this many tests. */
-const warmUpMsMax = 30_000
-const warmUpTestsMax = 30
+const warmUpMsMax = 40_000
+const warmUpTestsMax = 25
 
 const clients = startTestClients()
 const clusters: Partial<Record<Kind, { bootstrap: string; stop(): Promise<void> }>> = {}
+const notes = [`medians of ${rounds} rounds; a ratio above 1: ours is better`]
 try {
   const jackdaw = await startKafka()
   clusters.jackdaw = { bootstrap: jackdaw.bootstrapServers, stop: () => jackdaw.stop() }
   if (kinds.includes('apache')) clusters.apache = await startApacheKafka({ java: stockBroker })
-  for (const kind of kinds) {
-    const counts = await Promise.all(
-      clients.map((client) => warmUp(client, clusters[kind]!.bootstrap)),
-    )
-    console.error(`warm-up of ${kind}: ${sum(counts)} tests`)
-  }
+  for (const kind of kinds) notes.push(await warmUp(kind))
   const results = await sideBySide(kinds, rounds, async (kind) => {
     const round: StepSeconds[] = []
     for (const client of clients) round.push(await client.run(clusters[kind]!.bootstrap))
@@ -52,16 +48,32 @@ try {
 } finally {
   await Promise.all([...clients, ...Object.values(clusters)].map((started) => started.stop()))
 }
-print([`medians of ${rounds} rounds; a ratio above 1: ours is better`])
+print(notes)
 
-/** Returns the number of tests that it ran. */
-async function warmUp(client: TestClient, bootstrap: string): Promise<number> {
-  const deadline = performance.now() + warmUpMsMax
-  let count = 0
-  for (; count < warmUpTestsMax && performance.now() < deadline; count++) {
-    await client.run(bootstrap)
+/** Runs all clients at the same time. Returns a note that says how many tests the broker has seen. */
+async function warmUp(kind: Kind): Promise<string> {
+  const counts = { passed: 0, failed: 0 }
+  const runTest = async (client: TestClient) => {
+    try {
+      await client.run(clusters[kind]!.bootstrap)
+      counts.passed++
+    } catch (error) {
+      // Under load, Apache Kafka may serve a new topic only after a client has given up on it.
+      if (kind !== 'apache') throw error
+      counts.failed++
+    }
   }
-  return count
+  // The first group creates the offsets topic, which would hold up all other clients.
+  await runTest(clients[0]!)
+  const deadline = performance.now() + warmUpMsMax
+  await Promise.all(
+    clients.map(async (client) => {
+      for (let count = 0; count < warmUpTestsMax && performance.now() < deadline; count++) {
+        await runTest(client)
+      }
+    }),
+  )
+  return `warm-up of ${kind}: ${counts.passed} tests passed, ${counts.failed} failed`
 }
 
 function formatSteps(runs: readonly StepSeconds[]): string {

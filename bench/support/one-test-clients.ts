@@ -1,7 +1,8 @@
 /** Runs the `onetest` programs of test/client-libraries, and times their steps. */
+import { randomUUID } from 'node:crypto'
 import { join } from 'node:path'
 import { clients, otherProgram } from '../../test/support/client-programs.ts'
-import { type Command, end, start } from '../../test/support/processes.ts'
+import { type Command, end, type Running, start } from '../../test/support/processes.ts'
 import { projectRoot } from '../../test/support/project.ts'
 
 /** A program prints each of these when it has finished that step. */
@@ -10,7 +11,7 @@ export type StepSeconds = Record<(typeof steps)[number], number>
 
 export interface TestClient {
   readonly title: string
-  /** Runs the test once, with a new topic and a new group. */
+  /** Runs the test once, with a new topic and a new group. After a failure, it has a new process. */
   run(bootstrap: string): Promise<StepSeconds>
   stop(): Promise<unknown>
 }
@@ -32,10 +33,9 @@ const libraries = [
 
 /** Starts a process for each library that this machine can build. */
 export function startTestClients(): TestClient[] {
-  return libraries.flatMap(({ title, name, args = [] }, index) => {
+  return libraries.flatMap(({ title, name, args = [] }) => {
     const program = findProgram(name)
-    if (program === null) return []
-    return [startClient(title, { ...program, args: [...program.args, `test-${index}`, ...args] })]
+    return program === null ? [] : [startClient(title, program, args)]
   })
 }
 
@@ -51,23 +51,39 @@ function findProgram(name: string): Command | null {
   return null
 }
 
-function startClient(title: string, program: Command): TestClient {
-  const running = start(program, { keepStdinOpen: true })
+function startClient(title: string, program: Command, args: readonly string[]): TestClient {
+  const launch = () =>
+    start({ ...program, args: [...program.args, randomUUID(), ...args] }, { keepStdinOpen: true })
+  let running = launch()
+  let isStopped = false
   return {
     title,
     async run(bootstrap) {
-      const from = running.stdout().length
-      const seconds = {} as StepSeconds
-      let stepStart = performance.now()
-      running.child.stdin!.write(`${bootstrap}\n`)
-      for (const step of steps) {
-        await running.outputs(() => running.stdout().includes(`${step}\n`, from), patienceMs)
-        const now = performance.now()
-        seconds[step] = (now - stepStart) / 1000
-        stepStart = now
+      try {
+        return await timeSteps(running, bootstrap)
+      } catch {
+        const { code, stderr } = await end(running, 'SIGKILL')
+        if (!isStopped) running = launch()
+        throw new Error(`the test of ${title} failed or hung (exit code ${code}): ${stderr}`)
       }
-      return seconds
     },
-    stop: () => end(running, 'SIGKILL'),
+    stop() {
+      isStopped = true
+      return end(running, 'SIGKILL')
+    },
   }
+}
+
+async function timeSteps(running: Running, bootstrap: string): Promise<StepSeconds> {
+  const from = running.stdout().length
+  const seconds = {} as StepSeconds
+  let stepStart = performance.now()
+  running.child.stdin!.write(`${bootstrap}\n`)
+  for (const step of steps) {
+    await running.outputs(() => running.stdout().includes(`${step}\n`, from), patienceMs)
+    const now = performance.now()
+    seconds[step] = (now - stepStart) / 1000
+    stepStart = now
+  }
+  return seconds
 }
