@@ -1,58 +1,52 @@
 /** The partitions that a group's members read with Fetch, whatever the group's protocol. */
 import { sharesOf } from './classic/assignment-summary.ts'
-import type { OwnedPartitions } from './consumer/state.ts'
 import type { Group } from './group.ts'
 import type { Topics } from './world.ts'
 
-export interface AssignedPartition {
-  readonly memberId: string
+export interface AssignedTopic {
   readonly topic: string
-  readonly partition: number
+  readonly partitions: readonly number[]
 }
 
-/** Lists those of the members with this client ID, without the ones that they must revoke. */
-export function listAssigned(
-  { classic, consumer, streams }: Group,
+export interface MemberAssignment {
+  readonly groupId: string
+  readonly memberId: string
+  /** Without the partitions that the member must revoke. */
+  readonly topics: readonly AssignedTopic[]
+}
+
+/** Lists the assignments of the members with this client ID. */
+export function listAssignments(
+  group: Group,
   clientId: string,
   topics: Pick<Topics, 'byId'>,
-): AssignedPartition[] {
-  const select = <M extends { clientId: string }>(members: ReadonlyMap<string, M>) =>
-    [...members.values()].filter((member) => member.clientId === clientId)
-  if (classic !== null) {
-    return select(classic.members).flatMap((member) =>
-      (sharesOf(classic, member) ?? []).flatMap(({ topic, partitions }) =>
-        partitions.map((partition) => ({ memberId: member.id, topic, partition })),
-      ),
-    )
+): MemberAssignment[] {
+  const assignments: MemberAssignment[] = []
+  for (const member of (group.classic ?? group.consumer ?? group.streams)?.members.values() ?? []) {
+    if (member.clientId !== clientId) continue
+    const assigned = listTopics(group, member.id, topics)
+    assignments.push({ groupId: group.id, memberId: member.id, topics: assigned })
   }
-  if (consumer !== null) {
-    return select(consumer.members).flatMap(({ id, assigned }) =>
-      listOwned(id, assigned, (topicId) => {
-        const topic = topics.byId(topicId)
-        return topic === undefined ? [] : [topic.name]
-      }),
-    )
-  }
-  if (streams === null) return []
-  const listInputs = (id: string) =>
-    (streams.topology?.subtopologies ?? [])
-      .filter(({ subtopologyId }) => subtopologyId === id)
-      .flatMap(({ sourceTopics, repartitionSourceTopics }) => [
-        ...sourceTopics,
-        ...repartitionSourceTopics.map(({ name }) => name),
-      ])
-  return select(streams.members).flatMap(({ id, assigned }) =>
-    listOwned(id, assigned.active, listInputs),
-  )
+  return assignments
 }
 
-const listOwned = (
+function listTopics(
+  { classic, consumer, streams }: Group,
   memberId: string,
-  owned: OwnedPartitions,
-  listTopics: (key: string) => string[],
-): AssignedPartition[] =>
-  [...owned].flatMap(([key, partitions]) =>
-    listTopics(key).flatMap((topic) =>
-      [...partitions.keys()].map((partition) => ({ memberId, topic, partition })),
-    ),
-  )
+  topics: Pick<Topics, 'byId'>,
+): readonly AssignedTopic[] {
+  if (classic !== null) return sharesOf(classic, classic.members.get(memberId)!) ?? []
+  if (consumer !== null) {
+    return [...consumer.members.get(memberId)!.assigned].flatMap(([topicId, partitions]) => {
+      const topic = topics.byId(topicId)?.name
+      return topic === undefined ? [] : [{ topic, partitions: [...partitions.keys()] }]
+    })
+  }
+  const { active } = streams!.members.get(memberId)!.assigned
+  return (streams!.topology?.subtopologies ?? []).flatMap((subtopology) => {
+    const { subtopologyId, sourceTopics, repartitionSourceTopics } = subtopology
+    const partitions = [...(active.get(subtopologyId)?.keys() ?? [])]
+    const inputs = [...sourceTopics, ...repartitionSourceTopics.map(({ name }) => name)]
+    return inputs.map((topic) => ({ topic, partitions }))
+  })
+}

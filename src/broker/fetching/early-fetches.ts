@@ -1,12 +1,12 @@
 /** Follows the connections of consumers, to collect the facts that `early-wait.ts` decides on. */
-import type { AssignedPartition } from '../../groups/assigned.ts'
+import type { MemberAssignment } from '../../groups/assigned.ts'
 import type { Clock } from '../../host/clock.ts'
 import { chooseWaitMs, type EmptyFetch, isFromMember } from './early-wait.ts'
 import type { FetchTarget } from './fetch-target.ts'
 
 interface BrokerParts {
   readonly clock: Pick<Clock, 'monotonic'>
-  readonly groups: { listAssigned(clientId: string): AssignedPartition[] }
+  readonly groups: { listAssignments(clientId: string): MemberAssignment[] }
   readonly quotas: { readonly isActive: boolean }
   readonly faults: { readonly canHitConsumerFetch: boolean }
   readonly network: { readonly isActive: boolean }
@@ -74,8 +74,7 @@ export class EarlyFetches {
     if (afterMs >= limits.maxWaitMs) return null
     const { clientId, partitions } = this.#findReader(call)
     // The members are counted only once: one that closes may leave before its fetch is answered.
-    const assigned = this.#broker.groups.listAssigned(clientId)
-    const members = countEach(assigned.map(({ topic, partition }) => keyOf(topic, partition)))
+    const members = countMembers(this.#broker.groups.listAssignments(clientId))
     const isSafe = () => {
       const namesakes = [...this.#readers.values()].filter((other) => other.clientId === clientId)
       return isFromMember(
@@ -111,8 +110,15 @@ export class EarlyFetches {
 
 const keyOf = (topic: string, partition: number): string => `${topic}-${partition}`
 
-function countEach(names: readonly string[]): Map<string, number> {
+function countMembers(assignments: readonly MemberAssignment[]): Map<string, number> {
   const counts = new Map<string, number>()
-  for (const name of names) counts.set(name, (counts.get(name) ?? 0) + 1)
+  for (const { topics } of assignments) {
+    for (const { topic, partitions } of topics) {
+      for (const partition of partitions) {
+        const key = keyOf(topic, partition)
+        counts.set(key, (counts.get(key) ?? 0) + 1)
+      }
+    }
+  }
   return counts
 }

@@ -4,7 +4,7 @@
  */
 
 import { uuidBytes, uuidFrom } from '../../base/uuid.ts'
-import type { AssignedPartition } from '../../groups/assigned.ts'
+import type { MemberAssignment } from '../../groups/assigned.ts'
 import type { GroupSummary } from '../../groups/describe.ts'
 import type { OutcomeOf, RequestEvent, SavedOffset } from '../../groups/events.ts'
 import { refuse } from '../../groups/refuse.ts'
@@ -166,11 +166,13 @@ export class GroupCoordinator {
     return { error: 'NONE', groups: sorted }
   }
 
-  /** The partitions of this coordinator's members with this client ID, unless they have gone. */
-  listAssigned(clientId: string): AssignedPartition[] {
-    return [...this.#shards.values()]
-      .flatMap((shard) => shard.listAssigned(clientId))
-      .filter(({ groupId, memberId }) => !this.#connections?.isDisconnected(groupId, memberId))
+  /** The assignments of this coordinator's members with this client ID, unless they have gone. */
+  listAssignments(clientId: string): MemberAssignment[] {
+    const assignments: MemberAssignment[] = []
+    for (const shard of this.#shards.values()) shard.collectAssignments(clientId, assignments)
+    return assignments.filter(
+      ({ groupId, memberId }) => !this.#connections?.isDisconnected(groupId, memberId),
+    )
   }
 
   isCoordinatorOf(groupId: string): boolean {

@@ -2,7 +2,7 @@
 
 import { unreachable } from '../../base/assert.ts'
 import { applyTransactionEnd } from '../../groups/apply.ts'
-import { type AssignedPartition, listAssigned } from '../../groups/assigned.ts'
+import { listAssignments, type MemberAssignment } from '../../groups/assigned.ts'
 import { type GroupSummary, summaryOf } from '../../groups/describe.ts'
 import type { GroupEffect } from '../../groups/effects.ts'
 import type {
@@ -132,15 +132,12 @@ export class Shard {
     return (await this.#state.readReplicated(() => takeOffsets(this.#groups, limit))) ?? []
   }
 
-  /** The partitions of the members with this client ID. None while the groups aren't loaded. */
-  listAssigned(clientId: string): (AssignedPartition & { readonly groupId: string })[] {
-    if (!this.isLoaded) return []
-    return [...this.#groups].flatMap(([groupId, group]) =>
-      listAssigned(group, clientId, this.#options.topics).map((assigned) => ({
-        ...assigned,
-        groupId,
-      })),
-    )
+  /** Adds those of the members with this client ID, unless the groups aren't loaded. */
+  collectAssignments(clientId: string, assignments: MemberAssignment[]): void {
+    if (this.#groups.size === 0 || !this.isLoaded) return
+    for (const group of this.#groups.values()) {
+      assignments.push(...listAssignments(group, clientId, this.#options.topics))
+    }
   }
 
   /** Applies or drops the pending offsets of a transaction when its marker is replicated. */

@@ -1,6 +1,6 @@
 import { beforeAll, expect, test } from 'vitest'
 import { loadGroupType } from '../../../src/broker/groups/load-group-type.ts'
-import { listAssigned } from '../../../src/groups/assigned.ts'
+import { listAssignments } from '../../../src/groups/assigned.ts'
 import { joining, streamsHarness, streamsHeartbeat } from './streams-client.ts'
 import { topology } from './topologies.ts'
 
@@ -14,9 +14,12 @@ test('a member of a streams group reads the source and repartition topics of its
     1: { rereads: ['words'], changelogs: ['counts'] },
   })
   streamsHeartbeat(harness, { ...joining, topology: words })
-  expect(listAssigned(harness.group, 'c', harness.world.topics)).toEqual([
-    { memberId: 'm', topic: 'lines', partition: 0 },
-    { memberId: 'm', topic: 'words', partition: 0 },
+  expect(listAssignments(harness.group, 'c', harness.world.topics)).toEqual([
+    {
+      groupId: 'g',
+      memberId: 'm',
+      topics: ['lines', 'words'].map((topic) => ({ topic, partitions: [0] })),
+    },
   ])
-  expect(listAssigned(harness.group, 'another', harness.world.topics)).toEqual([])
+  expect(listAssignments(harness.group, 'another', harness.world.topics)).toEqual([])
 })
