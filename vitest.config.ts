@@ -69,6 +69,8 @@ export default defineConfig({
           include: thorough,
           globalSetup: ['test/support/current-build.ts'],
           setupFiles: level === 'ci' ? ['.ci/sample.ts'] : [],
+          // The sample recognizes the rows of a table by their line.
+          includeTaskLocation: level === 'ci',
         },
       },
     ].slice(0, level === 'quick' ? 1 : 2),

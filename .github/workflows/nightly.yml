@@ -24,7 +24,10 @@ jobs:
       fail-fast: false
       matrix:
         check:
-          - npm run test:ci -- --project thorough
+          - npm run test:all -- --project thorough --shard 1/4
+          - npm run test:all -- --project thorough --shard 2/4
+          - npm run test:all -- --project thorough --shard 3/4
+          - npm run test:all -- --project thorough --shard 4/4
           - npm run transcripts -- --tools jackdaw --broker apache --jobs 3
           - npm run transcripts -- --tools apache --broker jackdaw --jobs 3
           - npm run kafka-tests
