@@ -3,6 +3,7 @@
 import json
 import os
 import subprocess
+import time
 import urllib.request
 from typing import Any
 
@@ -25,10 +26,12 @@ from jackdaw_kafka import JackdawError, JackdawTimeoutError, Kafka
     ],
 )
 def test_text_and_json(kafka: Kafka, value: Any, text: str | None) -> None:
-    kafka.produce("orders", value, key="a", headers={"trace": "1"}, timestamp=5)
+    # Retention could delete a much older record before it's read.
+    timestamp = int(time.time() * 1000) - 60_000
+    kafka.produce("orders", value, key="a", headers={"trace": "1"}, timestamp=timestamp)
     [record] = kafka.records("orders")
     assert (record.key, record.value, record.headers) == ("a", text, {"trace": "1"})
-    assert (record.partition, record.offset, record.timestamp) == (0, 0, 5)
+    assert (record.partition, record.offset, record.timestamp) == (0, 0, timestamp)
     assert record.value_bytes == (None if text is None else text.encode())
 
 
