@@ -13,6 +13,7 @@ const slowVariants: Readonly<Record<string, RegExp>> = {
   'e2e/cluster/damage':
     /a coordinator with a damaged commit answers|stopped last without its copy|whose disk was wiped|rejoins once its directory/,
   'e2e/cluster/disks': /^apache.*older disk/,
+  'e2e/cluster/early-fetch': /an override|--home|recorded session/,
   'e2e/cluster/full-disk': /three brokers that have filled it/,
   'e2e/cluster/quorum': /'jackdaw' continues a directory of 'apache'/,
   'e2e/cluster/random-lifecycle': /macOS without ps/,
