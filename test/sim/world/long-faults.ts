@@ -100,8 +100,11 @@ export class LongFaults {
     const { random, brokers, trace, time } = this.#world
     const settings = brokers.find(({ isReady }) => isReady)?.node?.settings
     if (settings === undefined || !this.#trouble.mayFence()) return this.#rest()
+    const name = random.pick(weightedTimeouts)
+    // A leader only sends its request to shrink the ISR once a follower has lagged for so long.
+    const delayMs = name === 'request.timeout.ms' ? settings.get('replica.lag.time.max.ms') : 0
     const timeoutMs = random.pick([
-      Number(settings.get(random.pick(weightedTimeouts))),
+      Number(delayMs) + Number(settings.get(name)),
       ...this.#world.clientTimeoutsMs,
     ])
     const lastingMs = timeoutMs + 100 + random.number() * excessMsMax
