@@ -103,12 +103,11 @@ function checkValue(entity: Entry['entity'], key: string, value: number): void {
     entity[0]!.entityType === 'ip' ? ipKeys : userKeys
   if (!Object.hasOwn(keys, key)) refuse('INVALID_REQUEST', `Invalid configuration key ${key}`)
   if (value <= 0) refuse('INVALID_REQUEST', `Quota ${key} must be greater than 0`)
+  if (!Number.isFinite(value)) refuse('INVALID_REQUEST', `Quota ${key} must be a finite number`)
   const limit = limits[keys[key]!]
   if (limit !== null && value > limit.largest) {
     refuse('INVALID_REQUEST', `Proposed value for ${key} is too large for ${limit.words}.`)
   }
-  // Kafka checks this from 4.4 on.
-  if (!Number.isFinite(value)) refuse('INVALID_REQUEST', `Quota ${key} must be a finite number`)
   if (limit !== null && value % 1 > 1e-6) {
     refuse('INVALID_REQUEST', `${key} cannot be a fractional value.`)
   }

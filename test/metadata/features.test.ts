@@ -164,6 +164,7 @@ test.each([
 
 test.each([
   ['producer_byte_rate', Number.NaN],
+  ['producer_byte_rate', Number.POSITIVE_INFINITY],
   ['request_percentage', Number.NaN],
   ['request_percentage', Number.POSITIVE_INFINITY],
 ])('the controller refuses a quota %s of %d', (key, value) => {
