@@ -6,9 +6,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { SeededRandom } from '../sim/random.ts'
-import { apacheVersion } from '../support/apache-tools.ts'
 import { read } from '../support/read-broker.ts'
-import { addConfigs } from '../support/release-lists.ts'
 import type { Maker } from '../support/tools-and-brokers.ts'
 import {
   type Outcome,
@@ -71,14 +69,6 @@ export function administering(name: string, random: SeededRandom): Situation {
         for (const [tool, ...args] of commands) {
           const words = ['--bootstrap-server', address, ...args.map(fill)]
           const outcome = await runTool(maker, tool, words, Buffer.from(stdin))
-          // Jackdaw's broker also has the configs of Kafka 4.4.
-          if (
-            maker === 'apache' &&
-            !isShared &&
-            apacheVersion === '4.3.1' &&
-            args.includes('--all')
-          )
-            outcome.stdout = outcome.stdout.split('\n').flatMap(addConfigs).join('\n')
           // Apache's broker knows a new topic only after a while.
           if (all.length === 0) await readAll(connection, own)
           // Java prints this map in another order in every process.
@@ -109,6 +99,8 @@ function shown({ code, stdout, stderr }: Outcome): string {
   const errors = withoutTimes(stderr)
     // Jackdaw's help has other words.
     .replace(/^Option .*/ms, '')
+    // Jackdaw's `configs` keeps this prefix of Kafka 4.3.
+    .replace('requirement failed: Invalid entity config', 'Invalid entity config')
     .split('\n')
     .filter((line) => !/^(\s+at |\s+\.\.\. |Caused by: )/.test(line))
   return [...withoutTimes(stdout).split('\n'), ...errors.sort(), `exit code ${code}`]

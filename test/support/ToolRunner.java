@@ -10,7 +10,10 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.lang.management.ManagementFactory;
 import java.lang.reflect.Field;
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.charset.Charset;
@@ -29,7 +32,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import javax.management.MBeanServer;
 import javax.management.ObjectName;
-import org.apache.kafka.common.utils.Exit;
 
 /**
  * Runs Apache Kafka's tools one after the other in one process (test/support/java-process.ts starts
@@ -126,16 +128,18 @@ public final class ToolRunner {
       throws Exception {
     CompletableFuture<Integer> exit = new CompletableFuture<>();
     List<Thread> hooks = Collections.synchronizedList(new ArrayList<>());
-    Exit.Procedure stop =
-        (code, message) -> {
+    InvocationHandler stop =
+        (self, method, args) -> {
           exiting.add(Thread.currentThread());
-          exit.complete(code);
+          exit.complete((Integer) args[0]);
           // No code after an exit may run.
           while (true) LockSupport.park();
         };
-    Exit.setExitProcedure(stop);
-    Exit.setHaltProcedure(stop);
-    Exit.setShutdownHookAdder((name, hook) -> hooks.add(new Thread(group, hook, name)));
+    setOnExit("setExitProcedure", stop);
+    setOnExit("setHaltProcedure", stop);
+    setOnExit(
+        "setShutdownHookAdder",
+        (self, method, args) -> hooks.add(new Thread(group, (Runnable) args[1], (String) args[0])));
     System.setIn(new ByteArrayInputStream(stdin));
     ClassLoader classes = new ToolClasses();
     int[] code = {0};
@@ -152,6 +156,20 @@ public final class ToolRunner {
     for (Thread hook : hooks) hook.start();
     for (Thread hook : hooks) hook.join();
     return exit.getNow(code[0]);
+  }
+
+  /** Calls a setter of Kafka's class Exit, which is in another package before 4.4. */
+  private static void setOnExit(String name, InvocationHandler handler) throws Exception {
+    Class<?> exit;
+    try {
+      exit = Class.forName("org.apache.kafka.common.utils.internals.Exit");
+    } catch (ClassNotFoundException olderRelease) {
+      exit = Class.forName("org.apache.kafka.common.utils.Exit");
+    }
+    Method setter =
+        Arrays.stream(exit.getMethods()).filter(each -> each.getName().equals(name)).findAny().get();
+    setter.invoke(
+        null, Proxy.newProxyInstance(exit.getClassLoader(), setter.getParameterTypes(), handler));
   }
 
   private static int callMain(ClassLoader classes, String[] words) {

@@ -12,7 +12,8 @@ import { type Available, projectRoot, which } from './project.ts'
  * Each has a folder `test/client-libraries/broker-*` that pins a version. Only 2.8 needs ZooKeeper.
  */
 export const releaseLines = ['2.8', '3.9', '4.4'] as const
-export type ReleaseLine = (typeof releaseLines)[number]
+/** Also 4.3, the oldest release to which a cluster can move. */
+export type ReleaseLine = (typeof releaseLines)[number] | '4.3'
 
 /** A running broker. */
 export type Broker = { bootstrap: string; stop(): Promise<void> }
@@ -23,10 +24,9 @@ export function apacheRelease(line: ReleaseLine): Available<ApacheRelease> {
   const name = `broker-${line}`
   const classpath = mavenClasspath(join(projectRoot, 'test', 'client-libraries', name), name)
   if (!classpath.ok) return classpath
-  const logging =
-    line === '4.4'
-      ? `-Dlog4j2.configurationFile=${serverLogging()}`
-      : `-Dlog4j.configuration=file:${oldServerLogging()}`
+  const logging = line.startsWith('4.')
+    ? `-Dlog4j2.configurationFile=${serverLogging()}`
+    : `-Dlog4j.configuration=file:${oldServerLogging()}`
   return { ok: true, value: { classpath: classpath.value, logging: [logging] } }
 }
 

@@ -8,10 +8,10 @@ import { type Command, type Finished, run, type StartOptions } from './processes
 import { type Available, cacheFolder, mayFetch, notFetched, projectRoot, which } from './project.ts'
 
 /**
- * The version of Apache Kafka for transcripts, vectors and tests.
+ * The version of Apache Kafka for transcripts and tests.
  * Benchmarks may choose another one as their peer.
  */
-export const apacheVersion = process.env.JACKDAW_APACHE_VERSION ?? '4.3.1'
+export const apacheVersion = process.env.JACKDAW_APACHE_VERSION ?? '4.4.0'
 
 /** The Java class of each of Apache Kafka's tools. */
 const mainClasses: Record<string, string> = {
@@ -19,7 +19,9 @@ const mainClasses: Record<string, string> = {
   'kafka-broker-api-versions': 'org.apache.kafka.tools.BrokerApiVersionsCommand',
   'kafka-client-metrics': 'org.apache.kafka.tools.ClientMetricsCommand',
   'kafka-cluster': 'org.apache.kafka.tools.ClusterTool',
-  'kafka-configs': 'kafka.admin.ConfigCommand',
+  'kafka-configs': /^4\.[0-3]\./.test(apacheVersion)
+    ? 'kafka.admin.ConfigCommand'
+    : 'org.apache.kafka.tools.ConfigCommand',
   'kafka-console-consumer': 'org.apache.kafka.tools.consumer.ConsoleConsumer',
   'kafka-console-producer': 'org.apache.kafka.tools.ConsoleProducer',
   'kafka-console-share-consumer': 'org.apache.kafka.tools.consumer.ConsoleShareConsumer',

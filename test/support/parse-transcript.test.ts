@@ -77,7 +77,23 @@ test('a transcript has a head, commands, background commands, files and brokers'
   ])
 })
 
+test("the lines after @jackdaw are a second answer, and leave Kafka's as it is", () => {
+  const text = '$ a\n> theirs\n[1]\n@jackdaw tools\n! ours\n[2]\n$ b\n> both'
+  expect(
+    parseTranscript(Buffer.from(text)).steps.map((step) => 'expected' in step && step.expected),
+  ).toEqual([
+    {
+      stdout: ['theirs'],
+      stderr: [],
+      code: 1,
+      jackdaw: { stdout: [], stderr: ['ours'], code: 2, part: 'tools' },
+    },
+    { stdout: ['both'], stderr: [], code: 0 },
+  ])
+})
+
 test.each([
+  { text: '@jackdaw broker', why: 'a second answer before any command' },
   { text: '> out', why: 'output before any command' },
   { text: '@nonsense', why: 'an unknown step' },
   { text: '$ a\n?', why: 'an unknown kind of line' },

@@ -4,7 +4,13 @@
  * `text` converts a word back.
  */
 
-export type Expectation = { stdout: string[]; stderr: string[]; code: number }
+export type Expectation = {
+  stdout: string[]
+  stderr: string[]
+  code: number
+  /** The answer that differs on purpose if this part is Jackdaw's. */
+  jackdaw?: Expectation & { part: 'tools' | 'broker' }
+}
 
 export type Modifiers = {
   until: string | null
@@ -83,6 +89,10 @@ export function parseTranscript(bytes: Buffer): Transcript {
       if (step.source.includes('<registry>')) transcript.fresh = true
       // On a shared cluster, the list of all users would include those of other scenarios.
       if (step.source.endsWith('--describe --entity-type users')) transcript.fresh = true
+    } else if (line === '@jackdaw tools' || line === '@jackdaw broker') {
+      if (step === null || !('expected' in step)) throw refuse('an answer without a command')
+      const part = line.endsWith('tools') ? 'tools' : 'broker'
+      step.expected.jackdaw = { ...nothingExpected(), part }
     } else if (mark === '@') {
       const made = readAt(line, index + 1, modifiers)
       if (made === 'modifier') continue
@@ -95,16 +105,19 @@ export function parseTranscript(bytes: Buffer): Transcript {
       step.stdin += newline ? `${text}\n` : text
     } else if (mark === '>' || mark === '!') {
       if (step === null || !('expected' in step)) throw refuse('output without a command')
-      step.expected[mark === '>' ? 'stdout' : 'stderr'].push(textOf(line))
+      lastAnswer(step)[mark === '>' ? 'stdout' : 'stderr'].push(textOf(line))
     } else if (/^\[\d+\]$/.test(line)) {
       if (step === null || !('expected' in step)) throw refuse('an exit code without a command')
-      step.expected.code = Number(line.slice(1, -1))
+      lastAnswer(step).code = Number(line.slice(1, -1))
     } else {
       throw refuse('no such kind of line')
     }
   }
   return transcript
 }
+
+const lastAnswer = ({ expected }: { expected: Expectation }): Expectation =>
+  expected.jackdaw ?? expected
 
 /** The bytes that a line of input stands for, and whether a newline follows. */
 export function unescaped(line: string): { text: string; newline: boolean } {

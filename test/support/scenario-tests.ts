@@ -1,11 +1,10 @@
 /** Runs transcripts as tests, one for each scenario. Scenarios share clusters. */
 
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { withListsOfKafka44 } from './release-lists.ts'
 import { replay } from './replay-transcript.ts'
 import { type OwnedCluster, report, type Scenario, type Stage, stageKey } from './scenarios.ts'
 import type { Verdict } from './session-results.ts'
-import { clustersOf, isPlayable, isToDiffer, toolsOf } from './tools-and-brokers.ts'
+import { asAnsweredBy, clustersOf, isPlayable, isToDiffer, toolsOf } from './tools-and-brokers.ts'
 
 /**
  * Declares the tests of scenarios with Jackdaw's tools and broker. The results of recorded sessions
@@ -80,7 +79,7 @@ function inLanes(
 }
 
 async function differences(scenario: Scenario, cluster: OwnedCluster): Promise<string> {
-  const { transcript } = withListsOfKafka44(scenario, { hasNewTools: true, hasNewBroker: true })
+  const { transcript } = asAnsweredBy({ tools: 'jackdaw', broker: 'jackdaw' }, scenario)
   return report(scenario.name, await replay(transcript, jackdawTools(), cluster))
 }
 

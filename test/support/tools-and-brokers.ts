@@ -41,17 +41,22 @@ export function isPlayable({ transcript }: Scenario, tools: Maker, broker: Maker
 }
 
 /**
- * The scenario with the expectations for these tools. Apache's tools print sets in the order of
- * Java's hashes, which changes with every run, and on a slow machine they time out before their
- * first request.
+ * The scenario with the expectations for these makers. Jackdaw gives the answer after `@jackdaw`
+ * where there is one. Apache's tools print sets in the order of Java's hashes, which changes with
+ * every run, and on a slow machine they time out before their first request.
  */
-export function asAnsweredBy(tools: Maker, { name, transcript }: Scenario): Scenario {
-  if (tools !== 'apache') return { name, transcript }
+export function asAnsweredBy(
+  makers: { readonly tools: Maker; readonly broker: Maker },
+  { name, transcript }: Scenario,
+): Scenario {
   const steps = transcript.steps.map((step) => {
     if (!('expected' in step)) return step
-    const { stdout, stderr } = step.expected
+    const { jackdaw } = step.expected
+    const answer = jackdaw && makers[jackdaw.part] === 'jackdaw' ? jackdaw : step.expected
+    if (makers.tools === 'jackdaw') return { ...step, expected: answer }
+    const { stdout, stderr } = answer
     const expected = {
-      ...step.expected,
+      ...answer,
       stdout: stdout.map(howeverTimedOut),
       stderr: stderr.map(inAnyOrder),
     }
@@ -110,6 +115,8 @@ async function apacheCluster({ cluster: brokers, config }: Stage): Promise<Owned
   const cluster = await startApacheKafka({
     nodes: brokers === 1 ? 1 : 3,
     config: { ...recordedWith, ...config },
+    // The feature levels of a new Jackdaw cluster.
+    format: ['--release-version', '4.3'],
   })
   return { ...cluster, close: cluster.stop, isReadLate: true }
 }

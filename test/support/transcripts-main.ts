@@ -11,7 +11,6 @@ import { runInSharedJava } from './apache-tools.ts'
 import { run, type StartOptions } from './processes.ts'
 import { setCertificatesAside } from './project.ts'
 import { record } from './record-transcript.ts'
-import { withListsOfKafka44 } from './release-lists.ts'
 import type { Tools } from './replay-transcript.ts'
 import { type Replayed, replayAll, report, type Scenario, scenariosIn } from './scenarios.ts'
 import { type Combination, combinations, Verdicts } from './session-results.ts'
@@ -117,13 +116,7 @@ async function playIn(
   const scenarios = all
     .filter((scenario) => isPlayable(scenario, combination.tools, combination.broker))
     .filter((scenario) => isToDiffer(scenario, combination.broker) === values.differences)
-    .map((scenario) => asAnsweredBy(combination.tools, scenario))
-    .map((scenario) =>
-      withListsOfKafka44(scenario, {
-        hasNewTools: combination.tools === 'jackdaw',
-        hasNewBroker: combination.broker === 'jackdaw',
-      }),
-    )
+    .map((scenario) => asAnsweredBy(combination, scenario))
   const play = (some: readonly Scenario[], jobs: number, played: Tools) =>
     replayAll({ scenarios: some, tools: played, cluster: cluster.value, jobs, onResult: tell })
   const first = combination.tools === 'apache' ? inSharedJava(tools.value) : tools.value

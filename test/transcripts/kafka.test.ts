@@ -1,6 +1,6 @@
 /**
- * More sessions of Apache Kafka 4.3.1's tools, recorded with `npm run transcripts -- --record` (see
- * docs/reference/differences.md).
+ * More sessions of Apache Kafka's tools, recorded with `npm run transcripts -- --record` (see
+ * test/kafka/transcripts/README.md).
  */
 import { join } from 'node:path'
 import { describe } from 'vitest'

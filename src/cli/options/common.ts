@@ -104,6 +104,6 @@ export const outputOptionFor = (...actions: readonly string[]) => ({ ...outputOp
 export const usualOptions = [...helpAndVersion, ...outputOption, ...ownOptions] as const
 
 /** The release of Apache Kafka that the tools correspond to. */
-export const kafkaVersion = '4.3.1'
+export const kafkaVersion = '4.4.0'
 /** Some of Kafka's tools print the commit after the version. */
-export const kafkaCommit = '26b251a451ce941d'
+export const kafkaCommit = '1156b2752aaa28ea'

@@ -11,16 +11,13 @@ import {
   startRelease,
 } from '../../support/apache-releases.ts'
 import { projectRoot } from '../../support/project.ts'
-import { withListsOfKafka44 } from '../../support/release-lists.ts'
 import { replay } from '../../support/replay-transcript.ts'
 import { report, type Scenario, scenariosIn } from '../../support/scenarios.ts'
 import { toolsOf } from '../../support/tools-and-brokers.ts'
 
 const tools = toolsOf('jackdaw')
 const everyday = scenariosIn(join(projectRoot, 'test', 'transcripts', 'jackdaw'), ['any-kafka'])
-const own = scenariosIn(join(projectRoot, 'test', 'kafka-versions')).map((scenario) =>
-  withListsOfKafka44(scenario, { hasNewTools: true, hasNewBroker: false }),
-)
+const own = scenariosIn(join(projectRoot, 'test', 'kafka-versions'))
 
 for (const line of releaseLines) {
   const had = apacheRelease(line)

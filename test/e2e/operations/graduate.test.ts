@@ -10,7 +10,7 @@ import { connect, createServer } from 'node:net'
 import { join } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { parseProperties } from '../../../src/base/properties.ts'
-import { apache } from '../../support/apache-tools.ts'
+import { apacheRelease } from '../../support/apache-releases.ts'
 import {
   flawless,
   type Kind,
@@ -24,12 +24,13 @@ import { runsAll } from '../../support/level.ts'
 import { end, type Running } from '../../support/processes.ts'
 import { projectRoot } from '../../support/project.ts'
 
-const had = apache()
+// The oldest release that can take over. interop/kafka-4.4.test.ts moves a cluster to the newest.
+const had = apacheRelease('4.3')
 const missing = had.ok ? '' : ` (skipped: ${had.reason})`
 const long = { timeout: 900_000 }
 
 function sceneWith(kind: Kind): Scene {
-  const scene = new Scene(kind)
+  const scene = new Scene(kind, had.ok ? had.value : undefined)
   onTestFinished(() => scene.end())
   return scene
 }

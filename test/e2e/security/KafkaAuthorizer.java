@@ -16,7 +16,6 @@ import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.metrics.internals.PluginMetricsImpl;
 import org.apache.kafka.common.resource.*;
 import org.apache.kafka.common.security.auth.*;
-import org.apache.kafka.common.utils.SecurityUtils;
 import org.apache.kafka.metadata.authorizer.*;
 import org.apache.kafka.server.authorizer.*;
 
@@ -52,7 +51,8 @@ public class KafkaAuthorizer {
     }
 
     static boolean answer(String[] words) throws Exception {
-        AuthorizableRequestContext client = client(SecurityUtils.parseKafkaPrincipal(words[1]), InetAddress.getByName(words[2]));
+        String[] principal = words[1].split(":", 2);
+        AuthorizableRequestContext client = client(new KafkaPrincipal(principal[0], principal[1]), InetAddress.getByName(words[2]));
         AclOperation operation = AclOperation.valueOf(words[3]);
         ResourceType type = ResourceType.valueOf(words[4]);
         if (words.length == 5)

@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { encodeBatch, type NewRecord } from '../../../src/protocol/batch/encode.ts'
+import { states } from '../../../src/transactions/state.ts'
 import { runDumpLog, withoutFrames } from '../../cli/tools/dump-log/run.ts'
 import { apache, runApacheTool } from '../../support/apache-tools.ts'
 import { broken, brokenFiles } from '../../support/corrupt-segments.ts'
@@ -15,6 +16,13 @@ import { vectorLines } from '../../support/vectors.ts'
 
 type RecordVector = { type: number; part: string; framed: string }
 type BatchVector = { name: string; hex: string }
+
+/** Kafka 4.4 prints the name of a transaction's status, and Jackdaw keeps the number. */
+const withStatusNumbers = (text: string) =>
+  text.replace(/"transactionStatus":"([\w-]+)"/g, (_, name) => {
+    const status = states.indexOf(name)
+    return `"transactionStatus":${status === -1 ? name : status}`
+  })
 
 const had = apache()
 const missing = had.ok ? '' : ` (skipped: ${had.reason})`
@@ -29,7 +37,7 @@ describe.skipIf(!had.ok)(`beside Kafka's${missing}`, () => {
   async function expectSame(...argv: string[]): Promise<void> {
     const theirs = await runApacheTool('kafka-dump-log', argv)
     const ours = await runDumpLog(argv)
-    expect(ours.stdout).toBe(String(theirs.stdout))
+    expect(ours.stdout).toBe(withStatusNumbers(String(theirs.stdout)))
     expect(ours.stderr).toBe(withoutFrames(String(theirs.stderr)))
     expect(ours.code).toBe(theirs.code)
   }
