@@ -88,6 +88,11 @@ export class History {
     this.#trace = trace
   }
 
+  /** The latest epoch of the quorum that any broker has known. */
+  get quorumEpoch(): number {
+    return Math.max(0, ...this.#quorumEpochs.values())
+  }
+
   check(broker: SimBroker): void {
     const { node } = broker
     if (node === null) return

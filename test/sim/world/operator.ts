@@ -283,11 +283,11 @@ export class Operator {
    * True if no partition has a replica on this broker, in the metadata of the active controller.
    */
   #isEmpty(id: number): boolean {
-    const { brokers } = this.#world
-    const [active] = brokers
+    const { brokers, history } = this.#world
+    const active = brokers
       .flatMap(({ node, isReady }) => (isReady && node!.quorum.isActive ? [node!] : []))
       // A controller of an older epoch may not know yet that it was replaced.
-      .sort((a, b) => b.quorum.leaderEpoch - a.quorum.leaderEpoch)
+      .find(({ quorum }) => quorum.leaderEpoch >= history.quorumEpoch)
     if (active === undefined) return false
     return [...active.image.topicsByName.values()].every(({ partitions }) =>
       partitions.every(({ replicas }) => !replicas.includes(id)),
