@@ -66,6 +66,7 @@ export const situations = {
     message: 'refusing a rollback whose client has left',
   },
   'a failover happened while a rollback waited': { message: 'a failover during a rollback' },
+  'a member continued the partition of another one': null,
   'a rollback stopped halfway': null,
   'a registration failed and survived': null,
   'the registry restarted during a registration': null,

@@ -5,6 +5,7 @@
  */
 import { groupOffsets } from '../../../src/client/admin/group-offsets.ts'
 import type { ConsumerOptions } from '../../../src/client/consumer/settings.ts'
+import { reached } from '../reach.ts'
 import type { Trace } from '../trace.ts'
 import { ensure } from './history.ts'
 import { LedgerWorld, soonMs } from './ledger-world.ts'
@@ -202,7 +203,7 @@ async function play(world: LedgerWorld, seed: number): Promise<void> {
   for (const each of [...crowd.members]) crowd.leave(each)
   await until('all have left', () => crowd.isGone)
   ensure(crowd.ledger.read.size === written(), 'records were read that were never written')
-  ensure(crowd.ledger.handOvers > 0, 'no member continued a partition of another one')
+  if (crowd.ledger.handOvers > 0) reached.add('a member continued the partition of another one')
 }
 
 /** Returns null if all went well, otherwise the failure and its time. */
