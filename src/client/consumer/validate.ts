@@ -6,7 +6,8 @@
 import { offsetForLeaderEpoch } from '../../protocol/apis/offset-for-leader-epoch.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import type { Cluster } from '../cluster.ts'
-import { byTopic } from '../topic-partition.ts'
+import type { Leader } from '../metadata-cache.ts'
+import { byTopic, type TopicPartition } from '../topic-partition.ts'
 import type { PartitionState } from './partition-state.ts'
 
 /**
@@ -77,6 +78,23 @@ export async function validatePositions(
     for (const state of states) retryLater(cluster, state)
     return []
   }
+}
+
+/**
+ * Asks the other brokers whether this one still leads the partition. False if one of them knows a
+ * later leader, which is then in the cache, or if none of them answers.
+ */
+export async function confirmLeader(
+  cluster: Cluster,
+  { topic, partition }: TopicPartition,
+  leader: Leader,
+): Promise<boolean> {
+  const otherIds = [...cluster.cache.brokers.keys()].filter((id) => id !== leader.id)
+  const answers = await Promise.allSettled(
+    otherIds.map(async (id) => cluster.metadata([topic], { on: await cluster.broker(id) })),
+  )
+  const isUnanswered = answers.length > 0 && answers.every(({ status }) => status === 'rejected')
+  return !isUnanswered && cluster.leaderOf(topic, partition)?.epoch === leader.epoch
 }
 
 function retryLater(cluster: Cluster, state: PartitionState): void {

@@ -54,6 +54,8 @@ export class Reader {
    */
   readonly #floors = new Map<number, bigint>()
   readonly #positions = new Map<number, bigint>()
+  /** Of the last record before each position. Without it, a replaced leader can reset a member. */
+  readonly #epochs = new Map<number, number>()
   #isOver = false
   /** True when the member has ended. It has left the group, unless it was refused. */
   isGone = false
@@ -122,7 +124,10 @@ export class Reader {
     )
     while (!this.#isOver && !this.isRefused) {
       const run = await this.#poll()
-      while (run?.next()) this.#process(run.partition, run.offset())
+      while (run?.next()) {
+        this.#process(run.partition, run.offset())
+        this.#epochs.set(run.partition, run.leaderEpoch)
+      }
       if (this.#random.chance(0.5)) await this.#commit(this.consumer.assignment())
     }
     if (!this.isRefused) await this.consumer.close()
@@ -170,7 +175,8 @@ export class Reader {
   async #commit(partitions: readonly TopicPartition[]): Promise<void> {
     const offsets = partitions.flatMap((at) => {
       const offset = this.#positions.get(at.partition)
-      return offset === undefined ? [] : [{ ...at, offset, leaderEpoch: null }]
+      const leaderEpoch = this.#epochs.get(at.partition) ?? null
+      return offset === undefined ? [] : [{ ...at, offset, leaderEpoch }]
     })
     if (offsets.length === 0) return
     try {
