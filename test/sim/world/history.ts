@@ -72,6 +72,8 @@ export class History {
   readonly #trace: Trace
   checks = 0
   leaderships = 0
+  /** The end of the newest metadata that any broker has applied, even one that has died since. */
+  metadataOffset = 0n
   /** True if a broker has lost some or all of its records. */
   hasLostOne = false
   hasRollbacks = false
@@ -96,6 +98,7 @@ export class History {
   check(broker: SimBroker): void {
     const { node } = broker
     if (node === null) return
+    if (node.image.offset > this.metadataOffset) this.metadataOffset = node.image.offset
     if (this.damagedIds.has(broker.id)) {
       const isLeader = this.remembersEpochs && broker.isReady && node.quorum.isActive
       if (isLeader) this.#leads('the quorum', node.quorum.leaderEpoch, broker.id)

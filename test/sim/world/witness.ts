@@ -193,7 +193,10 @@ export class Witness extends TransactionalClient {
 
   #learn(kind: Kind, ask: Question): void {
     const ends = this.#world.brokers.map(({ node }) => node?.image.offset ?? 0n)
-    const since = ends.reduce((one, other) => (one > other ? one : other))
+    const since = ends.reduce(
+      (one, other) => (one > other ? one : other),
+      this.#world.history.metadataOffset,
+    )
     const facts = this.#facts.get(kind) ?? []
     facts.push({ ask, since, at: this.#world.time.now })
     this.#facts.set(kind, facts.slice(-factsMax))
