@@ -76,7 +76,7 @@ export interface Broker {
   /** Null: every client has full access. */
   readonly authorizer: ClusterAuthorizer | null
   readonly quotas: ClientQuotas
-  readonly network: Pick<FaultyNet, 'add' | 'remove' | 'ids'>
+  readonly network: Pick<FaultyNet, 'add' | 'remove' | 'ids' | 'isActive'>
   readonly checkpoints: Checkpoints
   readonly rollback: Rollback
   readonly rollbackClients: RollbackClients

@@ -72,12 +72,12 @@ export default handler(metadata, async (broker, request, call) => {
  * Whether the request names an unknown topic that the controller may just have created. A client
  * that creates a topic often asks another broker for it next, and backs off or fails after an error.
  * Only a local cluster checks with its controller, because elsewhere any number of clients may poll
- * for a missing topic.
+ * for a missing topic. An injected fault in the network would delay each such request again.
  */
-function mayLackNewTopic({ image, quorum }: Broker, { topics }: MetadataRequest): boolean {
+function mayLackNewTopic({ image, quorum, network }: Broker, { topics }: MetadataRequest): boolean {
   const isUnknown = ({ name, topicId }: { name: string | null; topicId: string }) =>
     !image.topicsById.has(topicId) && !image.topicsByName.has(name ?? '')
-  return topics?.some(isUnknown) === true && quorum.followsLocalLeader
+  return topics?.some(isUnknown) === true && quorum.followsLocalLeader && !network.isActive
 }
 
 /** Versions 10 and 11 have a field for ids, but clients must not use it. */

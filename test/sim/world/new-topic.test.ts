@@ -74,3 +74,12 @@ test.each(seeds)('a healthy broker reports a missing topic at once (seed %i)', a
     expect(world.time.now - askedAt).toBeLessThan(100)
   }
 })
+
+test('a broker with an injected delay adds no wait for a missing topic', async () => {
+  const { world, lagging } = await createBehindOneBroker(1, local)
+  const slow = { id: 'slow', brokerId: -1, cutFrom: 'none', delayMs: 1, durationMs: 0 } as const
+  lagging.node!.network.add(slow)
+  const askedAt = world.time.now
+  await ask(world, lagging.id, metadata, topicNamed('missing'))
+  expect(world.time.now - askedAt).toBeLessThan(100)
+})
