@@ -5,8 +5,10 @@
  */
 import { type Clock, pause } from '../../host/clock.ts'
 
-/** A client that was heard from this recently needs no second look, which costs a timer's tick. */
+/** A client that was heard from this recently needs no second look, which takes some milliseconds. */
 const recentMs = 50
+/** A socket's end is read in one turn of the event loop, and may only be reported two turns later. */
+const closingTurns = 3
 
 export class RollbackClients {
   readonly #clock: Clock
@@ -29,7 +31,9 @@ export class RollbackClients {
     const heardAt = this.#waiting.get(rollbackId)
     if (heardAt === undefined) return false
     // A process that was suspended reads the request and the client's disconnect in any order.
-    if (this.#clock.monotonic() - heardAt > recentMs) await pause(this.#clock, 0)
+    if (this.#clock.monotonic() - heardAt > recentMs) {
+      for (let turn = 0; turn < closingTurns; turn++) await pause(this.#clock, 1)
+    }
     return this.#waiting.has(rollbackId)
   }
 }

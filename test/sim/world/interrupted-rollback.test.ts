@@ -59,29 +59,40 @@ describe.each([
   { name: 'rollback', work: rollBack },
   { name: 'revert', work: revert },
 ])('a $name', ({ name, work }) => {
-  test('that reaches the controller after its client has left changes no metadata', async () => {
-    const { world, controller, victim, run, leave } = await startScene()
-    const { net, client } = world
-    let isSent = false
-    let isHeld = false
-    net.onRequest = ({ api, from, to }) => {
-      isSent ||= api === 'RollBackMetadata'
-      if (!isSent || api !== 'Envelope' || from !== victim.machine) return
-      isHeld = true
-      net.cut(from, to)
-    }
-    void run(work)
-    await world.until(soonMs, 'the request is on its way', () => isHeld)
-    net.onRequest = null
-    leave()
-    await world.run(100)
-    const change = { operation: 'set', name: 'retention.ms', value: '123456' } as const
-    const changes = new Map([[{ type: 'topic', name: topic } as const, [change]]])
-    await runUntil(world, 'a config changes', incrementalAlterConfigs(client.admin, changes))
-    net.heal(victim.machine, controller.machine)
-    await world.run(5000)
-    expect(configsOf(controller.node!.image, 'topic', topic).get('retention.ms')).toBe('123456')
-  })
+  test.each([
+    { state: 'running', isPaused: false },
+    { state: 'paused', isPaused: true },
+  ])(
+    'whose client leaves before a $state controller reads it changes no metadata',
+    async ({ isPaused }) => {
+      const { world, controller, victim, run, leave } = await startScene()
+      const { net, client } = world
+      let isSent = false
+      let isHeld = false
+      net.onRequest = ({ api, from, to }) => {
+        isSent ||= api === 'RollBackMetadata'
+        if (!isSent || api !== 'Envelope' || from !== victim.machine) return
+        isHeld = true
+        net.cut(from, to)
+      }
+      void run(work)
+      await world.until(soonMs, 'the request is on its way', () => isHeld)
+      net.onRequest = null
+      if (!isPaused) leave()
+      await world.run(100)
+      const change = { operation: 'set', name: 'retention.ms', value: '123456' } as const
+      const changes = new Map([[{ type: 'topic', name: topic } as const, [change]]])
+      await runUntil(world, 'a config changes', incrementalAlterConfigs(client.admin, changes))
+      if (isPaused) controller.machine.pause()
+      net.heal(victim.machine, controller.machine)
+      await world.run(100)
+      if (isPaused) leave()
+      await world.run(100)
+      controller.machine.resume()
+      await world.run(5000)
+      expect(configsOf(controller.node!.image, 'topic', topic).get('retention.ms')).toBe('123456')
+    },
+  )
 
   test('that is slow succeeds while its client waits, with a producer connected', async () => {
     const { world, victim, run, write, listValues } = await startScene()
