@@ -99,6 +99,8 @@ function shown({ code, stdout, stderr }: Outcome): string {
   const errors = withoutTimes(stderr)
     // Jackdaw's help has other words.
     .replace(/^Option .*/ms, '')
+    // Jackdaw keeps Kafka 4.3's ending of a reset's warnings.
+    .replaceAll(/\.? \(org\.apache\.kafka\.tools\.(GroupOffsetsResetter|OffsetsUtils)\)$/gm, '')
     // Jackdaw's `configs` keeps this prefix of Kafka 4.3.
     .replace('requirement failed: Invalid entity config', 'Invalid entity config')
     .split('\n')
