@@ -13,7 +13,7 @@ const all = readdirSync(join(root, 'bench'))
   .map((file) => file.replace('.ts', ''))
 const onThePage = [
   ...['brokers', 'throughput', 'start', 'backlog', 'pipes', 'pipelines', 'log', 'tls'],
-  ...['many-topics', 'copies', 'failover', 'idle', 'private-clusters', 'schemas'],
+  ...['many-topics', 'copies', 'failover', 'idle', 'private-clusters', 'one-test', 'schemas'],
 ]
 
 const { values, positionals } = parseArgs({
