@@ -4,16 +4,9 @@ import { Consumer } from '../../../src/client/consumer.ts'
 import { findCoordinator } from '../../../src/protocol/apis/find-coordinator.ts'
 import { ask } from './asking.ts'
 import { bootstrapOf } from './broker.ts'
+import { isolate, runUntil } from './script.ts'
 import { soonMs, threeBrokers, withTopic } from './three.ts'
 import { topic } from './topics.ts'
-import type { ClusterWorld } from './world.ts'
-
-async function settle<T>(world: ClusterWorld, work: Promise<T>): Promise<T> {
-  let isOver = false
-  work.catch(() => {}).then(() => (isOver = true))
-  await world.until(soonMs, 'the consumer is done', () => isOver)
-  return work
-}
 
 /** The consumer knows the leader of a partition, which isn't its coordinator. */
 async function prepare(seed: number) {
@@ -25,8 +18,8 @@ async function prepare(seed: number) {
     { groupId: 'g', autoOffsetReset: 'none', enableAutoCommit: false },
   )
   consumer.cluster.watch([topic])
-  await settle(world, consumer.committed([{ topic, partition: 0 }]))
-  await settle(world, consumer.cluster.refresh())
+  await runUntil(world, 'the coordinator answers', consumer.committed([{ topic, partition: 0 }]))
+  await runUntil(world, 'the leaders are known', consumer.cluster.refresh())
   const { coordinators } = await ask(world, 1, findCoordinator, { coordinatorKeys: ['g'] } as never)
   const partition = consumer.cluster.leaderOf(topic, 0)!.id === coordinators[0]!.nodeId ? 1 : 0
   const startAt = async (offset: bigint, leaderEpoch: number) => {
@@ -42,22 +35,20 @@ test.each([1, 2, 3])(
   "a consumer keeps its offset if a replaced leader doesn't have it (seed %i)",
   async (seed) => {
     const { world, partition, leaderId, startAt } = await prepare(seed)
-    for (const { id } of world.brokers.filter(({ id }) => id !== leaderId)) {
-      world.net.cuts.add(`broker${id} broker${leaderId}`).add(`broker${leaderId} broker${id}`)
-    }
+    isolate(world, world.brokers.find(({ id }) => id === leaderId)!)
     await world.run(10_000)
     // The replaced leader may get the first record too.
     for (let count = 0; count < 3; count++) {
       world.client.write(partition)
       await world.until(soonMs, 'the new leader has the record', () => world.client.isSettled)
     }
-    expect(await settle(world, startAt(2n, 1))).toBe(2n)
+    expect(await runUntil(world, 'the poll ends', startAt(2n, 1))).toBe(2n)
   },
 )
 
 test('an offset with an epoch that no broker knows is out of range', async () => {
   const { world, startAt } = await prepare(1)
-  await expect(settle(world, startAt(100n, 9))).rejects.toMatchObject({
+  await expect(runUntil(world, 'the poll ends', startAt(100n, 9))).rejects.toMatchObject({
     error: 'OFFSET_OUT_OF_RANGE',
   })
 })
