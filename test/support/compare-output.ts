@@ -224,6 +224,16 @@ function shown(line: string): string {
   return /[ \t]$/.test(escaped) ? `${escaped}\\` : escaped
 }
 
+const progressLine = /^\d+ records sent, .* ms max latency\.\n/gm
+
+/**
+ * Removes the lines that the producer's perf test prints every five seconds. Their number depends
+ * on timing, so they are not recorded.
+ */
+export function withoutProgress(stdout: string): string {
+  return stdout.replace(progressLine, '')
+}
+
 const eventStart = /^\[\d{4}-\d\d-\d\d \d\d:\d\d:\d\d,\d{3}\] [A-Z]+ /
 const clientLogger = /\(org\.apache\.kafka\.(?:clients|common)\.[^)]*\)$/
 

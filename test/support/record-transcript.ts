@@ -4,7 +4,7 @@
  * committed.
  */
 import { readFileSync, writeFileSync } from 'node:fs'
-import { withoutClientWarnings } from './compare-output.ts'
+import { withoutClientWarnings, withoutProgress } from './compare-output.ts'
 import { parseTranscript } from './parse-transcript.ts'
 import type { Finished } from './processes.ts'
 import { type ReplayCluster, replay, type Tools } from './replay-transcript.ts'
@@ -46,7 +46,7 @@ export function rewritten(text: string, answers: ReadonlyMap<number, Finished>):
 
 function answerLines({ stdout, stderr, code }: Finished): string[] {
   return [
-    ...shownStream('>', stdout.toString('latin1')),
+    ...shownStream('>', withoutProgress(stdout.toString('latin1'))),
     ...shownStream('!', withoutClientWarnings(stderr.toString('latin1'))),
     ...(code === 0 ? [] : [`[${code}]`]),
   ]

@@ -25,3 +25,15 @@ test.each([
 ])('$command runs once: $why', async ({ command, isReadLate }) => {
   expect(await played(command, isReadLate)).toMatchObject([{ line: 1, what: command }])
 })
+
+test("a slow perf test's progress is ignored, but its summary is compared", async () => {
+  const progress = '5 records sent, 0.7 records/sec (0.00 MB/sec), 6141.0 ms max latency.'
+  const slow = () => ({
+    command: process.execPath,
+    args: ['-p', JSON.stringify(`${progress}\n5 records sent, 6141.00 ms max latency, 6 ms 50th.`)],
+  })
+  const play = (summary) =>
+    replay(parseTranscript(Buffer.from(`$ kafka-producer-perf-test\n> ${summary}\n`)), slow, nobody)
+  expect(await play('5 records sent, <any> 50th.')).toEqual([])
+  expect(await play('4 records sent, <any> 50th.')).toHaveLength(1)
+})

@@ -5,7 +5,12 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { type Bindings, compareOutput, withoutClientWarnings } from './compare-output.ts'
+import {
+  type Bindings,
+  compareOutput,
+  withoutClientWarnings,
+  withoutProgress,
+} from './compare-output.ts'
 import { jackdawCommand, noCluster } from './jackdaw-cluster.ts'
 import {
   type CommandStep,
@@ -254,9 +259,8 @@ function differing(
 ): string | null {
   const { unordered, timeoutSeconds } = step.modifiers
   const stderr = withoutClientWarnings(latin(finished.stderr))
-  const stdoutDifference = compareOutput(expected.stdout, latin(finished.stdout), scene.bindings, {
-    unordered,
-  })
+  const stdout = withoutProgress(latin(finished.stdout))
+  const stdoutDifference = compareOutput(expected.stdout, stdout, scene.bindings, { unordered })
   const stderrDifference = compareOutput(expected.stderr, stderr, scene.bindings)
   const parts = [
     finished.timedOut ? `  it did not end within ${timeoutSeconds} s` : null,
