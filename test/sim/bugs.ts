@@ -711,4 +711,33 @@ export const bugs: readonly Bug[] = [
     from: '?.leaderEpoch ?? -1) <= hosted.state.leaderEpoch',
     to: '?.leaderEpoch ?? -1) < -1',
   },
+  {
+    name: 'a leader commits the entries of an older epoch on their own',
+    sim: 'raft',
+    file: 'src/raft/lead.ts',
+    from: 'if (offset <= epochStartOffset || offset <= node.highWatermark) return',
+    to: 'if (offset <= node.highWatermark) return',
+  },
+  {
+    name: "a leader counts entries that it hasn't flushed",
+    sim: 'raft',
+    file: 'src/raft/lead.ts',
+    from: 'isSame(voter, node.key) ? flushedOffset :',
+    to: 'isSame(voter, node.key) ? node.log.endOffset :',
+  },
+  {
+    name: 'a follower joins the ISR before it has caught up',
+    sim: 'brokers',
+    file: 'src/partition/in-sync.ts',
+    from: `if (follower.logEndOffset < partition.highWatermark) return null
+  if (follower.logEndOffset < partition.epochStartOffset) return null`,
+    to: '',
+  },
+  {
+    name: 'a reassignment completes before its new replicas are in sync',
+    sim: 'brokers',
+    file: 'src/metadata/partition-change.ts',
+    from: 'adding.length < removing.length ? replicas : adding',
+    to: 'adding.length < removing.length ? replicas : []',
+  },
 ]
