@@ -113,6 +113,8 @@ function lasting(nodes: QuorumNodes, text: string): string {
       .replace(/^\tat .*\n/gm, '')
       .replace(/^(LeaderEpoch|HighWatermark|MaxFollowerLag(?:TimeMs)?): +-?\d+$/gm, '$1: <n>')
       .replace(/^(\d +\t<directory \d>\t)\d+ *\t\d+ *\t-?\d+ *\t-?\d+ *\t/gm, '$1<n>\t')
+      // Jackdaw keeps the second space of Kafka 4.3.
+      .replace(/^(Removed|DRY RUN of removing) {2}/m, '$1 ')
       // Java's HashSet prints the voters in an order that depends on their random directory ids.
       .replace(/(?<=set of voters )\[(.*)\]/g, (_, keys: string) =>
         keys

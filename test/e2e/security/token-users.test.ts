@@ -20,12 +20,14 @@ afterAll(() => rmSync(folder, { recursive: true }))
 test.skipIf(!has.ok)(
   'Apache Kafka logs each token in as the expected user',
   async () => {
-    const signed = tokenCases.map((each, index) => {
+    // Kafka 4.4 requires an expected issuer and audience.
+    const comparable = tokenCases.filter(({ expectsNone }) => !expectsNone)
+    const signed = comparable.map((each, index) => {
       const keys = join(folder, `${index}.json`)
       writeFileSync(keys, keySetOf(each))
       const configs = {
         'sasl.oauthbearer.jwks.endpoint.url': pathToFileURL(keys).href,
-        ...(each.expectsNone ? {} : expectations),
+        ...expectations,
       }
       return { ...each, options: Object.entries(configs) }
     })
