@@ -78,7 +78,7 @@ try {
       `exec producer-perf-test --topic clicks --num-records 400000 --record-size 100 --throughput 10000 --bootstrap-server ${brokers[0]!.address}`,
     ),
   )
-  await page.getByText(/\d\d,\d{3} records read/).waitFor()
+  await page.getByText(/\d\d,\d{3} records scanned/).waitFor()
   await report('10,000 records a second')
 } finally {
   await browser.close()
