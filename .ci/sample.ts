@@ -95,6 +95,7 @@ const strides: Readonly<Record<string, number>> = {
   'e2e/tools/record-input': 3,
   'e2e/tools/record-selection': 3,
   'e2e/tools/script-reads': 3,
+  'e2e/tools/terminal': 2,
   'e2e/tools/true-verdicts': 3,
   'e2e/tools/unread-output': 3,
   'e2e/tools/unusual-terminals': 3,
