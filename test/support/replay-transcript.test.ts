@@ -32,7 +32,7 @@ test("a slow perf test's progress is ignored, but its summary is compared", asyn
     command: process.execPath,
     args: ['-p', JSON.stringify(`${progress}\n5 records sent, 6141.00 ms max latency, 6 ms 50th.`)],
   })
-  const play = (summary) =>
+  const play = (summary: string) =>
     replay(parseTranscript(Buffer.from(`$ kafka-producer-perf-test\n> ${summary}\n`)), slow, nobody)
   expect(await play('5 records sent, <any> 50th.')).toEqual([])
   expect(await play('4 records sent, <any> 50th.')).toHaveLength(1)
