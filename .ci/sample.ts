@@ -57,7 +57,7 @@ const slowVariants: Readonly<Record<string, RegExp>> = {
   'e2e/tools/why':
     /an open transaction|members that come and go|a quota that slows|a member without a partition|that one group has read|another group.id/,
   'e2e/tools/wrong-values': /--'broker-list'/,
-  'e2e/ui/ui': /each view has an address|the live view keeps up/,
+  'e2e/ui/ui': /the live view keeps up/,
   'log/crash/compacted-transactions': /seed 3\)/,
   'log/crash/crash': /seed (2|3|6|7|10|48|71|1003|1096)\)|10,000 points/,
   'log/crash/replication': /seed (14|18|27|28|36|42)\)/,
