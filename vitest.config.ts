@@ -68,12 +68,13 @@ export default defineConfig({
           name: 'thorough',
           include: thorough,
           globalSetup: ['test/support/current-build.ts'],
-          setupFiles: level === 'ci' ? ['.ci/sample.ts'] : [],
-          // The sample recognizes the rows of a table by their line.
-          includeTaskLocation: level === 'ci',
         },
       },
     ].slice(0, level === 'quick' ? 1 : 2),
+    tags: [
+      { name: 'slow', description: 'A test that CI leaves out' },
+      { name: 'slow-file', description: 'A file that .ci/run leaves out, and test:ci runs' },
+    ],
     globalSetup: ['test/support/global-setup.ts'],
     // Only for a test that hangs: a busy laptop may need ten times as long as a quiet one.
     testTimeout: 300_000,
