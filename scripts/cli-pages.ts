@@ -62,6 +62,18 @@ const terminalStreams: Record<TerminalCondition, string> = {
   person: "stdout or stderr, or none for Jackdaw's commands and short forms",
 }
 
+const kafkaNames = `A terminal doesn't change the result of a \`kafka-*\` launcher that is given an address and only Kafka's options, so
+\`docker exec -it kafka kafka-consumer-groups.sh … | awk\` works. This applies to the launchers in the image and the archives, and to those
+that \`jackdaw shims\` writes. If Kafka's tool would exit with 0, Jackdaw's does the same, waits as long, and prints the same to standard
+output and standard error. Add \`--output table\` to get the table.
+
+- Only the rules marked "Yes" [above](#terminals-and-scripts) remain. There is no question about a name that looks like a typo or about an internal
+  topic, and a pattern is only confirmed if standard input is a terminal too.
+- Kafka's reading of a value comes first, so \`--to-datetime 2026-12-30T23:00:00.000\` is in UTC. A time in any other format is local, and a note
+  says how it was read. \`topics --alter --partitions\` ignores \`--delete-config\`.
+- Control characters in names are still escaped, and read-only profiles still apply.
+- Where Kafka's tool would exit with an error, you still get a sentence and a hint.`
+
 function formatIndex(tools: readonly ToolDeclaration[]): string {
   const link = (name: string) => {
     if (tools.some((tool) => tool.name === name && tool.isConfluents))
@@ -106,19 +118,25 @@ provides Kafka's own script names, which don't have short forms such as \`topics
     '## Exit codes',
     `The Kafka tools exit with 0 on success, 1 on failure or invalid usage, and 130 after Ctrl-C. [\`lag\`](${guidesDirectory}/consumer-groups.md#checking-lag-in-scripts), [\`why\`](../why.md#findings), [\`find\`](../records.md#what-a-search-can-miss), [\`run\`](../test-api.md#jackdaw-run) and [\`drill\`](../drill.md#exit-codes) have additional codes.`,
     '## Terminals and scripts',
-    `A *script written for Kafka* runs one of these tools without a terminal, with \`--bootstrap-server\` or \`--bootstrap-controller\`, and
+    `A *script written for Kafka* runs one of these tools without a terminal or [under Kafka's name](#kafkas-script-names), with \`--bootstrap-server\` or \`--bootstrap-controller\`, and
 without an option that Jackdaw adds. It gets Kafka's exit codes, even where Kafka's tool exits with 0 after a failure. For every other
 caller, exit code 0 means that the whole job was done.`,
     "What a terminal shows is for people, and isn't an interface: its layout may change in any release. So may the wording of the errors and warnings of Jackdaw's own commands, which go to standard error. In a pipe, standard output keeps its rows, columns and words.",
     'Apart from wording, colour and progress, a terminal changes only the following.',
     table(
-      ['Terminal', 'Effect'],
-      Object.values(terminalRules).map(([when, effect]) => [terminalStreams[when], effect]),
+      ['Terminal', 'Effect', "Under Kafka's names"],
+      Object.values(terminalRules).map(([when, underKafkaNames, effect]) => [
+        terminalStreams[when],
+        effect,
+        underKafkaNames === 'kept' ? 'Yes' : 'No',
+      ]),
     ),
     "Jackdaw's own commands and short forms act differently from the Kafka tools that they run in these ways, also in a script.",
     Object.values(ownCommandRules)
       .map((effect) => `- ${effect}.`)
       .join('\n'),
+    "## Kafka's script names",
+    kafkaNames,
     '## Older names',
     'These names keep working.',
     table(

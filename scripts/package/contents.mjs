@@ -140,14 +140,18 @@ function launchers(platform) {
 
 /** Apache's tools end in .bat on Windows. */
 export function windowsLaunchers() {
-  const launch = (name, tool) => ({
+  const launch = (name, tool, setup = '') => ({
     path: `bin/${name}`,
-    bytes: Buffer.from(`@"%~dp0..\\lib\\node.exe" "%~dp0..\\lib\\dist\\${tool}.cjs" %*\r\n`),
+    bytes: Buffer.from(
+      `${setup}@"%~dp0..\\lib\\node.exe" "%~dp0..\\lib\\dist\\${tool}.cjs" %*\r\n`,
+    ),
   })
   const shortNames = ['jackdaw', ...toolNames.filter((tool) => !generalNames.includes(tool))]
   return [
     ...shortNames.map((tool) => launch(`${tool}.cmd`, tool)),
-    ...toolNames.map((tool) => launch(`kafka-${tool}.bat`, tool)),
+    ...toolNames.map((tool) =>
+      launch(`kafka-${tool}.bat`, tool, '@setlocal\r\n@set JACKDAW_KAFKA_LAUNCHER=1\r\n'),
+    ),
   ]
 }
 

@@ -9,6 +9,8 @@ export interface Output {
   readonly isTerminal: boolean
   /** Whether this is a regular file, which nobody watches. */
   readonly isFile?: boolean
+  /** The same output without line wrapping, if this one wraps. */
+  readonly unwrapped?: Output
   /** The width of the terminal in characters; 80 without a terminal. */
   columns(): number
   /** The height of the terminal in lines; 24 without a terminal. */

@@ -41,6 +41,16 @@ export function refuseStrays({ argv, verb }: Machine, tool: ToolDeclaration): vo
   }
 }
 
+const destructiveTools = ['delete-records', 'streams-application-reset']
+
+/** Whether the command line deletes or resets something, so that an ignored word may do harm. */
+export const isDestructive = (
+  argv: readonly string[],
+  { name, options }: ToolDeclaration,
+): boolean =>
+  destructiveTools.includes(name) ||
+  normalize(argv, options).words.some((word) => /^--(delete|remove|reset-offsets)\b/.test(word))
+
 /** Kafka's parser ignores a flag's value, so `--allow-writes=false` would allow writes. */
 export function refuseAllowWritesValue({ argv }: Machine): void {
   const hasValue = argv.some((word, index) => {

@@ -1,8 +1,10 @@
 import { terminalText } from '../../base/terminal-text.ts'
+import { revealTerminal } from '../run/audience.ts'
 import type { Machine } from '../run/machine.ts'
 
 /** Asks a question at the terminal. Only `y` or `yes` means yes. */
-export function confirm({ stdin, stdout, stderr }: Machine, question: string): Promise<boolean> {
+export function confirm(machine: Machine, question: string): Promise<boolean> {
+  const { stdin, stdout, stderr } = revealTerminal(machine)
   const terminal = stderr.isTerminal ? stderr : stdout
   terminal.write(`${question} [y/N] `)
   return new Promise((resolve) => {

@@ -2,6 +2,7 @@
  * The ways in which a terminal changes how a command reports. What a command does changes only by
  * the rules in `run/terminal-rules.ts`.
  */
+import { revealTerminal } from '../run/audience.ts'
 import { type Streams, type TerminalCondition, terminalConditions } from '../run/terminal-rules.ts'
 
 const displays = {
@@ -17,7 +18,15 @@ const displays = {
   captions: 'screen',
   /** Help and explanations that Kafka's tool doesn't print. */
   guidance: 'output',
+  /** How a value was read that Kafka's tool doesn't accept. */
+  readings: 'output',
+  /** What Kafka's tools also print only at a terminal, such as the producer's `>`. */
+  prompts: 'stdout',
 } as const satisfies Record<string, TerminalCondition>
 
+const keptUnderKafkaNames: readonly (keyof typeof displays)[] = ['escapes', 'readings', 'prompts']
+
 export const shows = (display: keyof typeof displays, machine: Streams): boolean =>
-  terminalConditions[displays[display]](machine)
+  terminalConditions[displays[display]](
+    keptUnderKafkaNames.includes(display) ? revealTerminal(machine) : machine,
+  )

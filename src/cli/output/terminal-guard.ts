@@ -49,6 +49,9 @@ export function guardTerminal(stdout: Output, stderr: Output): { stdout: Output;
   stamp ||= [0, 1, 2].map(() => `${1000 + Math.floor(9000 * systemRandom.number())};`).join('')
   return {
     stdout: stdout.isTerminal ? guard(stdout) : stdout,
-    stderr: guard(stderr, (text) => wrapLines(text, stderr.columns())),
+    stderr: {
+      ...guard(stderr, (text) => wrapLines(text, stderr.columns())),
+      unwrapped: guard(stderr),
+    },
   }
 }

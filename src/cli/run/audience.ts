@@ -1,8 +1,12 @@
-/** Who is reading a command's output. Each of the three questions has its one answer here. */
+/** Who is reading a command's output. Each question has its one answer here. */
+import type { ToolOption } from '../option-names.ts'
 import type { Options } from '../options/options.ts'
 import type { Machine } from './machine.ts'
 
-export type Audience = Pick<Machine, 'verb' | 'hasKafkaSyntax' | 'stdout' | 'stderr'>
+export type Audience = Pick<
+  Machine,
+  'verb' | 'hasKafkaSyntax' | 'hiddenTerminal' | 'stdout' | 'stderr'
+>
 
 /**
  * Whether a tool runs as one of Jackdaw's own commands or short forms, such as `jackdaw produce`.
@@ -30,13 +34,59 @@ export const isKafkaScript = (machine: Audience): boolean =>
 /** Jackdaw's options that a script for Kafka may have, because they change no result. */
 const neutralOptions = ['debug', 'home', 'no-start', 'allow-writes']
 
+const hasOnlyKafkaOptions = ({ ours }: Options): boolean =>
+  ours.every((name) => neutralOptions.includes(name))
+
+const addressOptions = ['bootstrap-server', 'bootstrap-controller'] as const
+
+/** Whether the command line has one of these options, or the tool declares none of them. */
+const hasAnyDeclared = (options: Options, names: readonly ToolOption[]): boolean =>
+  names.some((name) => options.has(name)) || !names.some((name) => options.declares(name))
+
 /** Tells the machine whether Kafka's tool would accept the options. The runner calls it once. */
 export function withSyntax(machine: Machine, options: Options): Machine {
-  const addresses = (['bootstrap-server', 'bootstrap-controller'] as const).filter((name) =>
-    options.declares(name),
-  )
-  const hasKafkaSyntax =
-    (addresses.length === 0 || addresses.some((name) => options.has(name))) &&
-    options.ours.every((name) => neutralOptions.includes(name))
+  const hasKafkaSyntax = hasAnyDeclared(options, addressOptions) && hasOnlyKafkaOptions(options)
   return { ...machine, hasKafkaSyntax }
+}
+
+type Outputs = Pick<Machine, 'stdout' | 'stderr' | 'hiddenTerminal'>
+
+/**
+ * Whether a `kafka-*` launcher runs one of Kafka's command lines at a terminal. A script may well be
+ * reading, as in `docker exec -t … | awk`, so the machine's outputs then claim to be pipes.
+ */
+export const standsInForKafka = ({ hiddenTerminal }: Outputs): boolean =>
+  hiddenTerminal !== undefined
+
+/** For errors, and for the rules in `terminal-rules.ts` that remain under Kafka's names. */
+export const revealTerminal = <Given extends Outputs>(machine: Given): Given =>
+  standsInForKafka(machine)
+    ? { ...machine, ...machine.hiddenTerminal, hiddenTerminal: undefined }
+    : machine
+
+/** Whether a failure with which Kafka's tool would also exit gets a sentence and a hint. */
+export const explainsFailures = (machine: Audience): boolean => isForPerson(revealTerminal(machine))
+
+/** Decides `standsInForKafka`. `parse` returns null unless the tool would run. */
+export function hideTerminalIfStandingIn(machine: Machine, parse: () => Options | null): Machine {
+  const { commands, env, spellings, stdout, stderr } = machine
+  const hasKafkaName = commands.own.startsWith('kafka-') || env.JACKDAW_KAFKA_LAUNCHER === '1'
+  const hasOwnWords = isOwnCommand(machine) || (spellings?.size ?? 0) > 0
+  const options = hasKafkaName && !hasOwnWords && hasTerminal(machine) ? parse() : null
+  if (options === null || !hasOnlyKafkaOptions(options) || !namesSource(options)) return machine
+  return {
+    ...machine,
+    stdout: { ...stdout, isTerminal: false },
+    stderr: { ...(stderr.unwrapped ?? stderr), isTerminal: false },
+    hiddenTerminal: { stdout, stderr },
+  }
+}
+
+/** Whether the command line says what to connect to, in any of the ways of Kafka's tools. */
+function namesSource(options: Options): boolean {
+  // `producer-perf-test` also takes the address from the client's settings.
+  const settings = options.declares('producer-props')
+    ? (['producer-props', 'producer.config', 'command-property', 'command-config'] as const)
+    : []
+  return hasAnyDeclared(options, [...addressOptions, 'broker-list', 'snapshot', ...settings])
 }

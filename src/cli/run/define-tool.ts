@@ -28,7 +28,7 @@ export function defineTool<Declaration extends ToolDeclaration, Plan = void>(
     joinsGroup = () => false,
     run,
     ...traits
-  }: Omit<Tool, 'declaration' | 'run' | 'check'> & {
+  }: Omit<Tool, 'declaration' | 'run' | 'check' | 'tryParse'> & {
     parser?: Parser
     /** The checks that need no cluster, in the order of Kafka's tool. It must change nothing. */
     plan?: (invocation: LazyInvocation<Declared<Declaration>>) => Promise<Plan>
@@ -55,6 +55,15 @@ export function defineTool<Declaration extends ToolDeclaration, Plan = void>(
   return {
     ...traits,
     declaration,
+    tryParse(machine) {
+      try {
+        const parsed = parser(declaration, machine)
+        return typeof parsed === 'number' ? null : parsed.options
+      } catch {
+        // `run` reports the error.
+        return null
+      }
+    },
     async check(machine) {
       const prepared = await prepare(machine, { server: { kind: 'local' }, options: {} })
       return { joinsGroup: typeof prepared !== 'number' && joinsGroup(prepared.plan) }

@@ -50,7 +50,10 @@ export function createInvocation<Name extends ToolOption>(
   knownTarget?: Target,
 ): LazyInvocation<Name> {
   const { options } = call
-  const machine = withSyntax({ ...call.machine, command: tool }, options)
+  const machine = withSyntax(
+    { ...call.machine, command: tool, printsDocument: asksForDocument(options) },
+    options,
+  )
   const parts = { tool, options, machine, presentation: resolvePresentation(tool, machine) }
   const resolve = async () => ({
     ...parts,
@@ -58,6 +61,9 @@ export function createInvocation<Name extends ToolOption>(
   })
   return { ...parts, command, resolve }
 }
+
+const asksForDocument = (options: Options): boolean =>
+  options.has('export') || options.all('output').includes('json')
 
 export function resolvePresentation(tool: string, machine: Machine): Presentation {
   const name = commandName(tool, machine)
@@ -69,14 +75,14 @@ export function resolvePresentation(tool: string, machine: Machine): Presentatio
 }
 
 /**
- * Prints a notice that Kafka's tool writes to stdout. Own commands keep stdout for data, and they
- * and terminals get `sentence` instead, if there is one.
+ * Prints a notice that Kafka's tool writes to stdout. Own commands, exports and JSON keep stdout
+ * for data, and they and terminals get `sentence` instead, if there is one.
  */
 export function notify(machine: Machine, text: string, sentence?: string): void {
-  const isOwn = isOwnCommand(machine)
-  if (sentence !== undefined && (isOwn || shows('layout', machine)))
+  const isForData = isOwnCommand(machine) || (machine.printsDocument && !isKafkaScript(machine))
+  if (sentence !== undefined && (isForData || shows('layout', machine)))
     warnAboutData(machine, commandName('jackdaw', machine), sentence)
-  else machine[isOwn ? 'stderr' : 'stdout'].write(text)
+  else machine[isForData ? 'stderr' : 'stdout'].write(text)
 }
 
 /** The exit code for a failure after which Kafka's tool exits with 0. */

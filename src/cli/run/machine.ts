@@ -19,6 +19,10 @@ export interface Machine {
   readonly command?: string
   /** Whether Kafka's tool would accept the parsed command line. Only `audience.ts` reads it. */
   readonly hasKafkaSyntax?: boolean
+  /** The real outputs, while a `kafka-*` launcher treats them as pipes. See `audience.ts`. */
+  readonly hiddenTerminal?: Pick<Machine, 'stdout' | 'stderr'> | undefined
+  /** Whether stdout carries CSV or JSON, which a notice would corrupt. */
+  readonly printsDocument?: boolean
   readonly commands: CommandNames
   /** The aliases that the user typed, so that errors can use the same names. */
   readonly spellings?: Spellings

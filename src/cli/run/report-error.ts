@@ -6,7 +6,7 @@ import { askedHelp, helpText } from '../options/help.ts'
 import { respell } from '../options/words.ts'
 import { rewordKafkaText } from '../output/kafka-wording.ts'
 import { printProblem } from '../output/messages.ts'
-import { isForPerson, isOwnCommand } from './audience.ts'
+import { isForPerson, isOwnCommand, revealTerminal } from './audience.ts'
 import { commandName, type Machine } from './machine.ts'
 import type { Tool } from './tool.ts'
 
@@ -33,8 +33,10 @@ function printError(thrown: unknown, tool: Tool, machine: Machine): number {
   const { argv, stderr } = machine
   if (argv.includes('--debug') && thrown instanceof Error) stderr.write(`${stacksOf(thrown)}\n`)
   const error = toToolError(isFinal(thrown) ? thrown : (tool.failure?.(thrown, machine) ?? thrown))
-  return isForPerson(machine)
-    ? printForPerson(error, tool, machine)
+  // Some of Kafka's tools print an error and exit with 0, so a script can only tell by the text.
+  const reader = error instanceof ToolError && error.code === 0 ? machine : revealTerminal(machine)
+  return isForPerson(reader)
+    ? printForPerson(error, tool, reader)
     : printForScript(error, tool, machine)
 }
 

@@ -1,5 +1,6 @@
 import { basename } from 'node:path'
 import { commandNames } from '../../compat/command-names.ts'
+import { ToolError } from '../../compat/tool-error.ts'
 import { systemClock } from '../../host/clock.ts'
 import { requireNodeJs } from '../../host/runtime.ts'
 import {
@@ -10,9 +11,11 @@ import {
   standardInput,
   standardOutput,
 } from '../../host/stdio.ts'
-import { refuseAllowWritesValue, refuseStrays } from '../options/strays.ts'
+import { formerName } from '../options/former-names.ts'
+import { isDestructive, refuseAllowWritesValue, refuseStrays } from '../options/strays.ts'
 import { expandDurations } from '../options/words.ts'
 import { guardTerminal } from '../output/terminal-guard.ts'
+import { hideTerminalIfStandingIn, revealTerminal } from './audience.ts'
 import { exitCodeOf, type Machine, type Signal, silent } from './machine.ts'
 import { reportError } from './report-error.ts'
 import { applies } from './terminal-rules.ts'
@@ -38,11 +41,12 @@ export async function runTool(
       translated = await prepareWords(tool, translated)
       return await tool.run(translated)
     } catch (error) {
-      const advice = (await advise?.(error)) ?? null
+      const isSuccess = error instanceof ToolError && error.code === 0
+      const advice = isSuccess ? null : ((await advise?.(error)) ?? null)
       if (advice === null) return reportError(error, { tool, machine: translated })
       given.stderr.write(advice)
       // The exit code and stdout stay those of the error.
-      return reportError(error, { tool, machine: silent(translated) })
+      return reportError(error, { tool, machine: silent(revealTerminal(translated)) })
     }
   }
   if (tool.endsWithReader) process.exit(await run(machine))
@@ -51,13 +55,36 @@ export async function runTool(
   process.exit(isUnreported ? reportError(failure, { tool, machine }) : code)
 }
 
-/** Refuses the words that the tool's parser would misread, and converts durations. */
+/** Refuses the words that the tool's parser would misread, converts durations, and decides who reads. */
 export async function prepareWords(tool: Tool, machine: Machine): Promise<Machine> {
   refuseAllowWritesValue(machine)
   await tool.checkWords?.(machine)
-  if (applies('refuseStrays', machine)) refuseStrays(machine, tool.declaration)
-  if (!applies('acceptMoreForms', machine)) return machine
-  return { ...machine, argv: expandDurations(machine.argv, tool.declaration.options) }
+  const expanded = applies('acceptMoreForms', machine)
+    ? { ...machine, argv: expandDurations(machine.argv, tool.declaration.options) }
+    : machine
+  const prepared = hideTerminalIfStandingIn(expanded, () => tool.tryParse(mute(expanded)))
+  try {
+    if (applies('refuseDestructiveStrays', prepared)) refuseStrays(machine, tool.declaration)
+  } catch (refusal) {
+    if (applies('refuseStrays', prepared) || !(await mayIgnoreStrays(tool, prepared))) throw refusal
+  }
+  return prepared
+}
+
+const mute = (machine: Machine): Machine => ({
+  ...silent(machine),
+  stdout: { ...machine.stdout, write() {} },
+})
+
+/** If the command line fails in any case, its stray word is the likely cause and the best hint. */
+async function mayIgnoreStrays(tool: Tool, machine: Machine): Promise<boolean> {
+  const { declaration } = tool
+  if (isDestructive(machine.argv, declaration)) return false
+  if (formerName(machine.argv, declaration.options) !== null) return false
+  return tool.check(mute(machine)).then(
+    () => true,
+    () => false,
+  )
 }
 
 /**

@@ -1,4 +1,5 @@
 import type { ToolDeclaration } from '../options/declare.ts'
+import type { Options } from '../options/options.ts'
 import type { Machine } from './machine.ts'
 
 /** A command-line tool. `run` returns the exit code, or throws an error for `reportError`. */
@@ -11,6 +12,8 @@ export interface Tool {
   readonly endsWithReader?: true
   /** Throws for words that the parser would misread or ignore. It precedes all other checks. */
   checkWords?(machine: Machine): Promise<void>
+  /** Null if the command line doesn't parse, or asks for the help or the version. */
+  tryParse(machine: Machine): Options | null
   /** Throws if `run` would refuse the command line before it contacts a cluster. */
   check(machine: Machine): Promise<{ readonly joinsGroup: boolean }>
   run(machine: Machine): Promise<number>

@@ -33,5 +33,5 @@ export function parseBoundary(
  * "yesterday", may have been meant differently.
  */
 export function reportMoment(machine: Machine, option: string, text: string, at: number): void {
-  if (shows('guidance', machine)) machine.stderr.write(`--${option} ${text} is ${momentText(at)}\n`)
+  if (shows('readings', machine)) machine.stderr.write(`--${option} ${text} is ${momentText(at)}\n`)
 }

@@ -2,7 +2,7 @@
 import { runtimeError } from '../../../compat/exceptions.ts'
 import { parseDateTime, parseDuration } from '../../../compat/java/time.ts'
 import type { Options } from '../../options/options.ts'
-import { isKafkaScript } from '../../run/audience.ts'
+import { isForPerson, isKafkaScript } from '../../run/audience.ts'
 import type { Machine } from '../../run/machine.ts'
 import { applies } from '../../run/terminal-rules.ts'
 import { durationMs } from '../../time/duration.ts'
@@ -19,17 +19,24 @@ export function resetTime(options: Options, machine: Machine): number {
   const now = machine.clock.now()
   // Kafka's parser drops a zone's minutes if they are out of range.
   const hasInvalidZone = /[+-]\d\d:?[6-9]\d$/.test(text) && !isKafkaScript(machine)
-  if (!applies('acceptMoreForms', machine) && !hasInvalidZone) {
-    try {
-      return option === 'to-datetime' ? parseDateTime(text) : now - parseDuration(text)
-    } catch (cause) {
-      if (isKafkaScript(machine)) throw option === 'to-datetime' ? runtimeError(cause) : cause
-    }
+  const readOwnForm = (): number => {
+    const time =
+      option === 'to-datetime' ? momentOf(text, option, now) : now - durationMs(text, option)
+    reportMoment(machine, option, text, time)
+    return time
   }
-  const time =
-    option === 'to-datetime' ? momentOf(text, option, now) : now - durationMs(text, option)
-  reportMoment(machine, option, text, time)
-  return time
+  if (isForPerson(machine) || hasInvalidZone) return readOwnForm()
+  try {
+    return option === 'to-datetime' ? parseDateTime(text) : now - parseDuration(text)
+  } catch (cause) {
+    if (!isKafkaScript(machine)) return readOwnForm()
+    try {
+      if (applies('acceptMoreForms', machine)) return readOwnForm()
+    } catch {
+      // A script recognizes the failure by Kafka's text.
+    }
+    throw option === 'to-datetime' ? runtimeError(cause) : cause
+  }
 }
 
 /** Reads the clock once, so that all groups are reset to the same time. */

@@ -21,7 +21,7 @@ import { findKafkaError } from '../../output/gaps.ts'
 import { announce } from '../../output/messages.ts'
 import { show } from '../../output/show.ts'
 import { adminTool, type Run } from '../../run/admin-tool.ts'
-import { isForPerson, isKafkaScript } from '../../run/audience.ts'
+import { isForPerson, isKafkaScript, revealTerminal } from '../../run/audience.ts'
 import type { Call } from '../../run/invocation.ts'
 import { commandName, type Machine } from '../../run/machine.ts'
 import { withHelp } from '../../run/reports.ts'
@@ -192,10 +192,10 @@ async function remove({ options, cluster, machine, form }: Run<AclsOption>): Pro
     })),
   }))
   const isAsked = !options.has('force')
-  if (isForPerson(machine)) {
+  if (isAsked ? applies('previewAclRemoval', machine) : isForPerson(machine)) {
     return removeForPerson(
       wanted.flatMap(({ filters }) => filters),
-      { cluster, machine, form, isAsked },
+      { cluster, machine: revealTerminal(machine), form, isAsked },
     )
   }
   for (const { question, filters } of wanted) {

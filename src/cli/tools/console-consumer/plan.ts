@@ -10,7 +10,7 @@ import { findReadOnlyProfile } from '../../connect/server.ts'
 import { type FormatterChoice, formatterChoice } from '../../formatters/choice.ts'
 import { requireExactlyOne, requireOptions } from '../../options/checks.ts'
 import type { Options } from '../../options/options.ts'
-import { isForPerson } from '../../run/audience.ts'
+import { isForPerson, standsInForKafka } from '../../run/audience.ts'
 import type { Invocation } from '../../run/invocation.ts'
 import { follows } from '../../run/own-command-rules.ts'
 import { applies } from '../../run/terminal-rules.ts'
@@ -61,7 +61,8 @@ export function planConsume(
 ): ConsumePlan {
   const { random, now } = given
   const acceptsLists = follows('takeTopicLists', machine)
-  const acceptsMoreForms = applies('acceptMoreForms', machine)
+  const acceptsMoreForms =
+    applies('acceptMoreForms', machine) && !(standsInForKafka(machine) && hasKafkaPosition(options))
   requireExactlyOne(options, ['topic', 'include'])
   if (follows('refuseIllegalNames', machine)) refuseIllegalNames(listTopicNames(options, true))
   const isSelected = hasSelection(options, acceptsMoreForms)
@@ -210,6 +211,17 @@ function checkPartitionOptions(options: Options<ConsoleConsumerOption>): void {
   }
   if (options.has('offset') && !isOfOne) {
     throw usageError('The partition is required when offset is specified.')
+  }
+}
+
+/** Whether Kafka's tool accepts `--partition` and `--offset` as they are given. */
+function hasKafkaPosition(options: Options<ConsoleConsumerOption>): boolean {
+  try {
+    checkPartitionOptions(options)
+    startOffset(options)
+    return true
+  } catch {
+    return false
   }
 }
 

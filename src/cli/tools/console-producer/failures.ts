@@ -6,7 +6,7 @@ import { KafkaError } from '../../../protocol/errors.ts'
 import { kafkaException } from '../../../record-input/reader.ts'
 import { type Writer, writeRefusal } from '../../connect/write-refusal.ts'
 import { clientTopicsRefusedEvent, logEvent } from '../../output/log.ts'
-import { isForPerson, isKafkaScript } from '../../run/audience.ts'
+import { explainsFailures, isKafkaScript } from '../../run/audience.ts'
 import type { Machine } from '../../run/machine.ts'
 
 type Run = {
@@ -134,7 +134,7 @@ export class Failures {
   refusal(topic: string): ToolError | null {
     const { user = null } = this.#style
     const refusal = writeRefusal(this.first, { topic, user }, this.#style.suggest)
-    if (refusal === null || !isForPerson(this.#machine)) return null
+    if (refusal === null || !explainsFailures(this.#machine)) return null
     return new ToolError(refusal.reason, { hint: refusal.remedy })
   }
 

@@ -18,6 +18,7 @@ import { adminTool } from '../../run/admin-tool.ts'
 import { isKafkaScript } from '../../run/audience.ts'
 import type { Machine } from '../../run/machine.ts'
 import { traced } from '../../run/reports.ts'
+import { applies } from '../../run/terminal-rules.ts'
 import { momentOf, reportMoment } from '../../time/moment.ts'
 import { getOffsetsDeclaration } from './declaration.ts'
 import { type PartitionFilter, partitionFilter, terseException } from './filter.ts'
@@ -60,7 +61,7 @@ function inOneLine(error: unknown): ToolError {
 function specOf(text: string, machine: Machine): OffsetSpec {
   const spec = kafkaTime(text)
   if (spec !== null) return spec
-  if (isKafkaScript(machine)) throw malformedTime(text)
+  if (isKafkaScript(machine) && !applies('acceptMoreForms', machine)) throw malformedTime(text)
   const moment = momentOf(text, 'time', machine.clock.now())
   reportMoment(machine, 'time', text, moment)
   return BigInt(moment)

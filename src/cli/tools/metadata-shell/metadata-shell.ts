@@ -51,7 +51,8 @@ async function run(invocation: LazyInvocation<MetadataShellOption>): Promise<num
     history: null,
     hasFailed: false,
     print: (line) => stdout.write(`${shows('escapes', machine) ? terminalText(line) : line}\n`),
-    columns: () => (shows('layout', machine) ? stdout.columns() : 0),
+    columns: () =>
+      shows(options.operands.length > 0 ? 'layout' : 'prompts', machine) ? stdout.columns() : 0,
   }
   if (options.operands.length > 0) {
     runCommand(shell, options.operands)

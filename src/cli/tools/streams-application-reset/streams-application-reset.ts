@@ -15,7 +15,7 @@ import { adminOf, type Run } from '../../groups/requests.ts'
 import { deleteInternalTopics, isNamedAsInternal } from '../../groups/streams-topics.ts'
 import type { Options } from '../../options/options.ts'
 import { adminTool } from '../../run/admin-tool.ts'
-import { isForPerson } from '../../run/audience.ts'
+import { explainsFailures, isForPerson, revealTerminal } from '../../run/audience.ts'
 import type { Machine } from '../../run/machine.ts'
 import { withHelp } from '../../run/reports.ts'
 import { applies } from '../../run/terminal-rules.ts'
@@ -32,8 +32,8 @@ export const tool = adminTool(streamsApplicationResetDeclaration, {
     const { stdout, stderr } = machine
     const listed = await wrapErrors(listTopics(cluster))
     const topics = javaHashMapOrder(listed.map(({ name }) => name))
-    // A person's mistake is refused before anything changes.
-    if (applies('refuseEarly', machine)) chooseInternalTopics(options, topics)
+    // A person's mistake is refused before anything changes. Kafka's tool fails on it later.
+    if (applies('refuseEarly', revealTerminal(machine))) chooseInternalTopics(options, topics)
     await ensureStopped(run)
     if (options.has('dry-run')) {
       stdout.write(
@@ -98,7 +98,7 @@ async function deleteTopics({ options, admin, machine }: Run, topics: readonly s
   const failures = options.has('dry-run') ? [] : await deleteInternalTopics(admin, topics)
   for (const { topic, error } of failures) {
     stderr.write(
-      isForPerson(machine)
+      explainsFailures(machine)
         ? `${topic}: ${describeError(error)}\n`
         : `ERROR: deleting topic ${topic}\n${exceptionText(executionError(error))}`,
     )

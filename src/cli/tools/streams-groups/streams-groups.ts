@@ -5,7 +5,7 @@ import { list } from '../../groups/list-by-type.ts'
 import { adminOf, type Run, readUserTimeoutMs } from '../../groups/requests.ts'
 import { readScenarioValues } from '../../groups/reset/scenarios.ts'
 import { adminTool } from '../../run/admin-tool.ts'
-import { isForPerson } from '../../run/audience.ts'
+import { explainsFailures } from '../../run/audience.ts'
 import { terse, withHelp } from '../../run/reports.ts'
 import { type Action, validateOptions } from './checks.ts'
 import { streamsGroupsDeclaration } from './declaration.ts'
@@ -24,7 +24,7 @@ export const tool = adminTool(streamsGroupsDeclaration, {
     try {
       return await actions[wanted]({ options, admin, machine })
     } catch (error) {
-      if (!isForPerson(machine)) throw error
+      if (!explainsFailures(machine)) throw error
       return suggestGroup(error, options.all('group'), cluster, { types: ['streams'] })
     }
   },

@@ -1,6 +1,7 @@
 import { usageError } from '../../../compat/tool-error.ts'
 import { refuseMisplaced, refuseTogether, requireOptions } from '../../options/checks.ts'
 import type { Options } from '../../options/options.ts'
+import { standsInForKafka } from '../../run/audience.ts'
 import type { Machine } from '../../run/machine.ts'
 import { applies } from '../../run/terminal-rules.ts'
 import type { TopicsOption } from './declaration.ts'
@@ -49,7 +50,10 @@ const configChangeRefusal =
   '(To alter topic configurations, the kafka-configs tool can be used.)'
 
 /** Whether `--alter` changes configs, which Kafka's tool leaves to `kafka-configs`. */
-export const altersConfigs = (options: Options<TopicsOption>, machine: Machine): boolean =>
-  options.has('alter') &&
-  (options.has('config') || options.has('delete-config')) &&
-  applies('alterMore', machine)
+export function altersConfigs(options: Options<TopicsOption>, machine: Machine): boolean {
+  if (!options.has('alter') || !applies('alterMore', machine)) return false
+  if (options.has('config')) return true
+  // Kafka's tool accepts --delete-config beside --partitions, and ignores it.
+  const isValidForKafka = options.has('partitions') && !options.has('replication-factor')
+  return options.has('delete-config') && !(isValidForKafka && standsInForKafka(machine))
+}

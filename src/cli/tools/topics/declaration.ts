@@ -143,7 +143,7 @@ export const topicsDeclaration = {
     {
       name: 'yes',
       description:
-        'Skip the confirmation when --alter or --delete matches topics by regular expression.',
+        'Skip the confirmation when --alter or --delete matches topics by regular expression, or affects an internal topic.',
       actions: ['alter', 'delete'],
       ours: true,
     },

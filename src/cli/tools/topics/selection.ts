@@ -7,7 +7,8 @@ import { listCandidates } from '../../connect/topic-candidates.ts'
 import type { Options } from '../../options/options.ts'
 import { topicPattern } from '../../options/topic-pattern.ts'
 import { confirm } from '../../output/confirm.ts'
-import type { Machine } from '../../run/machine.ts'
+import type { Run } from '../../run/admin-tool.ts'
+import { isKafkaScript } from '../../run/audience.ts'
 import { applies } from '../../run/terminal-rules.ts'
 import type { TopicsOption } from './declaration.ts'
 
@@ -54,36 +55,59 @@ const words = {
 } as const
 
 /**
- * The topics that a command alters or deletes. For a person, `app.log` is the name of an existing
- * topic and not also an expression that matches `app-log`. If only an expression matches, the
- * person is asked.
+ * The topics that a command alters or deletes. A person is asked if only a pattern matches them, or
+ * if a coordinator would lose its state.
  */
 export async function chooseTopicsToChange(
   action: keyof typeof words,
-  {
-    options,
-    cluster,
-    machine,
-  }: { options: Options<TopicsOption>; cluster: Cluster; machine: Machine },
+  run: Run<TopicsOption>,
 ): Promise<string[]> {
-  if (!applies('confirmPattern', machine)) return findTopicsOrFail(options, cluster)
+  const { options, cluster, machine, presentation } = run
   const text = options.text('topic') ?? ''
-  const named = namedTopics(
-    (await listNamedOrAll(cluster, text.split(','))).map(({ name }) => name),
-    text,
-  )
-  if (named !== null) return named
-  const found = await findTopicsOrFail(options, cluster)
-  if (found.length === 0 || options.has('yes')) return found
-  const { question, nothing } = words[action]
+  const isLiteral = applies('confirmPattern', machine)
+  const named = isLiteral ? await findNamedTopics(cluster, text) : null
+  const found = named ?? (await findTopicsOrFail(options, cluster))
+  if (found.length === 0) return found
   const them = found.length === 1 ? 'it' : 'them'
   const matches = `"${text}" matches ${listed(found)}`
-  if (!applies('confirmChange', machine)) {
+  const isDoubtful = isLiteral && named === null && !options.has('yes')
+  const asksAboutPattern = isDoubtful && applies('confirmChange', machine)
+  if (asksAboutPattern) machine.stderr.write(`${matches}\n`)
+  else if (isDoubtful && applies('refusePattern', machine))
     throw new ToolError(matches, { hint: `Add --yes to ${action} ${them}.` })
-  }
-  machine.stderr.write(`${matches}\n`)
+  const losses = listLosses(action, found, run)
+  for (const loss of losses) presentation.warn(loss)
+  const asksAboutLoss =
+    losses.length > 0 && !options.has('yes') && applies('confirmInternalTopic', machine)
+  if (!asksAboutPattern && !asksAboutLoss) return found
+  const { question, nothing } = words[action]
   if (await confirm(machine, `${question} ${them}?`)) return found
   throw new ToolError(nothing)
+}
+
+/** For a person, `app.log` is the name of an existing topic, and doesn't also match `app-log`. */
+async function findNamedTopics(cluster: Cluster, text: string): Promise<string[] | null> {
+  const existing = await listNamedOrAll(cluster, text.split(','))
+  return namedTopics(
+    existing.map(({ name }) => name),
+    text,
+  )
+}
+
+/** A coordinator finds its state by a hash of the ID, modulo the number of partitions. */
+function listLosses(
+  action: keyof typeof words,
+  names: readonly string[],
+  { options, machine }: Run<TopicsOption>,
+): string[] {
+  if (isKafkaScript(machine) || (action === 'alter' && !options.has('partitions'))) return []
+  return [...internalContents]
+    .filter(([name]) => names.includes(name))
+    .map(([name, contents]) =>
+      action === 'delete'
+        ? `deleting ${name} loses all ${contents}`
+        : `adding partitions to ${name} can lose all ${contents}, because the brokers then look for them in other partitions`,
+    )
 }
 
 const shownMax = 20
@@ -94,11 +118,13 @@ function listed(names: readonly string[]): string {
   return `${count}: ${[...names.slice(0, shownMax), ...rest].join(', ')}`
 }
 
-export const internalTopics = new Set([
-  '__consumer_offsets',
-  '__transaction_state',
-  '__share_group_state',
+const internalContents = new Map([
+  ['__consumer_offsets', 'groups and their committed offsets'],
+  ['__transaction_state', 'transactional IDs and their open transactions'],
+  ['__share_group_state', 'offsets and acknowledgements of share groups'],
 ])
+
+export const internalTopics = new Set(internalContents.keys())
 
 /** The existing topics that match `--topic`, sorted. Without a pattern, all topics. */
 export function matchingTopics(

@@ -9,6 +9,7 @@ import { configValue } from '../../../protocol/configs.ts'
 import { KafkaError } from '../../../protocol/errors.ts'
 import { javaHashMapOrder } from '../../../protocol/java-hash-map.ts'
 import type { Options } from '../../options/options.ts'
+import { standsInForKafka } from '../../run/audience.ts'
 import type { Machine } from '../../run/machine.ts'
 import { applies } from '../../run/terminal-rules.ts'
 import { bracketList, parseChanges } from '../configs/changes.ts'
@@ -30,12 +31,17 @@ export type TopicRequest = {
  */
 export function topicRequest(options: Options<TopicsOption>, machine: Machine): TopicRequest {
   const layout = parseLayout(options)
-  const texts = options.all('config')
-  const takesLists = applies('alterMore', machine)
-  return {
-    ...layout,
-    configs: takesLists ? toTopicConfigs(parseConfigLists(texts)) : parseTopicConfigs(texts),
+  return { ...layout, configs: readConfigs(options.all('config'), machine) }
+}
+
+function readConfigs(texts: readonly string[], machine: Machine): Map<string, string> {
+  if (!applies('alterMore', machine)) return parseTopicConfigs(texts)
+  try {
+    if (standsInForKafka(machine)) return parseTopicConfigs(texts)
+  } catch {
+    // What Kafka's tool refuses may be a list of pairs.
   }
+  return toTopicConfigs(parseConfigLists(texts))
 }
 
 export function parseLayout(options: Options<TopicsOption>): Omit<TopicRequest, 'configs'> {

@@ -76,7 +76,8 @@ function withoutJavaOptions(given: readonly string[]) {
 
 async function runTool({ machine, host }: KafkaHome, tool: string, args: readonly string[]) {
   const [file, command] = thisCommand() as [string, string]
-  const options = { file, args: [command, tool, ...args], env: machine.env }
+  const env = { ...machine.env, JACKDAW_KAFKA_LAUNCHER: '1' }
+  const options = { file, args: [command, tool, ...args], env }
   const { code, signal } = await (await host.processes.startForeground(options)).ended
   return code ?? 128 + constants.signals[signal as NodeJS.Signals]
 }

@@ -2,7 +2,7 @@
 import { dirname, join, resolve } from 'node:path'
 import { shellWord, thisCommand } from '../../../../base/shell-word.ts'
 import { ClusterError } from '../../../../cluster/brokers.ts'
-import { canRunShellScripts } from '../../../../host/launcher-scripts.ts'
+import { canRunShellScripts, type LauncherScript } from '../../../../host/launcher-scripts.ts'
 import type { Context } from '../../../run/context.ts'
 import { toolNames } from '../../../tools.ts'
 import { configFiles } from './config-files.ts'
@@ -26,20 +26,13 @@ export function writeKafkaHome({ machine, host: { disk } }: Context, folder: str
     )
 
   const command = thisCommand().map(shellWord).join(' ')
-  const runClass = `${command} kafka-run-class --kafka-home ${shellWord(home)}`
-  const commands = {
-    ...Object.fromEntries(toolNames.map((tool) => [`kafka-${tool}`, `${command} ${tool}`])),
-    'kafka-run-class': runClass,
-    'kafka-server-start': `${runClass} kafka.Kafka`,
-    'kafka-server-stop': `${runClass} ${stopClass}`,
-    'kafka-storage': `${runClass} kafka.tools.StorageTool`,
-  }
+  // JACKDAW_COMMAND would also turn the short forms off.
+  const toolScripts = toolNames.flatMap((tool) =>
+    listScripts(`kafka-${tool}`, `JACKDAW_KAFKA_LAUNCHER=1 exec ${command} ${tool}`),
+  )
   disk.makeDirectory(join(home, 'bin'))
-  for (const [name, words] of Object.entries(commands)) {
-    const script = Buffer.from(`#!/bin/sh\nexec ${words} "$@"\n`)
-    for (const file of [name, `${name}.sh`])
-      disk.replaceFile(join(home, 'bin', file), script, 0o755)
-  }
+  for (const { fileName, text } of [...toolScripts, ...listServerScripts(command, home)])
+    disk.replaceFile(join(home, 'bin', fileName), Buffer.from(text), 0o755)
   for (const [name, text] of Object.entries(configFiles)) {
     const path = join(home, 'config', name)
     disk.makeDirectory(dirname(path))
@@ -49,3 +42,17 @@ export function writeKafkaHome({ machine, host: { disk } }: Context, folder: str
   disk.writeFile(join(libraries, 'README'), Buffer.from('Jackdaw has no Java libraries.\n'))
   machine.stdout.write(`wrote ${home} with the scripts and config files of a Kafka installation\n`)
 }
+
+/** The scripts that aren't tools, which the container image has too. `command` runs `jackdaw`. */
+export function listServerScripts(command: string, home: string): LauncherScript[] {
+  const runClass = `exec ${command} kafka-run-class --kafka-home ${shellWord(home)}`
+  return [
+    ...listScripts('kafka-run-class', runClass),
+    ...listScripts('kafka-server-start', `${runClass} kafka.Kafka`),
+    ...listScripts('kafka-server-stop', `${runClass} ${stopClass}`),
+    ...listScripts('kafka-storage', `${runClass} kafka.tools.StorageTool`),
+  ]
+}
+
+const listScripts = (name: string, line: string): LauncherScript[] =>
+  [name, `${name}.sh`].map((fileName) => ({ fileName, text: `#!/bin/sh\n${line} "$@"\n` }))
