@@ -62,6 +62,21 @@ export default handler(produce, (broker, request, call) => {
   return pending ? settle(responses).then(respond) : respond(responses as SettledResponse[])
 })
 
+/** Called instead of the handler if a fault answers the request, so that the order is kept. */
+export function noteInjectedError(
+  { image, replicas }: Broker,
+  request: ProduceRequest,
+  { apiVersion }: Call,
+  error: ErrorName,
+): void {
+  for (const requested of request.topicData) {
+    const topic = requestedTopic(image, requested, apiVersion >= idsSince) ?? requested.topicId
+    for (const { index, records } of requested.partitionData) {
+      if (records !== null) replicas.firstBatches.note(topic, index, records, error, 'injected')
+    }
+  }
+}
+
 /** Null records close the connection. No partition is written, since the client gets no result. */
 function ensureRecords({ image }: Broker, request: ProduceRequest, { apiVersion }: Call): void {
   for (const topic of request.topicData) {

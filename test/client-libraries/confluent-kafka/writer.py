@@ -7,8 +7,9 @@ import time
 
 from confluent_kafka import Producer
 
-bootstrap, topic = sys.argv[1:]
-producer = Producer({"bootstrap.servers": bootstrap, "enable.idempotence": True})
+bootstrap, topic, *pairs = sys.argv[1:]
+settings = dict(pair.split("=", 1) for pair in pairs)
+producer = Producer({"bootstrap.servers": bootstrap, "enable.idempotence": True, **settings})
 stopped = threading.Event()
 
 

@@ -179,6 +179,9 @@ func main() {
 	case "printer":
 		printer(os.Args[2], os.Args[3], os.Args[4])
 		return
+	case "writer":
+		writer(os.Args[2], os.Args[3])
+		return
 	case "onetest":
 		onetest(os.Args[2])
 		return

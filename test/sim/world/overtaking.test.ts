@@ -1,14 +1,17 @@
 /** Which sequence number a producer may start with in a partition that doesn't know it. */
-import { expect, test } from 'vitest'
-import produce from '../../../src/broker/handlers/produce.ts'
+import { expect, test, vi } from 'vitest'
+import type { Fault } from '../../../src/broker/faults/faults.ts'
 import { firstBatchWaitMs } from '../../../src/broker/replication/first-batches.ts'
 import { deleteRecords } from '../../../src/client/admin/offsets.ts'
 import { rollBack, takeCheckpoint } from '../../../src/client/checkpoints/checkpoints.ts'
+import { revert } from '../../../src/client/checkpoints/revert.ts'
 import { alterPartitionReassignments } from '../../../src/protocol/apis/alter-partition-reassignments.ts'
 import { createTopics } from '../../../src/protocol/apis/create-topics.ts'
 import { deleteTopics } from '../../../src/protocol/apis/delete-topics.ts'
+import { produce } from '../../../src/protocol/apis/produce.ts'
 import { encodeBatch } from '../../../src/protocol/batch/encode.ts'
-import { errorName } from '../../../src/protocol/errors.ts'
+import { code, type ErrorName, errorName } from '../../../src/protocol/errors.ts'
+import { ask } from './asking.ts'
 import { RestartWorld, soonMs } from './restart-world.ts'
 import { withTraceOnFailure } from './three.ts'
 
@@ -74,6 +77,16 @@ class Scene extends RestartWorld {
   checkpoint = () => this.#settle(takeCheckpoint(this.#sockets, this.client.admin.settings))
   rollBack = () => this.#settle(rollBack(this.#sockets, this.client.admin.settings))
 
+  async revert(): Promise<void> {
+    const reverted = revert(this.#sockets, this.client.admin.settings)
+    // The brokers load this code on first use, which takes real time.
+    for (let i = 0; i < 50; i++) {
+      await this.run(10)
+      await vi.dynamicImportSettled()
+    }
+    await this.#settle(reverted)
+  }
+
   /** Sends a batch to the leader, unless `to` names a broker. */
   async send(baseSequence: number, { to = 0, values = ['v'], topicId = '' } = {}): Promise<string> {
     const leader = this.brokers.find(({ node }) => node!.replicas.get(topic, 0)?.leading)
@@ -86,10 +99,22 @@ class Scene extends RestartWorld {
     )
     const topicData = [{ name: topic, topicId, partitionData: [{ index: 0, records }] }]
     const request = { transactionalId: null, acks: 1, timeoutMs: 1000, topicData }
-    const call = { apiVersion: topicId === '' ? 9 : 13, clientId: 'app', listener: 'PLAINTEXT' }
-    const answer = Promise.resolve(produce.handle(node, request, call as never))
-    const { responses } = await this.finish('a response', answer)
-    return errorName(responses[0].partitionResponses[0].errorCode)
+    const version = topicId === '' ? 9 : 13
+    const { responses } = await ask(this, node.id, produce, request, { version })
+    return errorName(responses[0]!.partitionResponses[0]!.errorCode)
+  }
+
+  /** Sends a batch that a fault answers with this error. */
+  inject(error: ErrorName, sequence: number, { isById = false } = {}): Promise<void> {
+    const { faults, clock, image } = this.#first
+    const fault: Fault = {
+      ...{ id: 'f', action: 'respond', apiKey: produce.key, errorCode: code(error), delayMs: 0 },
+      ...{ topic, clientId: null, followers: false, times: 1, durationMs: 0 },
+    }
+    faults.change({ added: [fault], removed: [] }, clock)
+    return this.#expect(error, sequence, {
+      topicId: isById ? image.topicsByName.get(topic)!.id : '',
+    })
   }
 
   async #expect(error: string, ...batch: Parameters<Scene['send']>): Promise<void> {
@@ -156,4 +181,75 @@ test.each<[string, Step[]]>([
 test('a new leader accepts a second batch if the old leader has accepted the first', async () => {
   const scene = await play(['create', 'writeToNextLeader', 'write', 'reassign'])
   expect(await scene.send(1)).toBe('NONE')
+})
+
+const retriable = 'NOT_ENOUGH_REPLICAS'
+
+test.each<[string, Step[], number]>([
+  ['new', ['create'], 0],
+  ['seeded', ['create', 'write', 'newProducer'], 0],
+  ['reverted', ['create', 'checkpoint', 'write', 'revert', 'newProducer'], 5],
+  ['rolled back', ['create', 'checkpoint', 'write', 'rollBack'], 1],
+])("a batch with an injected error isn't overtaken in a %s partition", async (_, steps, first) => {
+  const scene = await play(steps)
+  await scene.inject(retriable, first)
+  const outcomes = [
+    await scene.send(first + 1),
+    await scene.send(first),
+    await scene.send(first + 1),
+  ]
+  expect(outcomes).toEqual([refused, 'NONE', 'NONE'])
+})
+
+test.each<[string, [ErrorName, number][], string]>([
+  [
+    'the lowest sequence is awaited',
+    [
+      [retriable, 7],
+      [retriable, 8],
+    ],
+    refused,
+  ],
+  [
+    'a lower sequence replaces it',
+    [
+      [retriable, 9],
+      [retriable, 7],
+    ],
+    refused,
+  ],
+  ['an earlier batch passes', [[retriable, 9]], 'NONE'],
+  ['a final error holds nothing back', [['INVALID_RECORD', 7]], 'NONE'],
+  [
+    'a final error for the retry ends the wait',
+    [
+      [retriable, 7],
+      ['INVALID_RECORD', 7],
+    ],
+    'NONE',
+  ],
+  [
+    "a final error for a later batch doesn't",
+    [
+      [retriable, 7],
+      ['INVALID_RECORD', 9],
+    ],
+    refused,
+  ],
+])('after injected errors, %s', async (_, errors, outcome) => {
+  const scene = await play(['create'])
+  for (const [error, sequence] of errors) await scene.inject(error, sequence, { isById: true })
+  expect(await scene.send(8)).toBe(outcome)
+})
+
+test("the refusal of a later batch doesn't renew the wait, but an injected error does", async () => {
+  const scene = await play(['create'])
+  const pause = () => scene.run(firstBatchWaitMs * 0.6)
+  await scene.inject(retriable, 7)
+  await pause()
+  await scene.inject(retriable, 8)
+  await pause()
+  expect(await scene.send(8)).toBe(refused)
+  await pause()
+  expect(await scene.send(9)).toBe('NONE')
 })
