@@ -15,6 +15,9 @@ export interface MemberAssignment {
   readonly topics: readonly AssignedTopic[]
 }
 
+export const hasFetchingMembers = ({ classic, consumer, streams }: Group): boolean =>
+  ((classic ?? consumer ?? streams)?.members.size ?? 0) > 0
+
 /** Lists the assignments of the members with this client ID. */
 export function listAssignments(
   group: Group,

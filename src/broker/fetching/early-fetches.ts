@@ -1,11 +1,17 @@
 /** Follows the connections of consumers, to collect the facts that `early-wait.ts` decides on. */
 import type { MemberAssignment } from '../../groups/assigned.ts'
-import type { Clock } from '../../host/clock.ts'
-import { chooseWaitMs, type EmptyFetch, isFromMember } from './early-wait.ts'
+import { beatMs, type Cancel, type Clock } from '../../host/clock.ts'
+import {
+  chooseWaitMs,
+  type FetchLimits,
+  isFromMember,
+  mayEndEarly,
+  type PartitionReaders,
+} from './early-wait.ts'
 import type { FetchTarget } from './fetch-target.ts'
 
 interface BrokerParts {
-  readonly clock: Pick<Clock, 'monotonic'>
+  readonly clock: Pick<Clock, 'monotonic' | 'schedule'>
   readonly groups: { listAssignments(clientId: string): MemberAssignment[] }
   readonly quotas: { readonly isActive: boolean }
   readonly faults: { readonly canHitConsumerFetch: boolean }
@@ -14,18 +20,22 @@ interface BrokerParts {
 
 type Caller = { readonly clientId: string | null; readonly disconnected: AbortSignal }
 type FetchedPartition = { readonly name: string | null; readonly target: FetchTarget }
-type FetchLimits = Pick<EmptyFetch, 'maxWaitMs' | 'minBytes'>
 
-export interface EarlyEnd {
-  readonly afterMs: number
-  /** Asked after that time, because another reader or a fault may have appeared meanwhile. */
-  readonly isStillSafe: () => boolean
-}
+/** Calls `end` when the fetch may be answered, unless it's cancelled first. */
+export type EarlyEnd = (end: () => void) => Cancel
+
+/** How often a member that another connection has put in doubt is checked again. */
+const recheckMs = 100
 
 interface Reader {
   clientId: string
-  /** Those of its latest Fetch. It still reads them while it processes the response. */
-  partitions: ReadonlySet<string>
+  /**
+   * Those of its latest Fetch, each with the members that it was assigned to then: one that closes
+   * may leave before the response. The connection still reads them while it processes the response.
+   */
+  partitions: ReadonlyMap<string, readonly string[]>
+  isFetching: boolean
+  wasAnsweredEarly: boolean
   /** Null from a response with records until the next fetch. */
   idleSince: number | null
   hasHadRecords: boolean
@@ -40,12 +50,19 @@ export class EarlyFetches {
   }
 
   /** Called for each Fetch of a consumer, whether or not it waits. */
-  noteFetch(call: Caller, partitions: readonly FetchedPartition[]): void {
+  noteFetch(call: Caller, limits: FetchLimits, partitions: readonly FetchedPartition[]): void {
     const reader = this.#findReader(call)
     reader.clientId = call.clientId ?? ''
-    reader.partitions = new Set(
-      partitions.map(({ name, target }) => keyOf(name ?? '', target.requested.partition)),
+    reader.isFetching = true
+    const members = indexMembers(
+      mayEndEarly(limits) ? this.#broker.groups.listAssignments(reader.clientId) : [],
     )
+    const keys = partitions.map(({ name, target }) => keyOf(name ?? '', target.requested.partition))
+    reader.partitions = new Map(keys.map((key) => [key, members.get(key) ?? []]))
+  }
+
+  noteResponse(call: Caller): void {
+    this.#findReader(call).isFetching = false
   }
 
   noteRecords(call: Caller): void {
@@ -72,19 +89,32 @@ export class EarlyFetches {
   planEnd(call: Caller, limits: FetchLimits): EarlyEnd | null {
     const afterMs = this.chooseWaitMs(call, limits)
     if (afterMs >= limits.maxWaitMs) return null
-    const { clientId, partitions } = this.#findReader(call)
-    // The members are counted only once: one that closes may leave before its fetch is answered.
-    const members = countMembers(this.#broker.groups.listAssignments(clientId))
-    const isSafe = () => {
-      const namesakes = [...this.#readers.values()].filter((other) => other.clientId === clientId)
-      return isFromMember(
-        [...partitions].map((partition) => ({
-          members: members.get(partition) ?? 0,
-          connections: namesakes.filter((other) => other.partitions.has(partition)).length,
-        })),
-      )
+    const reader = this.#findReader(call)
+    if (!reader.wasAnsweredEarly && !this.#isMember(reader)) return null
+    const { clock } = this.#broker
+    return (end) => {
+      // Another reader or a fault may have appeared meanwhile.
+      const check = (): void => {
+        if (this.#isRestricted()) return
+        if (this.#isMember(reader)) {
+          reader.wasAnsweredEarly = true
+          end()
+        } else if (reader.wasAnsweredEarly) {
+          // Any other connection could be the one without a group, and outlast the member's.
+          cancel = clock.schedule(recheckMs, check)
+        }
+      }
+      // Idle members share one wake-up.
+      let cancel = clock.schedule(afterMs, check, { mayRunEarly: afterMs >= beatMs })
+      return () => cancel()
     }
-    return isSafe() ? { afterMs, isStillSafe: () => !this.#isRestricted() && isSafe() } : null
+  }
+
+  #isMember({ clientId, partitions }: Reader): boolean {
+    const namesakes = [...this.#readers.values()].filter((other) => other.clientId === clientId)
+    return isFromMember(
+      [...partitions].map(([partition, members]) => countReaders(namesakes, partition, members)),
+    )
   }
 
   #isRestricted(): boolean {
@@ -95,9 +125,11 @@ export class EarlyFetches {
   #findReader({ disconnected }: Caller): Reader {
     const known = this.#readers.get(disconnected)
     if (known !== undefined) return known
-    const reader = {
+    const reader: Reader = {
       clientId: '',
-      partitions: new Set<string>(),
+      partitions: new Map(),
+      isFetching: false,
+      wasAnsweredEarly: false,
       idleSince: null,
       hasHadRecords: false,
     }
@@ -110,15 +142,32 @@ export class EarlyFetches {
 
 const keyOf = (topic: string, partition: number): string => `${topic}-${partition}`
 
-function countMembers(assignments: readonly MemberAssignment[]): Map<string, number> {
-  const counts = new Map<string, number>()
-  for (const { topics } of assignments) {
+/** A member that has left may stay connected, so it accounts for a connection that is silent since. */
+function countReaders(
+  namesakes: readonly Reader[],
+  partition: string,
+  members: readonly string[],
+): PartitionReaders {
+  const readers = namesakes.filter(({ partitions }) => partitions.has(partition))
+  const formerMembers = readers
+    .filter(({ isFetching }) => !isFetching)
+    .map(({ partitions }) => partitions.get(partition)!.filter((id) => !members.includes(id)))
+    .filter((ids) => ids.length > 0)
+  const stopped = Math.min(formerMembers.length, new Set(formerMembers.flat()).size)
+  return { members: members.length, connections: readers.length - stopped }
+}
+
+function indexMembers(assignments: readonly MemberAssignment[]): Map<string, string[]> {
+  const members = new Map<string, string[]>()
+  for (const { groupId, memberId, topics } of assignments) {
+    const id = `${memberId} ${groupId}`
     for (const { topic, partitions } of topics) {
       for (const partition of partitions) {
         const key = keyOf(topic, partition)
-        counts.set(key, (counts.get(key) ?? 0) + 1)
+        if (members.has(key)) members.get(key)!.push(id)
+        else members.set(key, [id])
       }
     }
   }
-  return counts
+  return members
 }

@@ -28,15 +28,22 @@ const waitMsMin = 20
 const firstWaitMsMin = 100
 /** Limits an idle connection to two fetches a second. */
 const waitMsMax = 500
+/** Ending a wait this short gains little, and changes how many records the next poll returns. */
+const shortWaitMsMax = 1000
 /** A client that asks for more doesn't expect an empty response. */
 const requestedMsMax = 60_000
 
+export type FetchLimits = Pick<EmptyFetch, 'maxWaitMs' | 'minBytes'>
+
+export const mayEndEarly = ({ maxWaitMs, minBytes }: FetchLimits): boolean =>
+  minBytes <= 1 && maxWaitMs > shortWaitMsMax && maxWaitMs <= requestedMsMax
+
 /** The wait of a member's fetch. It grows while the connection is idle. */
 export function chooseWaitMs(fetch: EmptyFetch): number {
-  const { maxWaitMs, minBytes, idleMs, hasHadRecords, isRestricted } = fetch
-  if (minBytes > 1 || maxWaitMs > requestedMsMax || isRestricted) return maxWaitMs
+  const { maxWaitMs, idleMs, hasHadRecords, isRestricted } = fetch
+  if (!mayEndEarly(fetch) || isRestricted) return maxWaitMs
   const waitMs = Math.max(idleMs, hasHadRecords ? waitMsMin : firstWaitMsMin)
-  return Math.min(Math.ceil(waitMs), waitMsMax, maxWaitMs)
+  return Math.min(Math.ceil(waitMs), waitMsMax)
 }
 
 /** Whether members account for every connection that reads one of a fetch's partitions. */

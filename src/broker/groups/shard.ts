@@ -2,7 +2,11 @@
 
 import { unreachable } from '../../base/assert.ts'
 import { applyTransactionEnd } from '../../groups/apply.ts'
-import { listAssignments, type MemberAssignment } from '../../groups/assigned.ts'
+import {
+  hasFetchingMembers,
+  listAssignments,
+  type MemberAssignment,
+} from '../../groups/assigned.ts'
 import { type GroupSummary, summaryOf } from '../../groups/describe.ts'
 import type { GroupEffect } from '../../groups/effects.ts'
 import type {
@@ -59,6 +63,8 @@ export class Shard {
   readonly #timers: Timers
   readonly #state: CoordinatorState<RequestEvent, Outcomes[keyof Outcomes]>
   #groups = new Map<string, Group>()
+  /** The groups with members. A test suite leaves thousands of others, which a fetch must not walk. */
+  readonly #fetching = new Map<string, Group>()
   /** Producer id → the groups with pending offsets of its transaction. */
   readonly #inTransactions = new Map<bigint, Set<string>>()
 
@@ -91,6 +97,7 @@ export class Shard {
       forget: () => {
         this.#timers.clear()
         this.#groups = new Map()
+        this.#fetching.clear()
         this.#inTransactions.clear()
       },
       refuse,
@@ -134,8 +141,8 @@ export class Shard {
 
   /** Adds those of the members with this client ID, unless the groups aren't loaded. */
   collectAssignments(clientId: string, assignments: MemberAssignment[]): void {
-    if (this.#groups.size === 0 || !this.isLoaded) return
-    for (const group of this.#groups.values()) {
+    if (this.#fetching.size === 0 || !this.isLoaded) return
+    for (const group of this.#fetching.values()) {
       assignments.push(...listAssignments(group, clientId, this.#options.topics))
     }
   }
@@ -242,6 +249,8 @@ export class Shard {
   #keep(group: Group): void {
     if (isVacant(group)) this.#groups.delete(group.id)
     else this.#groups.set(group.id, group)
+    if (hasFetchingMembers(group)) this.#fetching.set(group.id, group)
+    else this.#fetching.delete(group.id)
   }
 
   #perform(groupId: string, effect: GroupEffect): void {

@@ -192,12 +192,48 @@ test.each<[string, Change, number]>([
   expect(await scene.settle(waiting)).toEqual(about(waitMs))
 })
 
+test('a member is answered early again once another reader with its client ID disconnects', async () => {
+  const { join, connect, measure, settle, time, world } = await startScene()
+  await join()
+  const [member, other] = [await connect(), await connect()]
+  await measure(member)
+  await measure(other, { maxWaitMs: 50 })
+  const waiting = time(fetchOnce(member, first))
+  await world.run(2000)
+  other.close()
+  expect(await settle(waiting)).toEqual(about(2050))
+})
+
+test('a reader without a group keeps waiting when the member beside it disconnects', async () => {
+  const { join, connect, measure, settle, time, world } = await startScene()
+  await join()
+  const member = await connect()
+  await measure(member)
+  const waiting = time(fetchOnce(await connect(), first))
+  await world.run(50)
+  member.close()
+  expect(await settle(waiting)).toEqual(about(requestedMs))
+})
+
+test('a member that has left and stays connected accounts for its own connection only', async () => {
+  const scene = await startScene()
+  const { join, connect, measure } = scene
+  const memberId = await join()
+  await join('other')
+  const [stopped, remaining] = [await connect(), await connect()]
+  await measure(stopped)
+  await leave(scene, memberId)
+  expect(await measure(remaining)).toEqual(about(100))
+  expect(await measure(await connect())).toEqual(about(requestedMs))
+})
+
 type Stranger = { clientId?: string; partitions?: number[]; fields?: FetchFields }
 
 test.each<[string, Stranger]>([
   ['has another client ID', { clientId: 'tool' }],
   ["includes a partition that isn't the member's", { partitions: [0, 1] }],
   ['asks for two bytes', { fields: { minBytes: 2 } }],
+  ['asks for a second', { fields: { maxWaitMs: 1000 } }],
   ['asks for over a minute', { fields: { maxWaitMs: 61_000 } }],
 ])('a fetch beside a member waits if it %s', async (_, given) => {
   const { clientId = 'app', partitions = [0], fields = {} } = given
