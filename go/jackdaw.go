@@ -35,6 +35,9 @@ const existingVariable = "JACKDAW_EXISTING_CLUSTER"
 // something requires a cluster that Jackdaw started.
 var ErrExistingCluster = errors.New(existingVariable + " is set")
 
+// warned has the warnings about ignored settings that this process has printed.
+var warned sync.Map
+
 // Kafka is a running cluster. It is safe for concurrent use.
 type Kafka struct {
 	// BootstrapServers has the plaintext addresses, separated by commas.
@@ -68,14 +71,27 @@ type Login struct {
 type Option func(*settings)
 
 type settings struct {
-	brokers   int
-	topics    []Topic
-	arguments []string
+	brokers      int
+	topics       []Topic
+	arguments    []string
+	port         int
+	registryPort int
 }
 
 // WithBrokers sets the number of brokers, from 1 (the default) to 9.
 func WithBrokers(count int) Option {
 	return func(s *settings) { s.brokers = count }
+}
+
+// WithPort sets the port of the first broker. Further brokers take the
+// following ports, and the start fails if one is taken. 0 means free ports.
+func WithPort(port int) Option {
+	return func(s *settings) { s.port = port }
+}
+
+// WithRegistryPort sets the port of the schema registry, as [WithPort] does.
+func WithRegistryPort(port int) Option {
+	return func(s *settings) { s.registryPort = port }
 }
 
 // WithTopics creates topics with the broker's defaults.
@@ -111,7 +127,7 @@ func withArgument(argument string) Option {
 	return func(s *settings) { s.arguments = append(s.arguments, argument) }
 }
 
-// Start starts a private cluster on free ports, and deletes it when the test
+// Start starts a private cluster, and deletes it when the test
 // and its subtests have ended. If the test has failed, it first logs the
 // findings of "jackdaw why".
 func Start(t testing.TB, options ...Option) *Kafka {
@@ -131,22 +147,34 @@ func New(options ...Option) (*Kafka, error) {
 	for _, option := range options {
 		option(&wanted)
 	}
-	location := "--brokers=" + strconv.Itoa(wanted.brokers)
+	location := []string{"--brokers=" + strconv.Itoa(wanted.brokers)}
+	if wanted.port != 0 {
+		location = append(location, "--port="+strconv.Itoa(wanted.port))
+	}
+	if wanted.registryPort != 0 {
+		location = append(location, "--registry-port="+strconv.Itoa(wanted.registryPort))
+	}
 	if address := strings.TrimSpace(os.Getenv(existingVariable)); address != "" {
 		if len(wanted.arguments) > 0 {
 			return nil, fmt.Errorf("%w: the test requires broker settings, a topic file or TLS", ErrExistingCluster)
 		}
-		location = "--existing=" + address
+		location = []string{"--existing=" + address}
 	}
 
 	var introduction struct {
 		BootstrapServers, SchemaRegistryURL, Home string
 		Brokers                                   []struct{ Address string }
 		Login                                     *Login
+		Warnings                                  []string
 	}
-	process, err := startProcess(append(wanted.arguments, location), &introduction)
+	process, err := startProcess(append(wanted.arguments, location...), &introduction)
 	if err != nil {
 		return nil, fmt.Errorf("the cluster didn't start: %w", err)
+	}
+	for _, warning := range introduction.Warnings {
+		if _, isKnown := warned.LoadOrStore(warning, true); !isKnown {
+			fmt.Fprintln(os.Stderr, warningPrefix+warning)
+		}
 	}
 	kafka := &Kafka{
 		BootstrapServers: introduction.BootstrapServers,

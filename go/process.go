@@ -12,6 +12,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"sync"
 	"time"
@@ -25,6 +26,11 @@ const (
 )
 
 const npmPackage = "jackdaw"
+
+const warningPrefix = "jackdaw: warning: "
+
+// warningLines don't explain why the process has ended.
+var warningLines = regexp.MustCompile("(?m)^" + warningPrefix + ".*")
 
 // object is a JSON object in a request.
 type object = map[string]any
@@ -152,7 +158,8 @@ func (p *process) readResponses(output *bufio.Reader) {
 		p.mutex.Unlock()
 	}
 	err := p.command.Wait()
-	message := strings.TrimPrefix(strings.TrimSpace(p.stderr.String()), "jackdaw start: ")
+	message := warningLines.ReplaceAllString(p.stderr.String(), "")
+	message = strings.TrimPrefix(strings.TrimSpace(message), "jackdaw start: ")
 	switch {
 	case garbled != nil:
 		p.exitErr = garbled

@@ -1,10 +1,17 @@
 /**
- * A private cluster for a test or a command. It uses free ports, and ends with the process that
- * started it.
+ * A private cluster for a test or a command. It uses free ports by default, and ends with the
+ * process that started it.
  */
 import { exemptIfDenied } from '../host/unix-sockets.ts'
 import { withoutSyncs } from '../host/unsynced-disk.ts'
 import { keepPorts } from './addresses.ts'
+import {
+  type AttachedSettings,
+  checkPorts,
+  explainMissingRegistry,
+  explainTemporaryFailure,
+  listIneffectiveSettings,
+} from './attached-settings.ts'
 import {
   answeringBrokers,
   type BrokerProcess,
@@ -17,26 +24,24 @@ import { type Home, temporaryHome } from './home.ts'
 import type { Login } from './login.ts'
 import { pauseOrResume } from './pause.ts'
 import { asOwner, runningRegistry } from './registry.ts'
-import { startBrokers, withBrokers } from './start.ts'
+import { assertNoneRuns, type Start, startBrokers, withBrokers } from './start.ts'
 import { votersWanted } from './voters.ts'
 
-export interface AttachedOptions {
+export interface AttachedOptions extends AttachedSettings {
   /** The number of brokers, whose ids start at 1. By default, those of `home`, or one. */
   readonly brokers: number | undefined
-  /** The configurations of the brokers, as name=value. */
-  readonly overrides: readonly string[]
   /** A home that is kept. By default the cluster gets a new home, which is deleted with it. */
   readonly home?: Home | undefined
   /** Whether the brokers get a second listener, with TLS and a login. */
   readonly secure?: boolean | undefined
-  /** False: no schema registry. */
-  readonly registry?: boolean | undefined
   /** If this rejects, the start fails and leaves nothing behind. */
   readonly interrupted?: Promise<never> | undefined
 }
 
 export class AttachedCluster {
   readonly home: Home
+  /** About the settings that the cluster ignores. The caller shows them. */
+  readonly warnings = new Set<string>()
   readonly #host: ClusterHost
   readonly #all: readonly number[]
   readonly #overrides: readonly string[]
@@ -50,26 +55,47 @@ export class AttachedCluster {
     const cluster = new AttachedCluster(host, options)
     try {
       if (cluster.#isTemporary) await exemptIfDenied(cluster.home.root)
-      await cluster.startBrokers([], options.interrupted)
+      await cluster.#startFirstTime(options)
     } catch (error) {
       await cluster.end()
-      throw error
+      if (!cluster.#isTemporary) throw error
+      throw explainTemporaryFailure(error, options.overrides, cluster.#all.length)
     }
     return cluster
   }
 
-  private constructor(
-    host: ClusterHost,
-    { brokers, overrides, home, secure = false, registry }: AttachedOptions,
-  ) {
+  private constructor(host: ClusterHost, options: AttachedOptions) {
+    const { brokers, overrides, home, secure = false, registry, port, registryPort } = options
     this.#host = home === undefined ? { ...host, disk: withoutSyncs(host.disk) } : host
     this.#all = chooseBrokerIds(host, home, brokers)
-    // The last value counts, so the caller can turn it off.
-    this.#overrides = home === undefined ? ['jackdaw.early.fetch=true', ...overrides] : overrides
+    checkPorts(options, this.#all.length)
+    // Checked this early because a failed start stops the brokers of its home.
+    if (home !== undefined && port !== undefined) assertNoneRuns(host, home, '--port')
+    if (home !== undefined && registryPort !== undefined)
+      assertNoneRuns(host, home, '--registry-port')
+    this.#overrides = [
+      // The last value counts, so the caller can turn it off.
+      ...(home === undefined ? ['jackdaw.early.fetch=true'] : []),
+      ...overrides,
+      ...(registryPort === undefined ? [] : [`jackdaw.registry.port=${registryPort}`]),
+    ]
     this.#isTemporary = home === undefined
     this.#isSecured = secure
     this.#registry = registry
     this.home = home ?? temporaryHome()
+  }
+
+  async #startFirstTime(options: AttachedOptions): Promise<void> {
+    const { port, registryPort, interrupted } = options
+    const { warnings } = this
+    await this.startBrokers([], { port, interrupted, onWarning: (_, text) => warnings.add(text) })
+    if (this.#isTemporary) {
+      for (const text of listIneffectiveSettings(options, this.#all.length)) warnings.add(text)
+    }
+    const reason = this.#registryUrl === null ? await explainMissingRegistry(this.#overrides) : null
+    if (reason === null) return
+    if (registryPort !== undefined) throw new ClusterError(reason)
+    warnings.add(reason)
   }
 
   /** The brokers as of their last start. */
@@ -104,7 +130,10 @@ export class AttachedCluster {
   /**
    * Starts the brokers that do not run, each on its previous port. Without ids, starts all brokers.
    */
-  async startBrokers(ids: readonly number[] = [], interrupted?: Promise<never>): Promise<void> {
+  async startBrokers(
+    ids: readonly number[] = [],
+    options: Pick<Start, 'port' | 'interrupted' | 'onWarning'> = {},
+  ): Promise<void> {
     const brokerProcesses = await startBrokers(this.#host, this.home, {
       all: this.#ids,
       ids: this.#meant(ids),
@@ -112,7 +141,7 @@ export class AttachedCluster {
       attached: { removesHome: this.#isTemporary },
       secure: this.#isSecured,
       registry: this.#registry,
-      interrupted,
+      ...options,
     })
     const known = new Map(
       this.#brokerProcesses.map((brokerProcess) => [brokerProcess.id, brokerProcess]),

@@ -78,9 +78,9 @@ export interface Start extends Preparation {
   readonly onStarting?: (addresses: readonly string[], registryUrl: string | null) => void
   /**
    * Called for each configuration that a started broker does not know, and for each one that seems
-   * to restrict clients but has no effect.
+   * to restrict clients but has no effect. `message` is `warning` after the broker's ID.
    */
-  readonly onWarning?: (message: string) => void
+  readonly onWarning?: (message: string, warning: string) => void
 }
 
 export interface Attached {
@@ -123,7 +123,7 @@ export function startBrokers(
       await awaitPreviousBrokers(host, home, all)
       await settledStatusOf(host, home)
     }
-    if (port !== undefined) assertNoneRuns(host, home)
+    if (port !== undefined) assertNoneRuns(host, home, '--port')
     const starting = ids.filter((id) => runningProcess(host, home, id) === null)
     const waiting: WaitingProcesses = new Map()
     const launched: DetachedProcess[] = []
@@ -289,11 +289,11 @@ function assertConfigured({ disk }: ClusterHost, home: Home, id: number): void {
   )
 }
 
-function assertNoneRuns(host: ClusterHost, home: Home): void {
+export function assertNoneRuns(host: ClusterHost, home: Home, option: string): void {
   const running = brokerIds(host, home).filter((id) => runningProcess(host, home, id) !== null)
   if (running.length === 0) return
   throw new ClusterError(
-    '--port cannot be applied while brokers are running\nRun "jackdaw stop" first.',
+    `${option} cannot be applied while brokers are running\nRun "jackdaw stop" first.`,
   )
 }
 
@@ -399,7 +399,7 @@ async function startBroker(
     link: ForegroundLink | null
     waiting: WaitingProcesses
     newQuorum: NewQuorum | undefined
-    onWarning: (message: string) => void
+    onWarning: NonNullable<Start['onWarning']>
     abandoned: AbortSignal
   },
 ): Promise<BrokerProcess> {
@@ -449,7 +449,7 @@ async function startBroker(
   if (!attached?.removesHome) noteBroker(host, home, broker)
   const marks = Object.values(startWarnings)
   for (const text of logSince(host, home, { id, logStart }).split('"')) {
-    if (marks.some((mark) => text.includes(mark))) onWarning(`broker ${id}: ${text}`)
+    if (marks.some((mark) => text.includes(mark))) onWarning(`broker ${id}: ${text}`, text)
   }
   return broker
 }

@@ -10,6 +10,7 @@ import { rollBack, takeCheckpoint } from '../client/checkpoints/checkpoints.ts'
 import { Cluster } from '../client/cluster.ts'
 import { orThrow } from '../client/result.ts'
 import { AttachedCluster } from '../cluster/attached.ts'
+import { parseFixedPort } from '../cluster/attached-settings.ts'
 import { ClusterError, statusOf } from '../cluster/brokers.ts'
 import { clusterHost } from '../cluster/system-host.ts'
 import { requireNodeJs } from '../host/runtime.ts'
@@ -26,14 +27,23 @@ import type {
   NewRecord,
   ReadOptions,
 } from './types.ts'
+import { describeUnknownOptions } from './unknown-options.ts'
 
 export async function startKafka(options: KafkaOptions = {}): Promise<Kafka> {
   requireNodeJs()
+  warnOnce(describeUnknownOptions(options))
   const existing = process.env.JACKDAW_EXISTING_CLUSTER?.trim()
   if (existing) return (await import('./existing-adapter.ts')).useExistingCluster(existing, options)
   const { brokers = 1, topics, config = {}, secure } = options
   const overrides = Object.entries(config).map(([name, value]) => `${name}=${value}`)
-  const cluster = await AttachedCluster.start(clusterHost, { brokers, overrides, secure })
+  const cluster = await AttachedCluster.start(clusterHost, {
+    brokers,
+    overrides,
+    secure,
+    port: parseFixedPort('port', options.port),
+    registryPort: parseFixedPort('registryPort', options.registryPort),
+  })
+  warnOnce(cluster.warnings)
   const kafka = new AttachedKafka(cluster)
   try {
     if (secure) kafka.login = await cluster.createLogin(setPasswordOver)
@@ -59,7 +69,7 @@ export class AttachedKafka implements Kafka {
     return this.#cluster.bootstrapServers
   }
 
-  get brokers(): readonly string[] {
+  get brokers(): string[] {
     return this.#cluster.brokers.map(({ address }) => address)
   }
 
@@ -76,7 +86,9 @@ export class AttachedKafka implements Kafka {
   }
 
   async #createTopics(topics: NonNullable<KafkaOptions['topics']>): Promise<void> {
-    const cluster = new Cluster(this.#connecting)
+    // The owner's sockets need no login and bypass ACLs.
+    const bootstrap = this.#cluster.brokers.map(({ socket }) => ({ path: socket }))
+    const cluster = new Cluster({ bootstrap, clientId })
     try {
       const created = await splitIfTooLarge(listNewTopics(topics), (some) =>
         createTopics(cluster, some),
@@ -210,14 +222,26 @@ export class AttachedKafka implements Kafka {
   }
 
   get #connecting() {
-    return { bootstrap: parseBootstrap(this.bootstrapServers), clientId: 'jackdaw-test' }
+    return { bootstrap: parseBootstrap(this.bootstrapServers), clientId }
   }
 }
+
+const clientId = 'jackdaw-test'
 
 /** Resets run in a test framework's hook, which Jest fails after 5 seconds by default. */
 const hookWaitMaxMs = 4000
 
 const emitWarning = (warning: string): void => process.emitWarning(warning, 'JackdawWarning')
+
+const warned = new Set<string>()
+
+/** A suite may start a cluster with the same options for each test. */
+function warnOnce(warnings: Iterable<string>): void {
+  for (const warning of warnings) {
+    if (!warned.has(warning)) emitWarning(warning)
+    warned.add(warning)
+  }
+}
 
 const isList = (records: unknown): records is readonly (string | NewRecord)[] =>
   Array.isArray(records)

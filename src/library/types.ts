@@ -4,6 +4,13 @@
 export interface KafkaOptions {
   /** The number of brokers, 1 by default. Their ids start at 1. */
   brokers?: number
+  /**
+   * The port of the first broker. Further brokers take the following ports, and the start fails if
+   * one is taken. By default, and with 0, the ports are free ones.
+   */
+  port?: number
+  /** The port of the schema registry, with the same rules. */
+  registryPort?: number
   /** Topics to create before `startKafka` resolves. A number is the number of partitions. */
   topics?: { [name: string]: number | TopicOptions } | readonly string[]
   /** Configurations of the brokers, as in server.properties. */
@@ -159,7 +166,7 @@ export interface Kafka {
   /** The addresses of all brokers, separated by commas. */
   readonly bootstrapServers: string
   /** The same addresses as a list. */
-  readonly brokers: readonly string[]
+  readonly brokers: string[]
   /**
    * The address of the cluster's schema registry, for `schema.registry.url` and its like. The
    * registry starts with the first request.

@@ -22,6 +22,9 @@ export const refusalPrefixes = {
   sizeLimit: 'max.message.bytes=',
 } as const
 
+/** How the reason ends if a broker lacks an API or its version, which comes before this. */
+export const notServedSuffix = ' is not served'
+
 /** The rest of the reason, if it has this prefix. */
 export function parseRefusalReason(
   reason: string,

@@ -421,16 +421,21 @@ class AsyncKafka:
 def start_kafka(
     *,
     brokers: int = 1,
+    port: int = 0,
+    registry_port: int = 0,
     topics: Iterable[str] | Mapping[str, int] = (),
     config: Config | None = None,
     apply: str | os.PathLike[str] | None = None,
     secure: bool = False,
 ) -> Kafka:
-    """Start a private cluster on free ports. It ends with `close()` or with its `with` block.
+    """Start a private cluster. It ends with `close()` or with its `with` block.
 
     `topics` are created at once; a number is the number of partitions. `config` has configurations
     of the brokers, as in server.properties. `apply` names a file with topics and first records.
     `secure` adds listeners with TLS and a login.
+
+    `port` is that of the first broker, and further brokers take the following ones. The start fails
+    if one of them or `registry_port` is taken. By default, the ports are free ones.
 
     If `JACKDAW_EXISTING_CLUSTER` is set, use the cluster at that address instead.
     """
@@ -446,8 +451,13 @@ def start_kafka(
     if existing and arguments:
         skip("the test requires broker settings, a topic file or TLS")
     arguments += ["--existing", existing] if existing else ["--brokers", str(brokers)]
+    for option, number in (("--port", port), ("--registry-port", registry_port)):
+        if number and not existing:
+            arguments.append(f"{option}={number}")
     kafka = Kafka(ClusterProcess(arguments))
     try:
+        for warning in kafka._process.introduction.get("warnings", ()):
+            _warn_once(warning)
         if existing and len(kafka._process.introduction["brokers"]) < brokers:
             skip(f"the test requires {brokers} brokers")
         if topics:
@@ -457,6 +467,15 @@ def start_kafka(
         kafka.close()
         raise
     return kafka
+
+
+@functools.cache
+def _warn_once(warning: str) -> None:
+    try:
+        warnings.warn(f"jackdaw: {warning}", stacklevel=3)
+    except UserWarning as raised:
+        # An ignored setting doesn't fail a suite that turns warnings into errors.
+        sys.stderr.write(f"{raised}\n")
 
 
 def _runs_event_loop() -> bool:

@@ -3,6 +3,7 @@
 import itertools
 import json
 import os
+import re
 import subprocess
 import tempfile
 import threading
@@ -131,7 +132,8 @@ class ClusterProcess:
                 self._waiting.pop(answer["id"]).put(answer)
         self._process.wait()
         self._stderr.seek(0)
-        said = self._stderr.read().decode(errors="replace").strip()
+        said = self._stderr.read().decode(errors="replace")
+        said = re.sub(r"(?m)^jackdaw: warning: .*", "", said).strip()
         with self._lock:
             self._reason_of_end = said.removeprefix("jackdaw start: ") or "the cluster has exited"
         for waiting in self._waiting.values():

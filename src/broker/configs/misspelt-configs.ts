@@ -27,10 +27,17 @@ export const resemblesAccessConfig = (name: string): boolean =>
   (controlsAccess(name) || controlsAccess(suggestConfig(name)?.name ?? ''))
 
 export function describeUnknownConfig(name: string): string {
-  const suggestion = suggestConfig(name)
+  const suggestion = suggestConfig(spellVariable(name))
   const hint = suggestion === null ? '' : `; did you mean ${suggestion.prefix}${suggestion.name}?`
   return `${startWarnings.unknownConfig}${name}${hint}`
 }
+
+/** Translates an environment variable of Kafka's container images. Other names stay as they are. */
+const spellVariable = (name: string): string =>
+  /^KAFKA_(?:CFG_)?(.+)/
+    .exec(name)?.[1]
+    ?.toLowerCase()
+    .replace(/_{1,3}/g, ({ length }) => '._-'[length - 1]!) ?? name
 
 interface Suggestion {
   /** A listener prefix, such as `listener.name.internal.`, or empty. */

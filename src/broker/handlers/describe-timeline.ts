@@ -30,5 +30,7 @@ export default handler(describeTimeline, (broker, { afterSequence, topics, inclu
           })),
       })),
     refusals: includeClients ? timeline.refusals.list().filter(isNew) : [],
+    metadataAt: timeline.metadataAt,
+    missingTopics: includeClients ? [...timeline.missingTopics] : [],
   }
 })

@@ -6,9 +6,14 @@ export function portTakenText(
   holder: PortHolder | null,
   { isLocalCluster }: { isLocalCluster: boolean },
 ): string {
+  return `${describeTakenPort(port, holder)}, or ${adviseMove(isLocalCluster)}`
+}
+
+/** Names the process that has the port, and says how to free it. */
+export function describeTakenPort(port: number, holder: PortHolder | null): string {
   const home = holder === null ? null : homeOf(holder)
   const stop = home === null ? 'stop that process' : `run "jackdaw stop --home ${home}"`
-  return `port ${port} is in use by ${nameOf(holder, home)}: ${stop}, or ${adviseMove(isLocalCluster)}`
+  return `port ${port} is in use by ${nameOf(holder, home)}: ${stop}`
 }
 
 export const portReservedText = (
@@ -17,10 +22,12 @@ export const portReservedText = (
 ): string =>
   `port ${port} is reserved by Windows, usually for Hyper-V, WSL or Docker: ${adviseMove(isLocalCluster)}`
 
+/** Whoever starts a temporary cluster replaces this, because the command moves another cluster. */
+export const moveLocalClusterAdvice =
+  'move this cluster to another port with "jackdaw start --port NUMBER"'
+
 const adviseMove = (isLocalCluster: boolean): string =>
-  isLocalCluster
-    ? 'move this cluster to another port with "jackdaw start --port NUMBER"'
-    : 'set another port in listeners'
+  isLocalCluster ? moveLocalClusterAdvice : 'set another port in listeners'
 
 function nameOf(holder: PortHolder | null, home: string | null): string {
   if (holder === null) return 'another process'

@@ -19,6 +19,7 @@ import { shareFetch } from '../../protocol/apis/share-fetch.ts'
 import { shareGroupHeartbeat } from '../../protocol/apis/share-group-heartbeat.ts'
 import { streamsGroupHeartbeat } from '../../protocol/apis/streams-group-heartbeat.ts'
 import { txnOffsetCommit } from '../../protocol/apis/txn-offset-commit.ts'
+import { code } from '../../protocol/errors.ts'
 import { isInternalTopic } from '../../protocol/names.ts'
 import { refusalPrefixes } from '../../protocol/reasons.ts'
 import { readSubscription } from '../../protocol/records/member-bytes.ts'
@@ -185,13 +186,23 @@ const blockingStatuses: Readonly<Record<number, string>> = {
   2: 'INCORRECTLY_PARTITIONED_TOPICS',
 }
 
+const unknownTopic = code('UNKNOWN_TOPIC_OR_PARTITION')
+
 const recorders = new Map([
   on(apiVersions, ({ connection }, { clientSoftwareName, clientSoftwareVersion }) => {
     connection.library = clip(clientSoftwareName)
     connection.libraryVersion = clip(clientSoftwareVersion)
   }),
-  on(metadata, ({ broker, connection }) => {
+  on(metadata, ({ broker, connection }, _, { topics }) => {
     connection.metadataAt = broker.clock.now()
+    broker.timeline.metadataAt = connection.metadataAt
+    // On the unix socket, our own tools look for a topic before they create it.
+    if (connection.origin.isUnixSocket) return
+    for (const { name, errorCode } of topics) {
+      if (!name || errorCode !== unknownTopic || isInternalTopic(name)) continue
+      // An injected error can name a topic that exists.
+      if (!broker.image.topicsByName.has(name)) broker.timeline.recordMissingTopic(name)
+    }
   }),
   on(findCoordinator, (observed, { keyType, key, coordinatorKeys }) => {
     // On the unix socket, it is nearly always one of our tools that looks at a group.

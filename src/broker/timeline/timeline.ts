@@ -36,6 +36,8 @@ const defaultLimits: TimelineLimits = {
   steps: 100_000,
 }
 const foldedSteps = 6
+/** More than fit on the line that shows them. */
+const missingTopicsMax = 50
 
 type Caller = { readonly disconnected: AbortSignal }
 
@@ -48,6 +50,9 @@ type FetchedPartition = {
 export class ClientTimeline {
   readonly startedAt: number
   readonly refusals = new Refusals()
+  /** Unlike refusals, these outlast the deletion of a topic, with which many tests end. */
+  readonly missingTopics = new Set<string>()
+  metadataAt = 0
   sequence = 0
   readonly #clock: Pick<Clock, 'now'>
   readonly #limits: TimelineLimits
@@ -93,6 +98,10 @@ export class ClientTimeline {
 
   recordRefusal(connection: ClientConnection, refused: RefusedRequest): void {
     this.refusals.add(connection, refused, this.#clock.now(), ++this.sequence)
+  }
+
+  recordMissingTopic(topic: string): void {
+    if (this.missingTopics.size < missingTopicsMax) this.missingTopics.add(clip(topic))
   }
 
   /** Called before a consumer's Fetch request waits, which it may do for a long time. */

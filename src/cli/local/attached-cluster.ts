@@ -1,4 +1,5 @@
 import { AttachedCluster, type AttachedOptions } from '../../cluster/attached.ts'
+import { parseFixedPort } from '../../cluster/attached-settings.ts'
 import { brokerIds } from '../../cluster/brokers.ts'
 import type { Login } from '../../cluster/login.ts'
 import { unlessInterrupted } from '../../cluster/start.ts'
@@ -10,6 +11,19 @@ export interface PrivateCluster {
   /** What a client needs for the listeners with TLS. Null without such listeners. */
   readonly login: Login | null
 }
+
+export interface PortOptions {
+  readonly port?: string
+  readonly registryPort?: string
+}
+
+export const parsePorts = ({
+  port,
+  registryPort,
+}: PortOptions): Pick<AttachedOptions, 'port' | 'registryPort'> => ({
+  port: parseFixedPort('--port', port),
+  registryPort: parseFixedPort('--registry-port', registryPort),
+})
 
 /**
  * Starts a private cluster, and creates the topics in a file if one is named. A secured cluster
@@ -28,6 +42,8 @@ export async function startAttachedCluster(
     options.brokers ?? (isNew ? sizeNewCluster(machine, topics?.brokersNeeded) : undefined)
   const cluster = await AttachedCluster.start(host, { ...options, brokers })
   try {
+    // The test libraries know this prefix, and keep such lines out of their errors.
+    for (const warning of cluster.warnings) machine.stderr.write(`jackdaw: warning: ${warning}\n`)
     const { interrupted } = options
     if (topics) await unlessInterrupted(topics.apply(cluster.home, cluster.brokers), interrupted)
     if (!options.secure) return { cluster, login: null }

@@ -139,6 +139,10 @@ export const describeTimeline = api({
       apiVersion: tagged(0, 0, int16),
       lowestVersion: tagged(1, 0, int16),
     }),
+    /** When any client last got metadata, even one that `connections` leaves out. 0: never. */
+    metadataAt: tagged(0, 0, float64),
+    /** The first topics that TCP clients asked for while they didn't exist, even if deleted since. */
+    missingTopics: tagged(1, 0, array(string)),
   },
 })
 

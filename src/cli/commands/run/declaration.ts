@@ -20,6 +20,16 @@ export const runCommand = defineCommand({
       description: 'Number of brokers',
       default: '1, or as many as --apply needs',
     },
+    {
+      flags: '--port <number>',
+      description: 'Port of the first broker; further brokers take the following ports',
+      default: 'free ports',
+    },
+    {
+      flags: '--registry-port <number>',
+      description: 'Port of the schema registry',
+      default: 'a free port',
+    },
     overrideOption,
     envOption,
     {
@@ -36,6 +46,7 @@ export const runCommand = defineCommand({
   shared: [debugOption],
   main: {
     '--brokers': 'Number of brokers',
+    '--port': 'Fixed port of the first broker',
     '--apply': 'Create the topics in this file first',
     '--env': 'Another environment variable for the address',
     '--override': 'Override a broker config',
@@ -45,8 +56,8 @@ export const runCommand = defineCommand({
   examples: [
     { does: 'Run your tests', command: 'jackdaw run -- npm test' },
     {
-      does: 'Use three brokers, and create topics first',
-      command: 'jackdaw run --brokers 3 --apply topics.yaml -- ./gradlew test',
+      does: 'Listen on localhost:9092, and create topics first',
+      command: 'jackdaw run --port 9092 --apply topics.yaml -- ./gradlew test',
     },
   ],
   run: async (context, values) =>

@@ -1,9 +1,15 @@
 import { constants } from 'node:os'
 import { join } from 'node:path'
+import { answeringBrokers, type BrokerProcess } from '../../../cluster/brokers.ts'
 import { postponeSignals } from '../../../host/postponed-signals.ts'
 import { makeTemporaryFolder } from '../../../host/private-folder.ts'
 import { describeError } from '../../../protocol/describe-error.ts'
-import { type PrivateCluster, startAttachedCluster } from '../../local/attached-cluster.ts'
+import {
+  type PortOptions,
+  type PrivateCluster,
+  parsePorts,
+  startAttachedCluster,
+} from '../../local/attached-cluster.ts'
 import {
   listClusterVariables,
   parseVariable,
@@ -13,7 +19,7 @@ import { newBrokerIds } from '../../local/start.ts'
 import type { Context } from '../../run/context.ts'
 import { exitCodeOf, type Machine } from '../../run/machine.ts'
 
-export interface RunOptions {
+export interface RunOptions extends PortOptions {
   readonly brokers?: string
   readonly override?: readonly string[]
   readonly env?: readonly string[]
@@ -36,9 +42,9 @@ const exitCodes = { noCluster: 125, notExecutable: 126, notFound: 127, signal: 1
 
 /** Runs a command with a private cluster, and sets the address in the environment. */
 export async function run(
-  { machine, host }: Context,
+  { machine, host, home }: Context,
   command: readonly string[],
-  { brokers, override = [], env: wanted = [], apply, secure, registry }: RunOptions,
+  { brokers, override = [], env: wanted = [], apply, secure, registry, ...ports }: RunOptions,
 ): Promise<number> {
   const { stderr } = machine
   let more: readonly Variable[]
@@ -48,7 +54,7 @@ export async function run(
     const count = brokers === undefined ? undefined : newBrokerIds(brokers).length
     const options = { brokers: count, overrides: override, topicFile: apply, secure, registry }
     started = await postponeSignals((interrupted) =>
-      startAttachedCluster({ host, machine }, { ...options, interrupted }),
+      startAttachedCluster({ host, machine }, { ...options, ...parsePorts(ports), interrupted }),
     )
   } catch (error) {
     // Whatever the reason, exit code 1 would look like a failed test.
@@ -59,14 +65,35 @@ export async function run(
   const { root } = cluster.home
   try {
     const env = { ...machine.env, ...(await listClusterVariables(host, started, more)) }
+    const since = host.clock.now()
     const { code, hasRun } = await runCommand(command, env, { host, machine })
     // Whoever presses Ctrl-C does not look for a failure.
-    if (hasRun && code !== 0 && code !== exitCodeOf.SIGINT) {
-      stderr.write(`jackdaw: the brokers' logs are in ${keepLogs(host, root)}\n`)
+    if (!hasRun || code === exitCodeOf.SIGINT) return code
+    const hasFailed = code !== 0
+    const local = findLocalBrokers({ host, home })
+    if (hasFailed || local.length > 0) {
+      const { describeClients } = await import('./clients.ts')
+      const lines = await describeClients(host.clock, {
+        temporary: cluster.brokers,
+        local,
+        since,
+        hasFailed,
+      })
+      for (const line of lines) stderr.write(`${line}\n`)
     }
+    if (hasFailed) stderr.write(`jackdaw: the brokers' logs are in ${keepLogs(host, root)}\n`)
     return code
   } finally {
     await cluster.end()
+  }
+}
+
+function findLocalBrokers({ host, home }: Pick<Context, 'host' | 'home'>): BrokerProcess[] {
+  try {
+    return answeringBrokers(host, home)
+  } catch {
+    // The command's result doesn't depend on a home that can't be read.
+    return []
   }
 }
 

@@ -20,8 +20,7 @@ export const startCommand = defineCommand({
     {
       flags: '--port <number>',
       description: 'Port of the first broker (persists across restarts)',
-      default: '9092, or the next free port',
-      conflicts: ['--attached'],
+      default: '9092, or the next free port; with --attached, any free port',
     },
     {
       flags: '--secure',
@@ -64,6 +63,11 @@ export const startCommand = defineCommand({
         'Start a temporary cluster for another program: print its addresses as JSON, and stop it when stdin closes',
     },
     {
+      flags: '--registry-port <number>',
+      description: 'With --attached, the port of the schema registry',
+      default: 'a free port',
+    },
+    {
       flags: '--existing <addresses>',
       description: 'With --attached, use this running cluster instead of starting one',
     },
@@ -80,7 +84,7 @@ export const startCommand = defineCommand({
   },
   sections: {
     Cluster: '--brokers --port --secure --registry --no-registry --override --apply',
-    Running: '--foreground --restart --force-quorum --attached --existing',
+    Running: '--foreground --restart --force-quorum --attached --registry-port --existing',
   },
   examples: [
     { does: 'Start a three-broker cluster', command: 'jackdaw start --brokers 3' },
@@ -93,7 +97,7 @@ export const startCommand = defineCommand({
     },
   ],
   async run(context, { ids, ...options }) {
-    if (options.attached || options.existing !== undefined)
+    if (options.attached || (options.existing ?? options.registryPort) !== undefined)
       return (await import('./start-attached.ts')).startAttached(context, options, ids)
     if (options.foreground)
       return (await import('./start-foreground.ts')).startForeground(context, options, ids)

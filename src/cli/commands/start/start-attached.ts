@@ -2,17 +2,21 @@ import { StringDecoder } from 'node:string_decoder'
 import { deferred } from '../../../base/deferred.ts'
 import { ClusterError } from '../../../cluster/brokers.ts'
 import { AttachedCommands } from '../../../library/attached-commands.ts'
-import { type PrivateCluster, startAttachedCluster } from '../../local/attached-cluster.ts'
+import {
+  type PortOptions,
+  type PrivateCluster,
+  parsePorts,
+  startAttachedCluster,
+} from '../../local/attached-cluster.ts'
 import { newBrokerIds } from '../../local/start.ts'
 import type { Context } from '../../run/context.ts'
 import { exitCodeOf, type Machine, type Signal } from '../../run/machine.ts'
 
-export interface AttachedStartOptions {
+export interface AttachedStartOptions extends PortOptions {
   readonly brokers?: string
   readonly override?: readonly string[]
   /** The folder of the cluster, which is kept. Without it, the cluster gets a temporary folder. */
   readonly home?: string
-  readonly port?: string
   readonly restart?: boolean
   /** Adds listeners with TLS and a login, and prints the login of a user. */
   readonly secure?: boolean
@@ -34,9 +38,13 @@ export async function startAttached(
   ids: readonly string[],
 ): Promise<number> {
   const { machine, host, home } = context
-  const { brokers, override = [], home: named, port, restart, secure, registry, apply } = options
-  if (ids.length > 0 || port !== undefined || restart) {
-    throw new ClusterError('--attached cannot be used with broker IDs, --port or --restart')
+  const { brokers, override = [], home: named, restart, secure, registry, apply } = options
+  if (!options.attached) {
+    const option = options.existing === undefined ? '--registry-port' : '--existing'
+    throw new ClusterError(`${option} requires --attached`)
+  }
+  if (ids.length > 0 || restart) {
+    throw new ClusterError('--attached cannot be used with broker IDs or --restart')
   }
   if (options.existing !== undefined) return attachExisting(machine, options.existing, options)
   const introduced = deferred<AttachedCommands>()
@@ -50,6 +58,7 @@ export async function startAttached(
       topicFile: apply,
       secure,
       registry,
+      ...parsePorts(options),
     },
   )
   try {
@@ -65,10 +74,19 @@ export async function startAttached(
 async function attachExisting(
   machine: Machine,
   addresses: string,
-  { attached, brokers, override = [], home, secure, registry, apply }: AttachedStartOptions,
+  {
+    brokers,
+    override = [],
+    home,
+    secure,
+    registry,
+    apply,
+    port,
+    registryPort,
+  }: AttachedStartOptions,
 ): Promise<number> {
-  if (!attached) throw new ClusterError('--existing requires --attached')
-  if ([brokers, override[0], home, secure, registry, apply].some((set) => set !== undefined)) {
+  const given = [brokers, override[0], home, secure, registry, apply, port, registryPort]
+  if (given.some((set) => set !== undefined)) {
     throw new ClusterError("--existing can't be used with options that configure a new cluster")
   }
   const { ExistingKafka } = await import('../../../library/existing-kafka.ts')
@@ -87,6 +105,7 @@ const introduction = ({ cluster, login }: PrivateCluster) => ({
   ...(cluster.registryUrl !== null && { schemaRegistryUrl: cluster.registryUrl }),
   brokers: cluster.brokers.map(({ id, pid, address, socket }) => ({ id, pid, address, socket })),
   home: cluster.home.root,
+  ...(cluster.warnings.size > 0 && { warnings: [...cluster.warnings] }),
   ...(login === null ? {} : { login }),
 })
 

@@ -2,6 +2,7 @@ package jackdaw;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 
 /** The idle clusters of a test run, by their options. */
 final class ClusterPool {
@@ -19,8 +20,19 @@ final class ClusterPool {
           return cluster;
         }
       }
+      // An idle cluster with other options may have the ports that the new one needs.
+      for (SharedCluster cluster : List.copyOf(idle)) {
+        if (hasFixedPort(options) && hasFixedPort(cluster.options)) {
+          idle.remove(cluster);
+          cluster.close();
+        }
+      }
     }
     return new SharedCluster(options);
+  }
+
+  private static boolean hasFixedPort(JackdawTest options) {
+    return options.port() != 0 || options.registryPort() != 0;
   }
 
   void release(SharedCluster cluster) {

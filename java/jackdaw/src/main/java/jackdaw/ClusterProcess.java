@@ -9,8 +9,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -23,6 +25,11 @@ final class ClusterProcess implements AutoCloseable {
   private static final long INTRODUCTION_ID = 0;
 
   private static final int EXIT_TIMEOUT_SECONDS = 10;
+
+  private static final String WARNING_PREFIX = "jackdaw: warning: ";
+
+  /** The warnings about ignored settings that this JVM has printed. */
+  private static final Set<Object> WARNED = ConcurrentHashMap.newKeySet();
 
   private final Process process;
   private final StringBuffer errorOutput = new StringBuffer();
@@ -51,6 +58,11 @@ final class ClusterProcess implements AutoCloseable {
     } catch (JackdawException e) {
       close();
       throw new JackdawException("Jackdaw didn't start: " + e.getMessage(), e.getCause());
+    }
+    for (Object warning : (List<?>) introduction.getOrDefault("warnings", List.of())) {
+      if (WARNED.add(warning)) {
+        System.err.println(WARNING_PREFIX + warning);
+      }
     }
   }
 
@@ -136,7 +148,9 @@ final class ClusterProcess implements AutoCloseable {
   private void readErrors() {
     try (BufferedReader errors = process.errorReader(UTF_8)) {
       for (String line = errors.readLine(); line != null; line = errors.readLine()) {
-        errorOutput.append(line).append('\n');
+        if (!line.startsWith(WARNING_PREFIX)) {
+          errorOutput.append(line).append('\n');
+        }
       }
     } catch (IOException e) {
       errorOutput.append(e);

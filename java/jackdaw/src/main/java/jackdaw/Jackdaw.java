@@ -11,8 +11,8 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * A temporary Kafka cluster on free ports. It ends when you close it, or with the JVM at the
- * latest, and its files are deleted. All methods are thread-safe, and throw {@link
+ * A temporary Kafka cluster, by default on free ports. It ends when you close it, or with the JVM
+ * at the latest, and its files are deleted. All methods are thread-safe, and throw {@link
  * JackdawException} if they fail.
  *
  * <pre>{@code
@@ -357,6 +357,8 @@ public final class Jackdaw implements AutoCloseable {
     private final List<String> options = new ArrayList<>();
     private final List<Topic> topics = new ArrayList<>();
     private int brokers = 1;
+    private int port;
+    private int registryPort;
     private boolean ignoresExisting;
 
     private Builder() {}
@@ -364,6 +366,21 @@ public final class Jackdaw implements AutoCloseable {
     /** Sets the number of brokers, from 1 to 9. */
     public Builder brokers(int count) {
       brokers = count;
+      return this;
+    }
+
+    /**
+     * Sets the port of the first broker. Further brokers take the following ports, and the start
+     * fails if one is taken. The default, 0, means free ports.
+     */
+    public Builder port(int number) {
+      port = number;
+      return this;
+    }
+
+    /** Sets the port of the schema registry, as {@link #port} does. */
+    public Builder registryPort(int number) {
+      registryPort = number;
       return this;
     }
 
@@ -412,7 +429,13 @@ public final class Jackdaw implements AutoCloseable {
         throw ExistingCluster.skip("the test requires broker settings, a topic file or TLS");
       }
       List<String> arguments = new ArrayList<>(options);
-      arguments.add(existing == null ? "--brokers=" + brokers : "--existing=" + existing);
+      if (existing == null) {
+        arguments.add("--brokers=" + brokers);
+        arguments.add("--port=" + port);
+        arguments.add("--registry-port=" + registryPort);
+      } else {
+        arguments.add("--existing=" + existing);
+      }
       Jackdaw kafka = new Jackdaw(new ClusterProcess(arguments));
       try {
         if (kafka.brokers().size() < brokers) {

@@ -28,6 +28,15 @@ public @interface JackdawTest {
   /** The number of brokers. */
   int brokers() default 1;
 
+  /**
+   * The port of the first broker, or 0 for free ports. Further brokers take the following ports.
+   * Only one cluster can have a port, so such tests can't run in parallel.
+   */
+  int port() default 0;
+
+  /** The port of the schema registry, or 0 for a free one. */
+  int registryPort() default 0;
+
   /** Topics to create. */
   String[] topics() default {};
 

@@ -36,7 +36,7 @@ final class SharedCluster implements AutoCloseable {
   }
 
   private static Jackdaw.Builder configure(JackdawTest options, Jackdaw.Builder builder) {
-    builder.brokers(options.brokers());
+    builder.brokers(options.brokers()).port(options.port()).registryPort(options.registryPort());
     for (String name : options.topics()) {
       Topic topic = Topic.named(name);
       topic = options.partitions() == -1 ? topic : topic.partitions(options.partitions());

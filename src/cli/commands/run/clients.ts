@@ -1,0 +1,106 @@
+/** What the brokers saw of a command's clients. These are facts, which needn't be why it failed. */
+import { joinWords, plural } from '../../../base/format.ts'
+import type { BrokerProcess } from '../../../cluster/brokers.ts'
+import type { Clock } from '../../../host/clock.ts'
+import { systemNet } from '../../../host/net.ts'
+import { describeTimeline } from '../../../protocol/apis/describe-timeline.ts'
+import { notServedSuffix } from '../../../protocol/reasons.ts'
+import type { ResponseOf } from '../../../protocol/schema.ts'
+import { Connection } from '../../../wire/connection.ts'
+
+type Timeline = ResponseOf<typeof describeTimeline>
+
+interface FinishedRun {
+  readonly temporary: readonly BrokerProcess[]
+  /** The running brokers of the local cluster. */
+  readonly local: readonly BrokerProcess[]
+  /** When the command started. */
+  readonly since: number
+  readonly hasFailed: boolean
+}
+
+/** The command may have left a broker paused. */
+const timeoutMs = 3000
+/** The topics take two more lines, which makes five. */
+const versionLinesMax = 3
+/** Keeps the list of topics within 80 columns. */
+const topicColumnsMax = 68
+
+/** Returns the lines to print. A broker that doesn't respond contributes nothing. */
+export async function describeClients(
+  clock: Clock,
+  { temporary, local, since, hasFailed }: FinishedRun,
+): Promise<string[]> {
+  const readAll = (brokers: readonly BrokerProcess[]) =>
+    Promise.all(brokers.map(({ socket }) => readTimeline(clock, socket).catch(() => null)))
+  const timelines = await readAll(temporary)
+  if (timelines.every((timeline) => timeline !== null && isUnused(timeline, since))) {
+    const isUsed = (await readAll(local)).some(
+      (timeline) => timeline !== null && hasNewTcpClient(timeline, since),
+    )
+    return isUsed ? describeLocalUse(local[0]!.address) : []
+  }
+  const known = timelines.filter((timeline) => timeline !== null)
+  return hasFailed ? [...describeVersions(known), ...describeTopics(known)] : []
+}
+
+/** Sends no Metadata request, so that it doesn't count as a client. */
+async function readTimeline(clock: Clock, path: string): Promise<Timeline> {
+  const connection = await Connection.open({
+    net: systemNet,
+    clock,
+    address: { path },
+    clientId: 'jackdaw-run',
+    connectTimeoutMs: timeoutMs,
+    requestTimeoutMs: timeoutMs,
+  })
+  try {
+    return await connection.call(describeTimeline, {
+      afterSequence: 0,
+      topics: [],
+      includeClients: true,
+    })
+  } finally {
+    connection.close()
+  }
+}
+
+/** A broker that has restarted doesn't know its earlier clients. */
+const isUnused = (timeline: Timeline, since: number): boolean =>
+  timeline.startedAt <= since && timeline.metadataAt <= since && !hasNewTcpClient(timeline, since)
+
+const hasNewTcpClient = ({ connections }: Timeline, since: number): boolean =>
+  connections.some(({ isUnixSocket, openedAt }) => !isUnixSocket && openedAt >= since)
+
+const describeLocalUse = (address: string): string[] => [
+  `jackdaw: the command may have used the local cluster on ${address}.`,
+  'That cluster got a new client meanwhile, and the temporary one had none.',
+  `If the address is fixed, run "jackdaw stop", and add "--port ${address.split(':').at(-1)}".`,
+]
+
+function describeVersions(timelines: readonly Timeline[]): string[] {
+  const requests = timelines
+    .flatMap(({ refusals }) => refusals)
+    .filter(({ reason }) => reason.endsWith(notServedSuffix))
+    .map(({ reason, apiVersion, lowestVersion }) => {
+      const detail = apiVersion < lowestVersion ? `the oldest is ${lowestVersion}` : 'not supported'
+      return `${reason.slice(0, -notServedSuffix.length)} (${detail})`
+    })
+  const shown = [...new Set(requests)]
+  if (shown.length > versionLinesMax) {
+    shown.push(plural(shown.splice(versionLinesMax - 1).length, 'other API version'))
+  }
+  return shown.map((request) => `jackdaw: a broker refused ${request}`)
+}
+
+function describeTopics(timelines: readonly Timeline[]): string[] {
+  const topics = [...new Set(timelines.flatMap(({ missingTopics }) => missingTopics))]
+  if (topics.length === 0) return []
+  const shown = topics.filter(
+    (_, index) => index === 0 || topics.slice(0, index + 1).join(', ').length <= topicColumnsMax,
+  )
+  return [
+    `jackdaw: clients asked for ${topics.length === 1 ? 'a topic' : 'topics'} that didn't exist at the time:`,
+    `  ${joinWords(shown.length < topics.length ? [...shown, 'more'] : shown)}`,
+  ]
+}
