@@ -274,3 +274,39 @@ func TestExistingClusterIsLeftAlone(t *testing.T) {
 	kafka.Close()
 	expectValues(t, existing.Records(t, "orders"), "old", "new")
 }
+
+func TestTakenPortIsAnError(t *testing.T) {
+	t.Parallel()
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer listener.Close()
+	port := listener.Addr().(*net.TCPAddr).Port
+	for subject, option := range map[string]jackdaw.Option{
+		"start: port":     jackdaw.WithPort(port),
+		"registry's port": jackdaw.WithRegistryPort(port),
+	} {
+		want := fmt.Sprintf("%s %d is in use", subject, port)
+		if _, err := jackdaw.New(option); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want %q", err, want)
+		}
+	}
+}
+
+func TestIgnoredSettingIsReportedOnce(t *testing.T) {
+	file, err := os.CreateTemp(t.TempDir(), "stderr")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer file.Close()
+	defer func(stderr *os.File) { os.Stderr = stderr }(os.Stderr)
+	os.Stderr = file
+	// The name is new even if this process repeats the test.
+	name := fmt.Sprint("unknown.", time.Now().UnixNano())
+	jackdaw.Start(t, jackdaw.WithConfig(name, "3"))
+	jackdaw.Start(t, jackdaw.WithConfig(name, "3"))
+	if text, _ := os.ReadFile(file.Name()); strings.Count(string(text), name) != 1 {
+		t.Errorf("got %q, want one warning", text)
+	}
+}

@@ -134,6 +134,11 @@ const ownSwitches = [
     "[Answers the empty fetch](../guides/testing.md#closing-a-consumer) of a group's member early",
   ],
   [
+    '`jackdaw.registry.port`',
+    '8081 in a local cluster, and a free port in a temporary one',
+    'The port of the schema registry, which [`--registry-port`](test-api.md#fixed-ports) sets for a temporary cluster',
+  ],
+  [
     '`jackdaw.end.sessions`',
     '`true` in a local or temporary cluster',
     '[Ends the session](../guides/consumer-groups.md#restarting-a-consumer) of a killed consumer on the same machine',

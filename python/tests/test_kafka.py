@@ -2,6 +2,7 @@
 
 import json
 import os
+import socket
 import subprocess
 import time
 import urllib.request
@@ -146,3 +147,24 @@ def test_command_finds_the_cluster(kafka: Kafka) -> None:
     run = subprocess.run(command, env=environment, capture_output=True, text=True)
     assert (run.returncode, run.stdout, run.stderr) == (0, "orders\n", "")
     assert subprocess.run(["jackdaw", "no-such-command"], capture_output=True).returncode == 1
+
+
+def test_taken_port_is_an_error() -> None:
+    with socket.create_server(("127.0.0.1", 0)) as server:
+        port = server.getsockname()[1]
+        with pytest.raises(JackdawError, match=f"^port {port} is in use"):
+            jackdaw_kafka.start_kafka(port=port)
+        with pytest.raises(JackdawError, match=f"registry's port {port} is in use"):
+            jackdaw_kafka.start_kafka(registry_port=port)
+
+
+def test_ignored_setting_is_reported_once(recwarn: pytest.WarningsRecorder) -> None:
+    jackdaw_kafka.start_kafka(config={"KAFKA_NUM_PARTITIONS": 3}).close()
+    jackdaw_kafka.start_kafka(config={"KAFKA_NUM_PARTITIONS": 3}).close()
+    assert sum("did you mean num.partitions?" in str(warning.message) for warning in recwarn) == 1
+
+
+@pytest.mark.filterwarnings("error::UserWarning")
+def test_ignored_setting_is_never_an_error(capsys: pytest.CaptureFixture[str]) -> None:
+    jackdaw_kafka.start_kafka(config={"num.partition": 3}).close()
+    assert "did you mean num.partitions?" in capsys.readouterr().err

@@ -17,7 +17,11 @@ import type { AnyApi } from '../../src/protocol/schema.ts'
 function newBroker(limits?: TimelineLimits) {
   const clock = { time: 0, now: () => clock.time }
   const timeline = new ClientTimeline(clock, limits)
-  const image = { topicsById: new Map([['id', { name: 'orders' }]]), brokers: new Map() }
+  const image = {
+    topicsByName: new Map(),
+    topicsById: new Map([['id', { name: 'orders' }]]),
+    brokers: new Map(),
+  }
   const settings = { log: () => ({ messageBytesMax: 1000 }) }
   const broker = { clock, timeline, image, settings } as never
   function connect() {

@@ -77,7 +77,10 @@ describe.each(names)('%s', (name) => {
   // It sends no second batch while five records are in flight.
   const settings = name === 'confluent-kafka' ? ['batch.num.messages=2'] : []
 
-  test.for(changes)('keeps writing after %s', options, async ([, line], context) => {
+  // franz-go refuses to write to a topic whose ID has changed.
+  const survived = changes.filter(([, line]) => name !== 'franz-go' || !line.includes('create t'))
+
+  test.for(survived)('keeps writing after %s', options, async ([, line], context) => {
     const { sh, pid, awaitRecords } = await startWriter(context, name)
     await sh(`writer=${pid}; ${line}`)
     await awaitRecords()
@@ -86,7 +89,7 @@ describe.each(names)('%s', (name) => {
   test.for([
     ['new', failLine],
     ['seeded', `jackdaw produce t seed && ${failLine}`],
-  ])(
+  ] as const)(
     'loses nothing to an injected error in a %s partition',
     options,
     async ([, setUp], context) => {

@@ -13,6 +13,10 @@ import jackdaw.NetworkFault;
 import jackdaw.NewRecord;
 import jackdaw.RequestFault;
 import jackdaw.Topic;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -35,6 +39,31 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ClusterTest {
+  @Test
+  void takenPortIsAnError() throws Exception {
+    try (var server = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+      int port = server.getLocalPort();
+      assertThatThrownBy(() -> Jackdaw.builder().port(port).start())
+          .hasMessageContaining("start: port " + port + " is in use");
+      assertThatThrownBy(() -> Jackdaw.builder().registryPort(port).start())
+          .hasMessageContaining("registry's port " + port + " is in use");
+    }
+  }
+
+  @Test
+  void ignoredSettingIsReportedOnce() {
+    PrintStream original = System.err;
+    var printed = new ByteArrayOutputStream();
+    System.setErr(new PrintStream(printed));
+    try {
+      Jackdaw.builder().config("KAFKA_NUM_PARTITIONS", 3).start().close();
+      Jackdaw.builder().config("KAFKA_NUM_PARTITIONS", 3).start().close();
+    } finally {
+      System.setErr(original);
+    }
+    assertThat(printed.toString()).containsOnlyOnce("did you mean num.partitions?");
+  }
+
   @Test
   void recordsComeBackAsWritten() {
     try (Jackdaw kafka = Jackdaw.builder().topics(Topic.named("orders").partitions(2)).start()) {
