@@ -1,8 +1,7 @@
 import { spawnSync } from 'node:child_process'
-import { readdirSync, readFileSync } from 'node:fs'
-import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { projectRoot, which } from '../support/project.ts'
+import { listHelpExamples } from './help-examples.ts'
 
 function runPowerShell(script: string, input: string): string[] {
   const env = {
@@ -38,14 +37,7 @@ describe.skipIf(which('pwsh') === null)('PowerShell', () => {
   })
 
   test("reads the examples of the CLI's help literally, and can pass them to jackdaw.cmd", () => {
-    const directory = join(projectRoot, 'docs/reference/cli')
-    const examples = readdirSync(directory)
-      .flatMap(
-        (name) =>
-          readFileSync(join(directory, name), 'utf8').match(/^```sh\n[\s\S]*?^```$/gm) ?? [],
-      )
-      .flatMap((block) => block.split('\n').filter((line) => /^[^#`]*jackdaw /.test(line)))
-      .filter((line) => !line.includes('completion bash'))
+    const examples = listHelpExamples()
     expect(examples.length).toBeGreaterThan(100)
     // PowerShell quotes an argument only if it has a space, and cmd.exe interprets the others.
     const script = `foreach ($line in $env:INPUT -split '\\n') {
