@@ -17,6 +17,17 @@ jobs:
   compare:
     uses: ./.github/workflows/nightly.yml
 
+  # Most dev dependencies are bundled into the package, so they count too.
+  audit:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 10
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+      - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
+        with:
+          node-version: 24
+      - run: npm audit --audit-level=high
+
   build:
     runs-on: ubuntu-24.04
     timeout-minutes: 60
@@ -46,7 +57,7 @@ jobs:
           compression-level: 0
 
   publish:
-    needs: [test, compare, build]
+    needs: [test, compare, audit, build]
     runs-on: ubuntu-24.04
     timeout-minutes: 150
     environment: release

@@ -138,7 +138,7 @@ test('the workflow publishes after the tests, and without an npm token', () => {
   const read = (path: string) => readFileSync(join(projectRoot, path), 'utf8')
   const workflow = read('.github/workflows/release.yml')
   const { jobs } = parse(workflow)
-  expect(jobs.publish.needs).toEqual(expect.arrayContaining(['test', 'compare']))
+  expect(jobs.publish.needs).toEqual(expect.arrayContaining(['test', 'compare', 'audit']))
   expect(workflow).not.toMatch(/NPM_TOKEN|NODE_AUTH_TOKEN/)
   for (const check of ['test:ci', 'java/check.sh', 'go/check.sh', 'python/try.sh']) {
     expect(read(jobs.test.uses)).toContain(check)
