@@ -8,10 +8,10 @@ import type { Options } from '../../options/options.ts'
 /** The new offset of a partition. */
 export type Target = TopicPartition & { readonly offset: bigint }
 
-/** The requests and the output that a scenario needs. */
 /** The new offset of a group in a partition. */
 export type GroupTarget = Target & { readonly group: string }
 
+/** The requests and the output that a scenario needs. */
 export type Scene = {
   earliest(partitions: readonly TopicPartition[]): Promise<ReadonlyMap<string, bigint>>
   latest(partitions: readonly TopicPartition[]): Promise<ReadonlyMap<string, bigint>>
