@@ -1,20 +1,24 @@
-/** Prints a line for each skipped test, or for each sampled file. `check-skips.ts` reads them. */
-import type { Reporter, TestModule } from 'vitest/node'
+/** Prints a line for each skipped test, and one for a file's slow tests. `check-skips.ts` reads them. */
+import type { Reporter, TestModule, Vitest } from 'vitest/node'
 
 export default class SkipReporter implements Reporter {
+  #leavesOutSlow = false
+
+  onInit({ config }: Vitest): void {
+    this.#leavesOutSlow = config.tagsFilter?.includes('!slow') ?? false
+  }
+
   onTestRunEnd(modules: readonly TestModule[]): void {
     for (const { children, relativeModuleId } of modules) {
-      let unsampled = 0
+      let slow = 0
       for (const test of children.allTests()) {
         const result = test.result()
         if (result.state !== 'skipped') continue
-        const reason = result.note ?? test.annotations()[0]?.message
-        const note = reason === undefined ? '' : ` (${reason})`
-        if (reason === 'not in the sample') unsampled++
+        const note = result.note === undefined ? '' : ` (${result.note})`
+        if (this.#leavesOutSlow && test.tags.includes('slow')) slow++
         else console.log(`SKIPPED: ${relativeModuleId}: ${test.fullName}${note}`)
       }
-      if (unsampled > 0)
-        console.log(`SKIPPED: ${relativeModuleId}: ${unsampled} of its tests (not in the sample)`)
+      if (slow > 0) console.log(`SKIPPED: ${relativeModuleId}: ${slow} of its tests (tagged slow)`)
     }
   }
 }

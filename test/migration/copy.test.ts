@@ -2,6 +2,7 @@
 import { rmSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { bundle, plantBug } from '../sim/plant.ts'
+import { splitSlow } from '../support/slow.ts'
 import { generateScenario } from './generate.ts'
 import { playSeed, Violation } from './play.ts'
 
@@ -10,13 +11,14 @@ const seeds = Array.from(
   (_, at) => at + 1,
 )
 
-test.each(seeds)('a copy is complete or says why not, with seed %i', async (seed) => {
-  const outcomes = await playSeed(seed)
-  const { source, args } = generateScenario(seed)
-  // All transactions have ended by then, so only access can be an obstacle.
-  const mayRefuse = source.hasAuthorizer && !args.includes('--no-acls')
-  expect(mayRefuse ? ['copied', 'refused'] : ['copied']).toContain(outcomes.at(-1))
-})
+for (const { rows, tags } of splitSlow(seeds, (seed) => seed > 1))
+  test.each(rows)('a copy is complete or says why not, with seed %i', { tags }, async (seed) => {
+    const outcomes = await playSeed(seed)
+    const { source, args } = generateScenario(seed)
+    // All transactions have ended by then, so only access can be an obstacle.
+    const mayRefuse = source.hasAuthorizer && !args.includes('--no-acls')
+    expect(mayRefuse ? ['copied', 'refused'] : ['copied']).toContain(outcomes.at(-1))
+  })
 
 const bugs = [
   {

@@ -101,7 +101,9 @@ test(
   fuzzTimeoutMs,
 )
 
-test('every decoder survives truncated messages, and a huge length at any position', () => {
+test('every decoder survives truncated messages, and a huge length at any position', {
+  tags: 'slow',
+}, () => {
   const newest = new Map<string, Sample>()
   for (const sample of samples) {
     const key = `${sample.schema.name} ${sample.version >= sample.schema.flexible}`
@@ -119,7 +121,7 @@ test('every decoder survives truncated messages, and a huge length at any positi
       }
     }
   }
-}, 120_000)
+})
 
 test(
   'every decoder survives random bytes',

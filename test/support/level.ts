@@ -1,6 +1,6 @@
 /**
- * How much the tests run. `quick` only has the tests that need no build. `ci` adds the others, but
- * only a sample of the slow ones, and `all` runs every case.
+ * How much the tests run. `quick` only has the tests that need no build. `ci` adds the others, and
+ * `all` also gives them more seeds, clients and records. Tags decide which tests run within a level.
  */
 const levels = ['quick', 'ci', 'all']
 

@@ -208,7 +208,9 @@ test('consumers that stop reading share one budget, and others go on reading', a
   reader.close()
 })
 
-test('a full disk stops the broker with the reason, and acknowledged records are kept', async () => {
+test('a full disk stops the broker with the reason, and acknowledged records are kept', {
+  tags: 'slow',
+}, async () => {
   const { sh } = session
   const config = properties()
   // No file may grow beyond these blocks of 512 bytes: the write fails half-way, as on a full disk.
@@ -233,5 +235,8 @@ test('a full disk stops the broker with the reason, and acknowledged records are
   const count = Number(read.stdout)
   expect(count).toBeGreaterThan(1000)
   // The log holds the first lines of the input, without a gap or a duplicate.
-  expect(await sh(`head -n ${count} in.txt | cmp - out.txt`)).toMatchObject({ code: 0, stdout: '' })
-}, 120_000)
+  expect(await sh(`head -n ${count} in.txt | cmp - out.txt`)).toMatchObject({
+    code: 0,
+    stdout: '',
+  })
+})

@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /**
  * How far followers are behind: ListOffsets of a debugging consumer, to our brokers and Apache
  * Kafka's, and `jackdaw status`.

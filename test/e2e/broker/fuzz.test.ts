@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /**
  * A broker that gets garbage still serves its other clients. `JACKDAW_FUZZ_MINUTES=10 npx vitest
  * run test/e2e/broker/fuzz.test.ts` continues with new seeds.

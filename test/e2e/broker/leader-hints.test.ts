@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /**
  * A broker that does not lead a partition returns the leader and its address (KIP-951), as Apache
  * Kafka's does.

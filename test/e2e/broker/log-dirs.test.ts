@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /**
  * Moves of replicas between two log directories of a broker, which our tool or Apache Kafka's
  * starts, interrupts and cancels.
@@ -215,7 +216,7 @@ describe.skipIf(!had.ok)(`crosswise with Apache Kafka${missing}`, () => {
     { begins: 'apache', ends: 'jackdaw' },
   ] as const)(
     '$begins begins a move and is killed, and $ends finishes it',
-    { timeout: 240_000 },
+    { tags: 'slow', timeout: 240_000 },
     async ({ begins, ends }) => {
       await start(begins)
       await filled()

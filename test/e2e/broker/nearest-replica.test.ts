@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /** KIP-392: a consumer reads from the replica of its own rack. */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'

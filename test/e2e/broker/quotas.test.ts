@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /** Clients above their quotas for bytes get the throttle times of Apache Kafka. */
 import { randomBytes } from 'node:crypto'
 import { mkdtempSync, rmSync } from 'node:fs'

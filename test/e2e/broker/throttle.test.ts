@@ -34,6 +34,7 @@ test.each([
   },
 ])(
   '$side.replication.throttled.rate limits a reassignment',
+  { tags: 'slow' },
   async ({ side, broker }) => {
     const { sh } = session
     await filled()
@@ -46,7 +47,6 @@ test.each([
     await sh(alter('brokers', String(broker), `--delete-config ${rateName}`))
     await finished()
   },
-  180_000,
 )
 
 test('reassign-partitions --throttle limits the copying, and --verify removes the limits', async () => {

@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /**
  * Java producers of three generations: before KIP-890, with its verification, and with its epochs.
  */

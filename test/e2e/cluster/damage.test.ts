@@ -44,7 +44,9 @@ async function waitUntilWhole(): Promise<void> {
   await session.until('get-offsets --topic t', (stdout) => stdout === 't:0:100\n')
 }
 
-test('the other replicas refill the broker that stopped last without its copy', async () => {
+test('the other replicas refill the broker that stopped last without its copy', {
+  tags: 'slow',
+}, async () => {
   await fill(3)
   await run('jackdaw stop')
   const ids = [1, 2, 3]
@@ -90,7 +92,9 @@ test('a start without the only in-sync replica announces the unclean election th
   expect((await run('jackdaw consume t --to end --output plain')).stdout).toBe('last\n')
 })
 
-test('after a crash, a broker whose disk was wiped gets the records of the others', async () => {
+test('after a crash, a broker whose disk was wiped gets the records of the others', {
+  tags: 'slow',
+}, async () => {
   await fill(3)
   await crash()
   rmSync(inHome('data/1'), { recursive: true })
@@ -207,7 +211,9 @@ test('a broker with truncated properties starts with an edited copy from another
   await waitUntilWhole()
 })
 
-test('a controller that refuses its metadata log rejoins once its directory is moved away', async () => {
+test('a controller that refuses its metadata log rejoins once its directory is moved away', {
+  tags: 'slow',
+}, async () => {
   await fill(3)
   await run('topics --create --topic single --replica-assignment 1 && jackdaw produce single a')
   // The other two are only a majority if both have every committed record. This commit needs both.
@@ -362,7 +368,9 @@ async function moveUnloadedLog(brokerId: number): Promise<void> {
   await run('jackdaw start')
 }
 
-test('a coordinator with a damaged commit answers once its replica is refilled', async () => {
+test('a coordinator with a damaged commit answers once its replica is refilled', {
+  tags: 'slow',
+}, async () => {
   await commitOffsets(3)
   const { stdout } = await run('topics --describe --topic __consumer_offsets')
   const preferredId = Number(/Replicas: (\d)/.exec(stdout)![1])

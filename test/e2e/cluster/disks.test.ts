@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /**
  * A node returns with an older disk or an empty one. Our nodes then behave as Apache Kafka's do.
  */

@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /**
  * A quorum of five voters survives the loss of two, even if both die at once and one of them is the
  * active controller.

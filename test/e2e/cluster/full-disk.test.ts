@@ -51,7 +51,9 @@ describe.runIf(canMount)('on a full disk', () => {
     await run(produce(2))
   }
 
-  test('three brokers that have filled it serve a first group, and delete a topic', async () => {
+  test('three brokers that have filled it serve a first group, and delete a topic', {
+    tags: 'slow',
+  }, async () => {
     await start(3)
     const impatient = ['delivery.timeout.ms=2000', 'request.timeout.ms=1000', 'max.block.ms=1000']
     const line = `${produce(20)} ${impatient.map((setting) => `--producer-property ${setting}`).join(' ')}`

@@ -171,7 +171,7 @@ held.bind(('127.0.0.1', int(sys.argv[1]))); held.listen()`,
     expect(values.sort()).toEqual(['later', 'saved'])
   })
 
-  test('a drill runs', async () => {
+  test('a drill runs', { tags: 'slow' }, async () => {
     const relay = `"${process.execPath}" "${join(servicesDirectory, 'relay.cjs')}" read-only`
     const line = `jackdaw drill --reads "orders=${ordersFile}" --only tombstone -- ${relay}`
     expect((await session.sh(line, 200_000)).stdout).toMatch(/^ok +tombstone$/m)

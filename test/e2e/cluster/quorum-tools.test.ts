@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /**
  * metadata-quorum of Jackdaw and of Apache Kafka add, remove and describe controllers (KIP-853).
  * Both print the same, at a quorum of either.

@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /**
  * Voters join and leave a quorum over TCP: nodes that join automatically, lost disks, and Apache
  * Kafka in the same quorum.

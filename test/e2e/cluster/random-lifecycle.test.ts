@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /**
  * Seeded sequences of what people do to a cluster directory, on the Linux and the macOS code paths.
  * JACKDAW_LIFECYCLE_SEEDS sets the number of seeds.

@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /**
  * Nodes that a quorum refuses, because of their broker id or cluster id: what our nodes and Apache
  * Kafka's print, and how they exit.

@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /** A client on another machine, simulated by a network namespace with a virtual cable. */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -295,7 +295,9 @@ test('a deleted topic without seed records comes back, and a later checkpoint ca
   ])
 })
 
-test('a revert refuses while a replica is down, and finishes after a crash when it runs again', async () => {
+test('a revert refuses while a replica is down, and finishes after a crash when it runs again', {
+  tags: 'slow',
+}, async () => {
   const { kafka, write, read, session } = await begin(3)
   await kafka.checkpoint()
   await write('seeded', 'x')
@@ -316,19 +318,23 @@ test('a revert refuses while a replica is down, and finishes after a crash when 
   }
 })
 
-test.skipIf(!apache().ok)('Apache Kafka opens the directory after a revert', async () => {
-  const { kafka, write, session } = await begin()
-  await kafka.checkpoint()
-  for (const name of ['seeded', 'empty']) await write(name, 'x', 'y')
-  await kafka.revert()
-  await write('seeded', 'new')
-  const { dataDirectory } = (await session.status()).brokers[0]!
-  await kafka.kill()
-  cpSync(dataDirectory, join(session.folder, 'data-1'), { recursive: true })
-  const java = await startApacheKafka({ dataDirectory: session.folder })
-  onTestFinished(() => java.kill())
-  const consume = (name: string) =>
-    session.sh(`jackdaw consume ${name} -e --output plain -b ${java.bootstrap}`)
-  expect(await consume('seeded')).toMatchObject({ code: 0, stdout: 'a\nb\nc\nnew\n' })
-  expect(await consume('empty')).toMatchObject({ code: 0, stdout: '' })
-})
+test.skipIf(!apache().ok)(
+  'Apache Kafka opens the directory after a revert',
+  { tags: 'slow' },
+  async () => {
+    const { kafka, write, session } = await begin()
+    await kafka.checkpoint()
+    for (const name of ['seeded', 'empty']) await write(name, 'x', 'y')
+    await kafka.revert()
+    await write('seeded', 'new')
+    const { dataDirectory } = (await session.status()).brokers[0]!
+    await kafka.kill()
+    cpSync(dataDirectory, join(session.folder, 'data-1'), { recursive: true })
+    const java = await startApacheKafka({ dataDirectory: session.folder })
+    onTestFinished(() => java.kill())
+    const consume = (name: string) =>
+      session.sh(`jackdaw consume ${name} -e --output plain -b ${java.bootstrap}`)
+    expect(await consume('seeded')).toMatchObject({ code: 0, stdout: 'a\nb\nc\nnew\n' })
+    expect(await consume('empty')).toMatchObject({ code: 0, stdout: '' })
+  },
+)

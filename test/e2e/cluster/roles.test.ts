@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /**
  * Nodes with only one of the `process.roles`: a controller without a broker, and brokers that do
  * not vote.

@@ -61,7 +61,9 @@ test('a cluster that grew from one broker to three survives the loss of the firs
   expect(await lines(200)).toEqual(numbers(200))
 }, 300_000)
 
-test('another broker becomes a voter when one is removed, and a cluster of two has one voter', async () => {
+test('another broker becomes a voter when one is removed, and a cluster of two has one voter', {
+  tags: 'slow',
+}, async () => {
   const { sh } = session
   await sh('jackdaw start --brokers 3')
   expect(await voters()).toEqual([1, 2, 3])
@@ -71,7 +73,7 @@ test('another broker becomes a voter when one is removed, and a cluster of two h
   expect(await voters()).toHaveLength(1)
   await sh('topics --create --topic kept --partitions 1')
   expect((await sh('topics --list')).stdout).toContain('kept')
-}, 300_000)
+})
 
 test('a home with static voters changes to dynamic voters', async () => {
   const { sh, home } = session

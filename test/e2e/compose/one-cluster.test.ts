@@ -90,7 +90,9 @@ test('a container without advertised listeners says what other containers need',
   expect(code, String(stdout)).toBe(0)
 })
 
-test('nodes with a secured inter-broker listener start no registry and no web UI', async () => {
+test('nodes with a secured inter-broker listener start no registry and no web UI', {
+  tags: 'slow',
+}, async () => {
   const jaas =
     'org.apache.kafka.common.security.plain.PlainLoginModule\\srequired\\susername="a"\\spassword="b"\\suser_a="b";'
   const project = await create(

@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /**
  * The records of a share group in the tools, on the page and in `jackdaw top`, with three brokers.
  * The tests build on each other.

@@ -27,6 +27,10 @@ import { runsAll } from '../../support/level.ts'
 import { type Command, run } from '../../support/processes.ts'
 import type { Available } from '../../support/project.ts'
 import { retryUntil } from '../../support/retry-until.ts'
+import { splitSlow } from '../../support/slow.ts'
+
+const slowClients = ['java-client-4.3', 'aiokafka', 'franz-go']
+const isSlow = ({ name }: { name: string }) => slowClients.includes(name)
 
 const count = runsAll ? 100_000 : 12_000
 
@@ -126,20 +130,22 @@ describe.each(clusters)(
       await jackdaw!.start()
     }
 
-    test.for(cases)('$name, $protocol', { timeout: buildAndRunMs }, async (each, ctx) => {
-      await play(each, moves, ctx)
-    })
+    for (const { rows, tags } of splitSlow(cases, isSlow))
+      test.for(rows)('$name, $protocol', { tags, timeout: buildAndRunMs }, async (each, ctx) => {
+        await play(each, moves, ctx)
+      })
 
-    test.for(rolled)(
-      '$name moves from the classic to the consumer protocol and back',
-      { timeout: buildAndRunMs },
-      async (each, ctx) => {
-        const name = await play(each, rollingMoves, ctx, { members: 3, env: rollingEnv })
-        const told = await history(name)
-        expect(told).toContain('the group moves to the consumer protocol')
-        expect(told).toContain('the group moves to the classic protocol')
-      },
-    )
+    for (const { rows, tags } of splitSlow(rolled, isSlow))
+      test.for(rows)(
+        '$name moves from the classic to the consumer protocol and back',
+        { tags, timeout: buildAndRunMs },
+        async (each, ctx) => {
+          const name = await play(each, rollingMoves, ctx, { members: 3, env: rollingEnv })
+          const told = await history(name)
+          expect(told).toContain('the group moves to the consumer protocol')
+          expect(told).toContain('the group moves to the classic protocol')
+        },
+      )
 
     async function play(
       { name: client, protocol, prepare }: Case,

@@ -30,7 +30,8 @@ const group = 'g'
 const part = { read: 0, deleted: 1, nothingCommitted: 2, beyondTheEnd: 3, behind: 4, open: 5 }
 
 describe.each(servers)('with %s', (name, isThere, startServer) => {
-  describe.skipIf(!isThere)('consumer-groups --describe', () => {
+  const tags = name === 'Apache Kafka' ? ['slow'] : []
+  describe.skipIf(!isThere)('consumer-groups --describe', { tags }, () => {
     let server: Server | undefined
     let session: Session
     let began = 0

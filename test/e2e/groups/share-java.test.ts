@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /** Java's KafkaShareConsumer in its three ways to acknowledge, across a crash and rollbacks. */
 
 import { expect, onTestFinished, test } from 'vitest'

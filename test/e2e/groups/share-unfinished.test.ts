@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /** A share group's unfinished and archived records survive resets and changes of the cluster. */
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { describeTopics } from '../../../src/client/admin/describe-topics.ts'

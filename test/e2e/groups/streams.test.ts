@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /**
  * Kafka Streams with exactly-once processing (KIP-447) on three brokers. The brokers are killed in
  * turn, and so is the application. Each word is counted once. The application creates its own

@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /** Our tools with a broker of Apache Kafka, and Apache Kafka's tools with our broker. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -35,7 +36,10 @@ describe.skipIf(!had.ok)(`with Apache Kafka${missing}`, () => {
       await kafka?.stop()
     })
 
-    test('a pipe of 100 MB of real lines arrives unchanged', { timeout: 180_000 }, async () => {
+    test('a pipe of 100 MB of real lines arrives unchanged', {
+      tags: 'slow',
+      timeout: 180_000,
+    }, async () => {
       const server = `--bootstrap-server ${kafka!.bootstrap}`
       const { sh } = session
       expect(

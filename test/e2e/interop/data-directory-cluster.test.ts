@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /**
  * Three nodes of Jackdaw and three of Apache Kafka serve the same three directories in turn, with
  * their quorum and replicas.

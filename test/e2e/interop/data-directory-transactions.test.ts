@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /** Jackdaw and Apache Kafka serve one directory in turn, with transactions in every state. */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'

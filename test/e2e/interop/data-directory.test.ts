@@ -15,6 +15,7 @@ import { contentOf, expectContent, read } from '../../support/read-broker.ts'
 import { retryUntil } from '../../support/retry-until.ts'
 import { makeWritable, samplesFolder } from '../../support/sample-directories.ts'
 import { append, commit, fill, numbered } from '../../support/sample-records.ts'
+import { splitSlow } from '../../support/slow.ts'
 
 const had = apache()
 const missing = had.ok ? '' : ` (skipped: ${had.reason})`
@@ -41,45 +42,46 @@ describe.skipIf(!had.ok)(`one directory, two brokers${missing}`, () => {
     await ended[how]()
   }
 
-  test.each([
+  const turns = [
     { first: 'jackdaw', second: 'apache', how: 'stop' },
     { first: 'jackdaw', second: 'apache', how: 'kill' },
     { first: 'apache', second: 'jackdaw', how: 'stop' },
     { first: 'apache', second: 'jackdaw', how: 'kill' },
-  ] as const)(
-    '$first and $second write in turn with a $how in between, and $first reads everything',
-    {
-      timeout: 300_000,
-    },
-    async ({ first, second, how }) => {
-      const { connection } = await start(first)
-      const identity = await fill(connection)
-      await retryUntil(
-        async () => readFileSync(join(dataOf(root), 'log-start-offset-checkpoint'), 'utf8'),
-        (starts) => starts.includes('segments 0 250') && starts.includes('trimmed 0 7'),
-      )
-      const written = await contentOf(connection)
-      expect(Object.keys(written.groups)).toEqual(['another', 'by-itself', 'new-protocol'])
-      await finish(how)
-      if (first === 'jackdaw' && how === 'stop') await expectValidLogFiles(dataOf(root))
+  ] as const
 
-      const other = await start(second)
-      await expectContent(other.connection, written)
-      const onward = await continueProducer(other, identity)
-      const both = await contentOf(other.connection)
-      await finish(how)
-      if (second === 'jackdaw' && how === 'stop') await expectValidLogFiles(dataOf(root))
+  for (const { rows, tags } of splitSlow(turns, ({ how }) => how === 'stop'))
+    test.each(rows)(
+      '$first and $second write in turn with a $how in between, and $first reads everything',
+      { tags, timeout: 300_000 },
+      async ({ first, second, how }) => {
+        const { connection } = await start(first)
+        const identity = await fill(connection)
+        await retryUntil(
+          async () => readFileSync(join(dataOf(root), 'log-start-offset-checkpoint'), 'utf8'),
+          (starts) => starts.includes('segments 0 250') && starts.includes('trimmed 0 7'),
+        )
+        const written = await contentOf(connection)
+        expect(Object.keys(written.groups)).toEqual(['another', 'by-itself', 'new-protocol'])
+        await finish(how)
+        if (first === 'jackdaw' && how === 'stop') await expectValidLogFiles(dataOf(root))
 
-      const again = await start(first)
-      await expectContent(again.connection, both)
-      await continueProducer(again, onward)
-      await finish('stop')
-    },
-  )
+        const other = await start(second)
+        await expectContent(other.connection, written)
+        const onward = await continueProducer(other, identity)
+        const both = await contentOf(other.connection)
+        await finish(how)
+        if (second === 'jackdaw' && how === 'stop') await expectValidLogFiles(dataOf(root))
+
+        const again = await start(first)
+        await expectContent(again.connection, both)
+        await continueProducer(again, onward)
+        await finish('stop')
+      },
+    )
 
   test.each(['clean', 'crashed'] as const)(
     'Jackdaw and then Apache Kafka open the sample that Kafka left (%s) and write to it',
-    { timeout: 300_000 },
+    { tags: 'slow', timeout: 300_000 },
     async (sample) => {
       cpSync(join(samplesFolder, sample), dataOf(root), { recursive: true })
       makeWritable(dataOf(root))

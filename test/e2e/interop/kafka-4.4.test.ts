@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /** Jackdaw and Apache Kafka 4.4 take turns on one directory, and on one running cluster. */
 
 import { mkdirSync, writeFileSync } from 'node:fs'

@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /**
  * Our tools with brokers of other releases of Apache Kafka: the oldest that the tools support, the
  * last with ZooKeeper, and the newest.

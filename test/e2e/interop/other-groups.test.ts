@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /** Our tools list the share groups of Apache Kafka's cluster as Kafka's tools do. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { type ApacheCluster, startApacheKafka } from '../../support/apache-cluster.ts'

@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /**
  * `jackdaw redrive` with real frameworks, kills and large topics, judged by the Java client.
  * `npm run test:all` runs every framework and the full sizes, on Apache Kafka too.

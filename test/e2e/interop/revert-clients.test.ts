@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /**
  * One consumer stays connected through a series of tests, with a revert before each, and must get
  * exactly each test's records. `npm run test:all` runs every setup at its full length.

@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /** `jackdaw copy` moves topics, groups and settings between two clusters, in several runs. */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -248,7 +248,9 @@ describe('a target with other defaults', () => {
     }
   })
 
-  test('a target with a quota gets several transactions, none of them aborted', async () => {
+  test('a target with a quota gets several transactions, none of them aborted', {
+    tags: 'slow',
+  }, async () => {
     await create(a, 'throttled')
     const values = numbers(0, 600).map((value) => value.padEnd(500))
     await write(a, 'throttled', values)

@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /** `jackdaw copy` with records that have a schema. */
 import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'

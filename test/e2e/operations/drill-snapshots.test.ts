@@ -110,9 +110,9 @@ describe.skipIf(!python.ok)('a Python service', () => {
     },
   )
 
-  test.concurrent('--ignore hides one change, and the reports show the other', async ({
-    expect,
-  }) => {
+  test.concurrent('--ignore hides one change, and the reports show the other', {
+    tags: 'slow',
+  }, async ({ expect }) => {
     const reports = ['--junit', at('changes.xml'), '--html', at('changes.html')]
     const options = ['--compare', at('none.snap'), '--ignore', '$.voucher', ...reports]
     const { code, stdout } = await drill(options, billing('renamed'))
@@ -127,7 +127,7 @@ describe.skipIf(!python.ok)('a Python service', () => {
     expect(code).toBe(1)
   })
 
-  test.concurrent('another partitioner is a change', async ({ expect }) => {
+  test.concurrent('another partitioner is a change', { tags: 'slow' }, async ({ expect }) => {
     const { code, stdout } = await drill(['--compare', at('none.snap')], billing('partitioner'))
     expect(stdout).toMatch(/\nCHANGED +[\d,]+ +partition +orders .*: \d -> \d\n$/)
     expect(code).toBe(1)
@@ -138,6 +138,7 @@ describe.skipIf(!python.ok)('a Python service', () => {
     ['avro', 'avro-default', 1, '$.currency'],
   ] as const)(
     'the snapshot %s of 0.1.0 compares only its fields with "%s"',
+    { tags: 'slow' },
     async ([name, change, code, text], { expect }) => {
       const released = (file: string) => join(servicesDirectory, '..', 'released', file)
       const options = ['--compare', released(`${name}.snap`)]

@@ -35,40 +35,46 @@ async function drill(...args: string[]) {
 
 describe.each([
   { name: 'ignored-delivery-errors', advice: 'Check each delivery report' },
-  { name: 'outbox', advice: 'Check each delivery report' },
-  { name: 'replay', advice: 'Check each delivery report' },
-  { name: 'reset-to-latest', advice: 'auto.offset.reset=earliest' },
-])('the pair $name', ({ name, advice }) => {
+  { name: 'outbox', advice: 'Check each delivery report', tags: 'slow' },
+  { name: 'replay', advice: 'Check each delivery report', tags: 'slow' },
+  { name: 'reset-to-latest', advice: 'auto.offset.reset=earliest', tags: 'slow' },
+])('the pair $name', ({ name, advice, tags = [] }) => {
   const pair = pairs.find((candidate) => candidate.name === name)!
   const { drill: id, verdict, cause } = pair.expected
 
-  test.concurrent.for(['buggy', 'fixed'] as const)('%s', async (side, { expect, skip }) => {
-    const service = await pair.prepare()
-    if (!service.ok) return skip(service.reason)
-    const [junit, html] = ['xml', 'html'].map((type) => join(directory, `${name}-${side}.${type}`))
-    const options = ['--only', id, '--json', '--junit', junit!, '--html', html!]
-    const { code, stdout, stderr } = await run(
-      buildDrillCommand(pair, service.value(side), options),
-    )
-    const report = JSON.parse(stdout.toString() || JSON.stringify(stderr.toString()))
-    const isBuggy = side === 'buggy'
-    expect(report).toMatchObject({
-      baseline: { summary: '200 of 200 records' },
-      drills: [{ id, verdict: isBuggy ? verdict : 'ok', failed: isBuggy }],
-    })
-    expect(code).toBe(isBuggy ? 1 : 0)
-    expect(readFileSync(junit!, 'utf8').includes('<failure')).toBe(isBuggy)
-    if (!isBuggy) return
+  test.concurrent.for(['buggy', 'fixed'] as const)(
+    '%s',
+    { tags },
+    async (side, { expect, skip }) => {
+      const service = await pair.prepare()
+      if (!service.ok) return skip(service.reason)
+      const [junit, html] = ['xml', 'html'].map((type) =>
+        join(directory, `${name}-${side}.${type}`),
+      )
+      const options = ['--only', id, '--json', '--junit', junit!, '--html', html!]
+      const { code, stdout, stderr } = await run(
+        buildDrillCommand(pair, service.value(side), options),
+      )
+      const report = JSON.parse(stdout.toString() || JSON.stringify(stderr.toString()))
+      const isBuggy = side === 'buggy'
+      expect(report).toMatchObject({
+        baseline: { summary: '200 of 200 records' },
+        drills: [{ id, verdict: isBuggy ? verdict : 'ok', failed: isBuggy }],
+      })
+      expect(code).toBe(isBuggy ? 1 : 0)
+      expect(readFileSync(junit!, 'utf8').includes('<failure')).toBe(isBuggy)
+      if (!isBuggy) return
 
-    const [result] = report.drills
-    expect(result.advice[0]).toMatch(cause)
-    expect(result.advice.join(' ')).toContain(advice)
-    const [record] = result.findings[0].records
-    expect(readFileSync(html!, 'utf8')).toContain(record.input)
-    expect(readFileSync(ordersFile, 'utf8')).toContain(
-      `{"key":"${record.key}","value":"{\\"order\\":${JSON.parse(record.value).order},`,
-    )
-  })
+      const [result] = report.drills
+      expect(result.advice[0]).toMatch(cause)
+      expect(result.advice.join(' ')).toContain(advice)
+      const [record] = result.findings[0].records
+      expect(readFileSync(html!, 'utf8')).toContain(record.input)
+      expect(readFileSync(ordersFile, 'utf8')).toContain(
+        `{"key":"${record.key}","value":"{\\"order\\":${JSON.parse(record.value).order},`,
+      )
+    },
+  )
 })
 
 test('a drill whose fault has nothing to act on is inconclusive, and the exit code is 0', async () => {
@@ -108,7 +114,7 @@ test('a lost response duplicates records without idempotence, which --exactly-on
   expect(code).toBe(1)
 })
 
-test('state that survives --reset leaves no repeatable baseline', async () => {
+test('state that survives --reset leaves no repeatable baseline', { tags: 'slow' }, async () => {
   const file = join(directory, 'state')
   const commands = ['--reset', `echo row >> '${file}'`, '--check', `cat '${file}'`]
   const { code, stdout } = await drill(...reads, ...commands, '--', ...relay, 'read-only')
@@ -145,13 +151,19 @@ describe('an example whose copies would hide a loss', () => {
   test.concurrent.for([
     ['an upsert', change, []],
     ['a filter on a tenant', { value: { id: 'evt-1', tenant_id: 'acme-1' } }, ['acme-1']],
-  ] as const)('is expanded with other fields for %s', async ([, example, tenant], { expect }) => {
-    const { code, stdout } = await drillSink(example, [], ...tenant)
-    expect(stdout).toMatch(/^ok +baseline +200 of 200 records$/m)
-    expect(code).toBe(0)
-  })
+  ] as const)(
+    'is expanded with other fields for %s',
+    { tags: 'slow' },
+    async ([, example, tenant], { expect }) => {
+      const { code, stdout } = await drillSink(example, [], ...tenant)
+      expect(stdout).toMatch(/^ok +baseline +200 of 200 records$/m)
+      expect(code).toBe(0)
+    },
+  )
 
-  test.concurrent('keeps the fields of --vary, and the exit code is 2', async ({ expect }) => {
+  test.concurrent('keeps the fields of --vary, and the exit code is 2', { tags: 'slow' }, async ({
+    expect,
+  }) => {
     const { code, stdout } = await drillSink(change, ['--vary', '$.source.txId'])
     expect(stdout).toContain('new values in $.source.txId')
     expect(stdout).toMatch(/^inconclusive +baseline .* can't judge losses/m)

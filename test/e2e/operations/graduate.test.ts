@@ -209,70 +209,73 @@ async function withKills(kind: Kind, victims: readonly Victim[]): Promise<void> 
 }
 
 describe('to nodes of Jackdaw', () => {
-  test('three brokers move away and back, and clients lose nothing', long, () =>
-    thereAndBack('jackdaw', 3),
+  test(
+    'three brokers move away and back, and clients lose nothing',
+    { ...long, tags: 'slow' },
+    () => thereAndBack('jackdaw', 3),
   )
 
-  test('a secured cluster moves without an open door', long, () => secured('jackdaw'))
+  test('a secured cluster moves without an open door', { ...long, tags: 'slow' }, () =>
+    secured('jackdaw'),
+  )
 
-  test('a move goes on after a kill of the command in each step', long, () =>
+  test('a move goes on after a kill of the command in each step', { ...long, tags: 'slow' }, () =>
     withKills('jackdaw', inEachStage('command')),
   )
 
   test(
     'a move survives a kill of the broker while it copies, and of the node while it takes over',
-    long,
+    { ...long, tags: 'slow' },
     () => withKills('jackdaw', ['broker', 'node']),
   )
 
-  test(
-    'a move is limited, interrupted and turned back, also without the new node',
-    long,
-    async () => {
-      const scene = sceneWith('jackdaw')
-      const home = at(await scene.startCluster(''))
-      const load = await loaded(scene, home)
-      await scene.sh(
-        'producer-perf-test --topic large --num-records 200 --record-size 100000 --throughput -1',
+  test('a move is limited, interrupted and turned back, also without the new node', {
+    ...long,
+    tags: 'slow',
+  }, async () => {
+    const scene = sceneWith('jackdaw')
+    const home = at(await scene.startCluster(''))
+    const load = await loaded(scene, home)
+    await scene.sh(
+      'producer-perf-test --topic large --num-records 200 --record-size 100000 --throughput -1',
+    )
+    const slow = scene.start(`jackdaw graduate ${scene.describeNodes([2])} --throttle 1kB`)
+    await scene.said(slow, 'waiting for node 2')
+    await scene.startNode(2)
+    await scene.session.until('topics --describe --topic large', (text) => text.includes('1,2'))
+    const brokers = 'jackdaw configs --describe --entity-type brokers --entity-default'
+    expect(await scene.sh(brokers)).toContain('leader.replication.throttled.rate=1000 ')
+    expect((await scene.session.sh('jackdaw graduate')).stderr).toContain(
+      'another "jackdaw graduate"',
+    )
+    expect((await end(slow, 'SIGINT')).code).toBe(130)
+    expect(await scene.sh('topics --describe --topic large')).toContain('Isr: 1\t')
+    for (const command of ['add-broker', 'checkpoint']) {
+      expect((await scene.session.sh(`jackdaw ${command}`)).stderr).toContain(
+        'the cluster is migrating',
       )
-      const slow = scene.start(`jackdaw graduate ${scene.describeNodes([2])} --throttle 1kB`)
-      await scene.said(slow, 'waiting for node 2')
-      await scene.startNode(2)
-      await scene.session.until('topics --describe --topic large', (text) => text.includes('1,2'))
-      const brokers = 'jackdaw configs --describe --entity-type brokers --entity-default'
-      expect(await scene.sh(brokers)).toContain('leader.replication.throttled.rate=1000 ')
-      expect((await scene.session.sh('jackdaw graduate')).stderr).toContain(
-        'another "jackdaw graduate"',
-      )
-      expect((await end(slow, 'SIGINT')).code).toBe(130)
-      expect(await scene.sh('topics --describe --topic large')).toContain('Isr: 1\t')
-      for (const command of ['add-broker', 'checkpoint']) {
-        expect((await scene.session.sh(`jackdaw ${command}`)).stderr).toContain(
-          'the cluster is migrating',
-        )
-      }
+    }
 
-      // The broker opens the listeners again, and the tools reach the new node through its socket.
-      await scene.sh('jackdaw restart')
-      const ready = await scene.graduate('--throttle 1GB')
-      expect(await placement(scene, '')).toEqual({ replicas: ['1,2'], brokers: '1,2', voters: '1' })
-      expect(await scene.sh('topics --describe')).not.toMatch(/Leader: 1|throttled/)
-      expect(await scene.sh(brokers)).not.toContain('throttled')
-      await load.flows()
+    // The broker opens the listeners again, and the tools reach the new node through its socket.
+    await scene.sh('jackdaw restart')
+    const ready = await scene.graduate('--throttle 1GB')
+    expect(await placement(scene, '')).toEqual({ replicas: ['1,2'], brokers: '1,2', voters: '1' })
+    expect(await scene.sh('topics --describe')).not.toMatch(/Leader: 1|throttled/)
+    expect(await scene.sh(brokers)).not.toContain('throttled')
+    await load.flows()
 
-      await scene.sh('topics --create --topic fresh --partitions 4')
-      await scene.sh('seq 100 | console-producer --topic fresh')
-      expect(await scene.sh('topics --describe --topic fresh')).not.toContain('Replicas: 2')
-      await scene.endNode(2, 'SIGKILL')
-      expect(await scene.graduate('--back')).toContain('The ports for other nodes are closed.')
-      expect(await placement(scene, '')).toEqual(onlyOn('1'))
-      expect(await Promise.all(openedPorts(ready).map(answers))).toEqual([false])
-      await load.flows()
-      expect(await load.judge(home)).toEqual(flawless)
-    },
-  )
+    await scene.sh('topics --create --topic fresh --partitions 4')
+    await scene.sh('seq 100 | console-producer --topic fresh')
+    expect(await scene.sh('topics --describe --topic fresh')).not.toContain('Replicas: 2')
+    await scene.endNode(2, 'SIGKILL')
+    expect(await scene.graduate('--back')).toContain('The ports for other nodes are closed.')
+    expect(await placement(scene, '')).toEqual(onlyOn('1'))
+    expect(await Promise.all(openedPorts(ready).map(answers))).toEqual([false])
+    await load.flows()
+    expect(await load.judge(home)).toEqual(flawless)
+  })
 
-  test('the cluster of an earlier release moves', long, async () => {
+  test('the cluster of an earlier release moves', { ...long, tags: 'slow' }, async () => {
     const scene = sceneWith('jackdaw')
     const archive = join(projectRoot, 'test', 'upgrades', '9a11c6d', 'one-stopped.tgz')
     await scene.sh(`mkdir home && tar xzf ${archive} -C home --strip-components 1`)
@@ -322,52 +325,54 @@ describe('to nodes of Jackdaw', () => {
     )
   })
 
-  test(
-    'settings that protect records and access survive the move in both directions',
-    long,
-    async () => {
-      const scene = sceneWith('jackdaw')
-      const authorizer =
-        'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer'
-      const overrides = [
-        authorizer,
-        'allow.everyone.if.no.acl.found=true',
-        'message.max.bytes=2000000',
-      ]
-      await scene.startCluster(overrides.map((line) => `--override ${line}`).join(' '))
-      await scene.sh('topics --create --topic archive && seq 10 | console-producer --topic archive')
-      await scene.sh('jackdaw configs --alter --broker 1 --add-config log.retention.ms=-1')
-      const to = scene.describeNodes([2])
-      appendFileSync(join(scene.session.folder, 'node2.properties'), 'log.cleanup.policy=compact\n')
-      const there = await scene.graduate(to)
-      expect(there).toContain('setting cleanup.policy=delete on archive')
-      expect(there).toMatch(/^verified 1 partition/m)
-      expect(there).not.toContain('retention.ms')
+  test('settings that protect records and access survive the move in both directions', {
+    ...long,
+    tags: 'slow',
+  }, async () => {
+    const scene = sceneWith('jackdaw')
+    const authorizer =
+      'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer'
+    const overrides = [
+      authorizer,
+      'allow.everyone.if.no.acl.found=true',
+      'message.max.bytes=2000000',
+    ]
+    await scene.startCluster(overrides.map((line) => `--override ${line}`).join(' '))
+    await scene.sh('topics --create --topic archive && seq 10 | console-producer --topic archive')
+    await scene.sh('jackdaw configs --alter --broker 1 --add-config log.retention.ms=-1')
+    const to = scene.describeNodes([2])
+    appendFileSync(join(scene.session.folder, 'node2.properties'), 'log.cleanup.policy=compact\n')
+    const there = await scene.graduate(to)
+    expect(there).toContain('setting cleanup.policy=delete on archive')
+    expect(there).toMatch(/^verified 1 partition/m)
+    expect(there).not.toContain('retention.ms')
 
-      await scene.sh('jackdaw stop')
-      const { stderr } = await scene.session.sh('jackdaw graduate --yes')
-      expect(stderr).toContain('broker 1: --override message.max.bytes=2000000')
-      await scene.sh(`jackdaw start ${overrides.map((line) => `--override ${line}`).join(' ')}`)
-      await scene.graduate('--yes')
+    await scene.sh('jackdaw stop')
+    const { stderr } = await scene.session.sh('jackdaw graduate --yes')
+    expect(stderr).toContain('broker 1: --override message.max.bytes=2000000')
+    await scene.sh(`jackdaw start ${overrides.map((line) => `--override ${line}`).join(' ')}`)
+    await scene.graduate('--yes')
 
-      const refused = await scene.session.sh('jackdaw graduate --from --yes')
-      expect(refused.stderr).toContain(
-        `broker-1.properties: the cluster's ACLs would not be enforced`,
-      )
-      expect(refused.code).toBe(1)
-      expect((await scene.session.sh('jackdaw status')).stdout).toContain('now runs on')
-      appendFileSync(
-        join(scene.session.home, 'broker-1.properties'),
-        `${overrides[0]}\n${overrides[1]}\n`,
-      )
-      const back = scene.start('jackdaw graduate --from')
-      const { stdout, stderr: warnings } = await back.finished
-      expect(stdout.toString()).toContain('setting max.message.bytes=2000000 on archive')
-      expect(warnings.toString()).toContain('a producer without idempotence')
-    },
-  )
+    const refused = await scene.session.sh('jackdaw graduate --from --yes')
+    expect(refused.stderr).toContain(
+      `broker-1.properties: the cluster's ACLs would not be enforced`,
+    )
+    expect(refused.code).toBe(1)
+    expect((await scene.session.sh('jackdaw status')).stdout).toContain('now runs on')
+    appendFileSync(
+      join(scene.session.home, 'broker-1.properties'),
+      `${overrides[0]}\n${overrides[1]}\n`,
+    )
+    const back = scene.start('jackdaw graduate --from')
+    const { stdout, stderr: warnings } = await back.finished
+    expect(stdout.toString()).toContain('setting max.message.bytes=2000000 on archive')
+    expect(warnings.toString()).toContain('a producer without idempotence')
+  })
 
-  test('verification refuses a damaged replica, and a node that is more open', long, async () => {
+  test('verification refuses a damaged replica, and a node that is more open', {
+    ...long,
+    tags: 'slow',
+  }, async () => {
     const scene = sceneWith('jackdaw')
     const authorizer =
       'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer'

@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /** Serializers of other projects use the registry of a cluster, and a second one beside it. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { startKafka } from '../../../src/library/kafka.ts'

@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /**
  * The client files that teams have, against Apache Kafka with plug-ins that verify IAM signatures
  * with AWS's Java SDK. `npm run test:all` also runs each file's reference client, and botocore.

@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /** The tools through a real SSH server, through a busy registry, and with kcat's files. */
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'

@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /** A signal ends a command whose route is down. The profiles' timeouts outlast the tests. */
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:net'

@@ -242,7 +242,7 @@ describe.skipIf(!hasSshd)('ssh', () => {
   })
 })
 
-test('consumers continue by every route after a leader is killed', async () => {
+test('consumers continue by every route after a leader is killed', { tags: 'slow' }, async () => {
   for (const route of routes) await run(add(route, route))
   const consumers = routes.map((route) =>
     session.start(
@@ -264,4 +264,4 @@ test('consumers continue by every route after a leader is killed', async () => {
       30 + 3 * routes.length,
     ])
   }
-}, 180_000)
+})

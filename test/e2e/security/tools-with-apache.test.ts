@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /** Our tools log in to Apache Kafka with TLS and SASL, with key stores that Java's keytool made. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'

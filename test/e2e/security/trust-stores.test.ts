@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /**
  * Our clients trust the same certificates of a trust store as Apache Kafka, which uses Java's code.
  */

@@ -1,3 +1,4 @@
+// @module-tag slow-file
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import {

@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /**
  * Combines each phrase that only looks, or previews, with the options of other rows, and runs what
  * Jackdaw suggests. The judge is the cluster, whose state must stay the same.

@@ -132,7 +132,7 @@ test.each(suggested.filter((command) => changesData(command) && !changesCluster(
   },
 )
 
-test('the suggested commands that change the cluster work', async () => {
+test('the suggested commands that change the cluster work', { tags: 'slow' }, async () => {
   const last = [/topics delete/, /broker add/, /reset/]
   const rank = (command: string) => last.findIndex((pattern) => pattern.test(command))
   for (const command of suggested.filter(changesCluster).sort((a, b) => rank(a) - rank(b))) {

@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /**
  * Runs random sequences of healthy commands, and asks `jackdaw why` after each. The judge is a
  * ledger of the records that the readers printed.

@@ -152,7 +152,7 @@ describe('one broker', () => {
     )
   })
 
-  test('a group whose program now has another group.id', async () => {
+  test('a group whose program now has another group.id', { tags: 'slow' }, async () => {
     await topic('left')
     await write('left', 5)
     const consumer = await read('left', 'gone')
@@ -187,7 +187,7 @@ describe('one broker', () => {
     }
   })
 
-  test('a member without a partition', async () => {
+  test('a member without a partition', { tags: 'slow' }, async () => {
     await topic('single')
     await read('single', 'crowd', { clientId: 'first' })
     await session.until('consumer-groups --describe --group crowd --members', (text) =>
@@ -214,7 +214,7 @@ describe('one broker', () => {
     await producer.send(large)
   })
 
-  test('an open transaction in front of a read_committed consumer', async () => {
+  test('an open transaction in front of a read_committed consumer', { tags: 'slow' }, async () => {
     await topic('held')
     const sender = kafka.producer({ transactionalId: 'pay-1', maxInFlightRequests: 1 })
     await sender.connect()
@@ -229,7 +229,7 @@ describe('one broker', () => {
     await session.until('jackdaw why held --json', (out) => !out.includes('open-transaction'))
   })
 
-  test('members that come and go', async () => {
+  test('members that come and go', { tags: 'slow' }, async () => {
     await topic('restless', '--partitions 2')
     await write('restless', 1000)
     await read('restless', 'churning', {
@@ -247,7 +247,7 @@ describe('one broker', () => {
     expect(text).toMatch(/Group churning rebalanced \d+ times/)
   })
 
-  test('a quota that slows the producer down', async () => {
+  test('a quota that slows the producer down', { tags: 'slow' }, async () => {
     await topic('slow')
     const quota = '--entity-type clients --entity-name shop'
     await session.sh(`configs --alter ${quota} --add-config producer_byte_rate=1000`)
@@ -261,7 +261,7 @@ describe('one broker', () => {
   })
 })
 
-test('a record that one group has read, and another one has not', async () => {
+test('a record that one group has read, and another one has not', { tags: 'slow' }, async () => {
   await begin('--override group.initial.rebalance.delay.ms=0')
   try {
     await session.sh('topics --create --topic traced')

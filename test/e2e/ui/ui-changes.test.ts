@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /** What a user sees and changes on the page of `jackdaw ui`, with a cluster of one broker. */
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /** Several clusters in one page of `jackdaw ui`, their users and ACLs, and the answers of `why`. */
 import { join } from 'node:path'
 import type { Browser, Page } from 'playwright-core'

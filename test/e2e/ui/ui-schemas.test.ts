@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /** Records with schemas, and the schemas themselves, on the page of `jackdaw ui`. */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -172,7 +172,7 @@ describe.skipIf(!hasBrowser)(
         .toBe('2932\n')
     })
 
-    test('the live view keeps up with 10,000 records a second', async () => {
+    test('the live view keeps up with 10,000 records a second', { tags: 'slow' }, async () => {
       await open('/topics/clicks?from=live')
       // The search starts at the end that the topic has by then.
       await retryUntil(

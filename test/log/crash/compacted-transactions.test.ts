@@ -21,7 +21,6 @@ test.each(seedsOf([2, 3]))(
       for (const what of wanted) if (name.includes(what)) stoppedAt.add(what)
     }
   },
-  120_000,
 )
 
 const wanted = ['.txnindex.cleaned', '.log.cleaned', '.txnindex.swap', '.log.swap', '.txnindex']

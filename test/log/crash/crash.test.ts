@@ -5,6 +5,7 @@
  * `JACKDAW_CRASH_SEEDS=17`, or `1-500` for a long run.
  */
 import { expect, test } from 'vitest'
+import { splitSlow } from '../../support/slow.ts'
 import { everywhere } from './everywhere.ts'
 import { seedsOf } from './seeds.ts'
 import { verify } from './verify.ts'
@@ -50,15 +51,16 @@ const stopped = new Set<string>()
 
 let tried = 0
 // The next test checks that these seeds reach every kind of operation.
-test.each(seedsOf([2, 3, 6, 7, 10, 48, 70, 71, 1003, 1096]))(
-  'no acknowledged record is lost in a crash (seed %i)',
-  async (seed) => {
+for (const { rows, tags } of splitSlow(seedsOf([2, 3, 6, 7, 10, 48, 70, 71, 1003, 1096]), (seed) =>
+  [2, 3, 6, 7, 10, 48, 71, 1003, 1096].includes(seed),
+))
+  test.each(rows)('no acknowledged record is lost in a crash (seed %i)', { tags }, async (seed) => {
     tried += await crashEverywhere(seed)
-  },
-  120_000,
-)
+  })
 
-test('the crashes include at least 10,000 points and every kind of operation', ({ skip }) => {
+test('the crashes include at least 10,000 points and every kind of operation', { tags: 'slow' }, ({
+  skip,
+}) => {
   skip(process.env.JACKDAW_CRASH_SEEDS !== undefined, `the chosen seeds have ${tried} points`)
   expect(tried).toBeGreaterThanOrEqual(10_000)
   expect([...stopped].sort()).toEqual(Object.keys(wanted).sort())

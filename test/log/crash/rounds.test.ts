@@ -6,6 +6,7 @@ import { expect, test } from 'vitest'
 import type { LogManager } from '../../../src/log/log-manager.ts'
 import { type Operation, SimDisk } from '../../sim/disk.ts'
 import { SeededRandom } from '../../sim/random.ts'
+import { splitSlow } from '../../support/slow.ts'
 import { append, defaults, readAll, topicId, world } from '../support.ts'
 import { everywhere, type Life } from './everywhere.ts'
 import { PartitionModel } from './model.ts'
@@ -71,16 +72,17 @@ async function ticks(count: number): Promise<void> {
   for (let i = 0; i < count; i++) await null
 }
 
-test.each(seedsOf([1, 2, 3]))(
-  'no acknowledged record is lost in a crash during a round (seed %i)',
-  async (seed) => {
-    const live = (observe: (disk: SimDisk, operation: Operation) => void) =>
-      new Rounds(seed, observe)
-    const { tried } = await everywhere({ seed, steps: 60, live, verify })
-    expect(tried).toBeGreaterThan(300)
-  },
-  120_000,
-)
+for (const { rows, tags } of splitSlow(seedsOf([1, 2, 3]), (seed) => [2, 3].includes(seed)))
+  test.each(rows)(
+    'no acknowledged record is lost in a crash during a round (seed %i)',
+    { tags },
+    async (seed) => {
+      const live = (observe: (disk: SimDisk, operation: Operation) => void) =>
+        new Rounds(seed, observe)
+      const { tried } = await everywhere({ seed, steps: 60, live, verify })
+      expect(tried).toBeGreaterThan(300)
+    },
+  )
 
 /** Appends a record to more partitions than one round syncs at once. */
 async function manyAtOnce() {

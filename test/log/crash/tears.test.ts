@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /**
  * Crashes every write of a small log after each of its bytes: in the header of a batch, in its
  * checksum, between two batches, and in entries of indexes and snapshots.
