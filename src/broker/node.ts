@@ -373,6 +373,7 @@ export class BrokerNode implements Broker {
       ...(authorizing && {
         authorizer: { ...authorizing, superUsers: [...authorizing.superUsers] },
       }),
+      ...(this.#quorum && { voters: this.#quorum.voterIds }),
       ...(standing && { standing }),
       ...(waiting && { waiting }),
       dataDirectory: this.logs.directoryPlaces()[0]?.path ?? '',
@@ -536,6 +537,7 @@ export class BrokerNode implements Broker {
       peers: this.#peers,
       isPaused: host.isPaused,
       onLeaderChange: () => this.#leaderWatch?.begin(),
+      onVotersChange: () => this.onStatusChange(),
       registration: describeRegistration(this, this.#listeners),
       authorize: this.#authorize(),
       isRollbackWanted: (rollbackId) => this.rollbackClients.isWaiting(rollbackId),

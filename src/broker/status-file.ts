@@ -29,6 +29,8 @@ export interface BrokerProcess {
   readonly remote?: { readonly reloads: number; readonly fault: string | null }
   /** Absent if the broker has no authorizer. */
   readonly authorizer?: { readonly superUsers: string[]; readonly allowsWithoutAcl: boolean }
+  /** The IDs of the metadata quorum's voters. Absent in files of earlier releases. */
+  readonly voters?: readonly number[]
   /** Present once the metadata quorum has had no leader for a second. */
   readonly standing?: Standing
   /** Whom a starting node waits for, if that takes a while and they aren't in its home. */

@@ -16,11 +16,14 @@ import { Outages } from './outages.ts'
 import { done, orThrow, type Results } from './result.ts'
 import { type Attempt, type Call, retryEach } from './retry.ts'
 import { type ClientOptions, type ClientSettings, clientSettings } from './settings.ts'
+import { within } from './within.ts'
 
 type Use<T> = (connection: Connection, attempt: Attempt) => Promise<T>
 
 /** A leader that was deposed in a network partition doesn't return an error, so this is short. */
 const locationAgeMsMax = 10_000
+/** How long to wait for a connection that would only be a better choice. */
+const detourMs = 1000
 
 export class Cluster {
   readonly settings: ClientSettings
@@ -50,11 +53,30 @@ export class Cluster {
 
   /** Any broker: one with an open connection, else one from the metadata or the bootstrap list. */
   any(): Promise<Connection> {
-    return this.#anyBroker.connect()
+    return this.outages.hasSuspects ? this.#avoidSuspects() : this.#anyBroker.connect()
+  }
+
+  /** A broker that is cut off keeps naming itself as the coordinator that another has replaced. */
+  async #avoidSuspects(): Promise<Connection> {
+    const { outages, cache, settings } = this
+    // A request for a coordinator only names that one broker.
+    if (cache.brokers.size === 1) await this.metadata([], { on: await this.#anyBroker.connect() })
+    const id = [...cache.brokers.keys()].find(
+      (other) => outages.isResponsive(other) && !outages.isSuspect(other),
+    )
+    if (id === undefined) return this.#anyBroker.connect()
+    const opened = await within(
+      settings.host.clock,
+      detourMs,
+      this.broker(id).catch(() => null),
+    )
+    return (opened.ended && opened.value) || this.#anyBroker.connect()
   }
 
   /** Throws NETWORK_EXCEPTION also if the metadata does not name this broker. */
   broker(id: number, purpose: Purpose = 'general'): Promise<Connection> {
+    const absence = this.outages.findAbsence(id)
+    if (absence !== null) return Promise.reject(absence)
     const address = this.cache.addressOf(id)
     if (address !== null) return this.#connections.get(address, purpose)
     this.#isStale = true
@@ -96,6 +118,12 @@ export class Cluster {
   roundTripMs(id: number): number {
     const address = this.cache.addressOf(id)
     return address === null ? 0 : (this.#connections.findHealth(address).roundTripMs ?? 0)
+  }
+
+  /** That of the most distant address that has responded. */
+  get longestRoundTripMs(): number {
+    const all = this.#connections.listAddresses().map((at) => this.#connections.findHealth(at))
+    return Math.max(0, ...all.map(({ roundTripMs }) => roundTripMs ?? 0))
   }
 
   /** Whether a leader or coordinator that was found at this time needs no new lookup. */
@@ -224,6 +252,7 @@ export class Cluster {
       return covers ? this.#refreshing : this.#refreshing.then(() => this.refresh({ create }))
     }
     this.#isStale = false
+    this.outages.noteRefresh()
     const { clock } = this.settings.host
     this.#refreshedTopics = this.#watchesAll ? null : new Set(this.#watched)
     const topics = this.#refreshedTopics === null ? null : [...this.#refreshedTopics]

@@ -18,9 +18,10 @@ import { Unavailable } from './unavailable.ts'
 
 /**
  * A broker answers the requests of one connection in order. So a Fetch that waits for records would
- * delay a heartbeat. Fetches and requests to the coordinator have connections of their own.
+ * delay a heartbeat. Fetches and requests to the coordinator have connections of their own, and
+ * so do the details that can take long: the state of the quorum, and the sizes of logs.
  */
-export type Purpose = 'general' | 'fetch' | 'coordinator'
+export type Purpose = 'general' | 'fetch' | 'coordinator' | 'quorum' | 'sizes'
 
 type Slot = {
   address: Address
@@ -37,6 +38,8 @@ type Slot = {
 export class Connections {
   /** How often a broker has become silent. */
   silences = 0
+  /** Called after each check of the brokers, with whether one is slow or out. */
+  onCheck: (isWaiting: boolean) => void = () => {}
   readonly #settings: ClientSettings
   readonly #slots = new Map<string, Slot>()
   readonly #cache: MetadataCache
@@ -267,6 +270,7 @@ export class Connections {
       if (this.isAvoided(address)) this.#abandonReads(health)
       else if (health.silentMs !== null && health.wasListed) this.#onSilence()
     }
+    this.onCheck(all.some(({ isQuiet, isTroubled }) => isQuiet || isTroubled))
   }
 
   /** A bootstrap address that refuses connections has had its warning, and may never be needed. */

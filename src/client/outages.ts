@@ -4,9 +4,19 @@ import { coordinatorPartition } from '../protocol/names.ts'
 import type { Connections, Purpose } from './connections.ts'
 import { silenceMs } from './health.ts'
 import type { MetadataCache } from './metadata-cache.ts'
+import { formatOutageWarning, type QuorumOutage } from './quorum-outage.ts'
 import type { ClientSettings } from './settings.ts'
 import { keyOf, type TopicPartition } from './topic-partition.ts'
 import { explainLeaderless, MissingPartition, Unavailable } from './unavailable.ts'
+
+/** How long a report waits for a coordinator to load, so that it ends within `failoverMs`. */
+const loadingMs = 15_000
+/** A broker whose coordinator has refused for this long may be cut off, with outdated metadata. */
+const suspectAfterMs = 1000
+/** Refusals that are further apart than this belong to different outages. */
+const refusalGapMs = 10_000
+/** The local processes are looked at after every second check of the brokers, at most. */
+const checksPerLook = 2
 
 export class Outages {
   readonly #settings: ClientSettings
@@ -20,11 +30,110 @@ export class Outages {
   readonly #failingSince = new WeakMap<object, number>()
   #jobs = 0
   #retries = 0
+  /** When each broker's coordinator first and last said that it isn't ready. */
+  readonly #refusals = new Map<number, { since: number; lastAt: number }>()
+  #isReport = false
+  #lostMajority: QuorumOutage | null = null
+  #warnedOfQuorum: string | null = null
+  #checks = 0
+  /** Looking at processes can cost a `ps`, so a client that makes progress only looks once. */
+  #isLookDue = true
 
   constructor(settings: ClientSettings, cache: MetadataCache, connections: Connections) {
     this.#settings = settings
     this.#cache = cache
     this.#connections = connections
+    if (settings.findLostMajority) connections.onCheck = (isWaiting) => void this.#look(isWaiting)
+  }
+
+  /**
+   * Declares that the client only shows what it finds. It then waits for no broker or leader
+   * without a majority, and less long for a coordinator. A timeout of the user's keeps the waits.
+   */
+  async beginReport(): Promise<void> {
+    this.#isReport = this.#settings.skipsOutages && this.#settings.userTimeoutMs === 0
+    await this.checkMajority()
+  }
+
+  get isReport(): boolean {
+    return this.#isReport
+  }
+
+  /** Whether this is a report on a cluster that is proven to have no majority. */
+  get isWaitingFutile(): boolean {
+    return this.#isReport && this.#lostMajority !== null
+  }
+
+  /** Null unless the local processes prove that the metadata quorum has lost its majority. */
+  async checkMajority(): Promise<QuorumOutage | null> {
+    const lost = (await this.#settings.findLostMajority?.()) ?? null
+    if (lost === null && this.#lostMajority !== null) this.#warnedOfQuorum = null
+    this.#lostMajority = lost
+    return lost
+  }
+
+  /** Warns once for each outage. */
+  warnOfQuorum(outage: QuorumOutage | null): void {
+    if (outage === null || outage.problem === this.#warnedOfQuorum) return
+    this.#warnedOfQuorum = outage.problem
+    this.#settings.warn(formatOutageWarning(outage))
+  }
+
+  async #look(isWaiting: boolean): Promise<void> {
+    this.#isLookDue ||= isWaiting || this.#lostMajority !== null
+    if (++this.#checks % checksPerLook !== 0 || !this.#isLookDue) return
+    this.#isLookDue = false
+    this.warnOfQuorum(await this.checkMajority())
+  }
+
+  /** Producers and consumers schedule their own retries, which begin with new metadata. */
+  noteRefresh(): void {
+    this.#isLookDue = true
+  }
+
+  /** Null unless a report needn't try this broker. */
+  findAbsence(id: number): Unavailable | null {
+    const absent = this.isWaitingFutile && this.#lostMajority!.absent.find((at) => at.id === id)
+    return absent ? new Unavailable('unreachable', [id], `broker ${id} is ${absent.state}`) : null
+  }
+
+  /** Whether a broker is out, or a coordinator has kept refusing. */
+  get hasSeenTrouble(): boolean {
+    const { brokers, topics } = this.#cache
+    return (
+      [...brokers.keys()].some((id) => !this.isResponsive(id) || this.isSuspect(id)) ||
+      [...topics.values()].some(({ partitions }) =>
+        partitions.some(({ replicas }) => replicas.some((id) => !brokers.has(id))),
+      )
+    )
+  }
+
+  /** Takes a coordinator's error. Null unless a report should now do without its `subjects`. */
+  noteRefusal(id: number, cause: KafkaError, subjects: string): Unavailable | null {
+    const isUnready =
+      cause.error === 'COORDINATOR_LOAD_IN_PROGRESS' || cause.error === 'COORDINATOR_NOT_AVAILABLE'
+    if (!isUnready || !this.#settings.skipsOutages) return null
+    const lastAt = this.#now()
+    const since = this.#findRefusal(id)?.since ?? lastAt
+    this.#refusals.set(id, { since, lastAt })
+    if (!this.isWaitingFutile && !(this.#isReport && lastAt - since >= loadingMs)) return null
+    const text = `broker ${id} hasn't been able to load its ${subjects}`
+    return new Unavailable('unreachable', [id], text, { cause })
+  }
+
+  /** Whether another broker's metadata deserves more trust. */
+  isSuspect(id: number): boolean {
+    const refusal = this.#findRefusal(id)
+    return refusal !== null && refusal.lastAt - refusal.since >= suspectAfterMs
+  }
+
+  get hasSuspects(): boolean {
+    return [...this.#refusals.keys()].some((id) => this.isSuspect(id))
+  }
+
+  #findRefusal(id: number): { since: number; lastAt: number } | null {
+    const refusal = this.#refusals.get(id)
+    return refusal !== undefined && this.#now() - refusal.lastAt < refusalGapMs ? refusal : null
   }
 
   /**
@@ -51,6 +160,7 @@ export class Outages {
 
   noteRetry(): void {
     this.#retries++
+    this.#isLookDue = true
   }
 
   /** How often the client has waited for a broker: to retry a call, or because it was silent. */
@@ -71,6 +181,7 @@ export class Outages {
 
   /** Whether the metadata lists the broker, and nothing suggests that it's out. */
   isResponsive(id: number): boolean {
+    if (this.findAbsence(id) !== null) return false
     const address = this.#cache.addressOf(id)
     return address !== null && !this.#connections.findHealth(address).isTroubled
   }
@@ -169,6 +280,7 @@ export class Outages {
   }
 
   hasWaitedSince(since: number): boolean {
+    if (this.isWaitingFutile) return true
     return this.#jobs === 0 && this.#now() - since >= this.#settings.outageMs
   }
 

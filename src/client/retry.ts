@@ -24,6 +24,8 @@ export type Call = {
   readonly retries?: number
   /** See `Outages.shouldRetry`. */
   readonly retriable?: readonly ErrorClass[]
+  /** What the brokers must have loaded, if the call goes to coordinators. */
+  readonly coordinates?: 'groups' | 'transactions'
 }
 
 export type Attempt = {
@@ -111,7 +113,8 @@ export async function retryEach<K, V>(
     const isOfItem = outcome instanceof Map
     const left: K[] = []
     for (const item of shard.items) {
-      const result = isOfItem ? (outcome.get(item) ?? createMissingResult()) : failed(outcome)
+      const received = isOfItem ? (outcome.get(item) ?? createMissingResult()) : failed(outcome)
+      const result = checkRefusal(received, shard)
       if (!result.ok && outages.shouldRetry(result.error, call.retriable, { isOfItem })) {
         lastErrors.set(item, result.error)
         left.push(item)
@@ -123,6 +126,11 @@ export async function retryEach<K, V>(
     outages.noteRetry()
     if (!(await timer.backOff(shard.tries))) return timeOut({ ...shard, items: left }, error)
     return start({ items: left, tries: shard.tries + 1, brokerId: null })
+  }
+
+  function checkRefusal(result: Result<V>, { brokerId }: Shard<K>): Result<V> {
+    if (result.ok || brokerId === null || call.coordinates === undefined) return result
+    return failed(outages.noteRefusal(brokerId, result.error, call.coordinates) ?? result.error)
   }
 
   function timeOut({ items, tries, brokerId }: Shard<K>, error: KafkaError | null): void {

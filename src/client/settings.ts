@@ -3,6 +3,7 @@ import { type Address, type Net, systemNet } from '../host/net.ts'
 import { type Random, systemRandom } from '../host/random.ts'
 import type { ConnectionOptions } from '../wire/connection.ts'
 import { type Caller, choosePolicy, type Policy } from './policy.ts'
+import type { QuorumOutage } from './quorum-outage.ts'
 
 /** A client's access to the machine. Tests replace it. */
 export type ClientHost = { net: Net; clock: Clock; random: Random }
@@ -43,6 +44,8 @@ type GivenSettings = {
   userTimeoutMs: number
   /** Called with problems that the client retries, such as a broker that cannot be reached. */
   warn: (message: string, cause?: unknown, address?: Address) => void
+  /** Looks at the processes of a local cluster. Null unless they prove that it has no majority. */
+  findLostMajority?: (() => Promise<QuorumOutage | null>) | undefined
   authenticate?: ConnectionOptions['authenticate']
 }
 

@@ -2,7 +2,6 @@
 
 import { describeLeaderless } from '../base/format.ts'
 import { groupBy } from '../base/group-by.ts'
-import { activeController } from '../client/admin/cluster.ts'
 import { describeConfigs } from '../client/admin/configs.ts'
 import type { TopicDescription } from '../client/admin/describe-topics.ts'
 import { describeTopics } from '../client/admin/describe-topics.ts'
@@ -12,8 +11,10 @@ import { listTopics } from '../client/admin/topics.ts'
 import { Cluster } from '../client/cluster.ts'
 import { partitionKey, type TopicPartition } from '../client/topic-partition.ts'
 import type { BrokerStatus } from '../cluster/brokers.ts'
+import { isMajorityLost } from '../cluster/majority.ts'
 import { describeTimeline } from '../protocol/apis/describe-timeline.ts'
 import { KafkaError } from '../protocol/errors.ts'
+import { describeBrokerState, noQuorumLeader } from './judgment.ts'
 import { isRefusedConnection } from './refused-connection.ts'
 import { Tally, Unknown } from './tally.ts'
 
@@ -134,17 +135,21 @@ export async function readAnswers(
   const cluster = new Cluster({
     bootstrap,
     isReadOnly: true,
-    requestTimeoutMs: oneTimeoutMs,
+    // Without a majority, a broker holds Metadata back for a failover that never comes.
+    requestTimeoutMs: isMajorityLost(brokers) ? askTimeoutMs : oneTimeoutMs,
     defaultApiTimeoutMs: askTimeoutMs,
     socketConnectionSetupTimeoutMs: oneTimeoutMs,
   })
   try {
     const names = (await listTopics(cluster)).map(({ name }) => name)
-    const [controllerId, quorum, described] = await Promise.all([
-      activeController(cluster).catch(toUnknown),
-      describeQuorum(cluster, { timeoutMs: endsTimeoutMs }).catch(() => null),
+    // Without a majority, a broker holds this request back, and those behind it.
+    const [described, heard] = await Promise.all([
       describeTopics(cluster, names),
+      isMajorityLost(brokers) ? null : describeQuorum(cluster).catch(toUnknown),
     ])
+    const quorum = heard instanceof Unknown ? null : heard
+    const leaderId = quorum === null || quorum.leaderId < 0 ? null : quorum.leaderId
+    const controllerId = heard instanceof Unknown ? heard : leaderId
     // A topic that has just been deleted is not a problem.
     const gone = (error: string) => error === 'UNKNOWN_TOPIC_OR_PARTITION'
     const topics = [...described.values()].flatMap((each) => {
@@ -205,9 +210,7 @@ export function healthOf(
   { hasLoss, hasUnloadedLog }: { hasLoss?: boolean; hasUnloadedLog?: boolean } = {},
 ): Health {
   const obvious = [
-    ...statuses
-      .filter(({ state }) => state !== 'running')
-      .map(({ id, state }) => `broker ${id} is ${state}`),
+    ...statuses.filter(({ state }) => state !== 'running').map(describeBrokerState),
     ...fullDisks.map((path) => `the disk that holds ${path} is full`),
     ...(hasLoss ? ['data was lost'] : []),
     ...(hasUnloadedLog ? ["a coordinator's log is damaged"] : []),
@@ -218,16 +221,16 @@ export function healthOf(
     return { verdict: 'down', problems, controllerId: null, partitions: null, brokers: [] }
   }
   const findings: Finding[] = obvious.map((problem) => ['degraded', problem])
+  const isLeaderless =
+    isMajorityLost(statuses) || (!(answers instanceof Unknown) && answers.controllerId === null)
+  if (isLeaderless) findings.push(['down', noQuorumLeader])
   if (answers instanceof Unknown) {
     findings.push([answers, describeUnknown('the running brokers', answers)])
     return { ...judge(findings), controllerId: null, partitions: null, brokers: [] }
   }
   const { controllerId, topics } = answers
   const partitions = counted(topics)
-  // A broker holds the request back until there is a leader, so only the processes can tell.
-  if (controllerId === null || (controllerId instanceof Unknown && lacksMajority(statuses)))
-    findings.push(['down', 'the metadata quorum has no leader'])
-  else if (controllerId instanceof Unknown)
+  if (!isLeaderless && controllerId instanceof Unknown)
     findings.push([controllerId, describeUnknown('the metadata quorum', controllerId)])
   if (partitions.offline > 0) findings.push(['down', describeLeaderless(partitions.offline)])
   if (partitions.underReplicated > 0) {
@@ -258,14 +261,6 @@ function judge(findings: readonly Finding[]): Pick<Health, 'verdict' | 'problems
 
 const describeUnknown = (subject: string, { reason }: Unknown): string =>
   reason === 'late' ? `no answer yet from ${subject}` : `${subject} couldn't be asked`
-
-/** A broker that isn't running may not have told its roles, and then counts as a voter. */
-function lacksMajority(statuses: readonly BrokerStatus[]): boolean {
-  const voters = statuses.filter(
-    ({ brokerProcess }) => brokerProcess?.roles.includes('controller') ?? true,
-  )
-  return 2 * voters.filter(({ state }) => state === 'running').length <= voters.length
-}
 
 function counted(topics: readonly TopicDescription[]): Partitions {
   const all = topics.flatMap(({ partitions }) => partitions)

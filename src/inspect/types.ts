@@ -4,6 +4,7 @@
  * they are bigints. Null means "unknown".
  */
 
+import type { QuorumOutage } from '../client/quorum-outage.ts'
 import type { Churn } from './groups/churn.ts'
 import type { Deliveries } from './groups/deliveries.ts'
 
@@ -19,6 +20,9 @@ export interface ClusterView {
   readonly controllerId: number | null
   /** Whether the brokers don't say who that is, for example for lack of permission. */
   readonly isControllerUnknown?: boolean
+  /** Set until the quorum has been checked, so that the lack of problems proves nothing. */
+  readonly isChecking?: boolean
+  readonly outage?: QuorumOutage | null
   /**
    * Whether this is a local cluster of Jackdaw, whose brokers can be killed, paused and started.
    */
@@ -59,6 +63,8 @@ export interface BrokerView {
   readonly replicas: number
   /** The number of its replicas that are not in sync. */
   readonly behind: number
+  /** Set while the metadata can't change, so that more replicas may be behind. */
+  readonly isUnconfirmed?: boolean
   readonly bytes: bigint | null
   /** Whether the console can kill, pause and start the broker. */
   readonly canSignal: boolean
@@ -94,6 +100,8 @@ export interface PartitionView {
   readonly leaderEpoch: number
   readonly replicas: readonly number[]
   readonly isr: readonly number[]
+  /** Set while the metadata can't change, so that `isr` may be outdated. */
+  readonly isUnconfirmed?: boolean
   readonly start: bigint | null
   readonly end: bigint | null
   /** The size of the largest replica. */

@@ -1,5 +1,6 @@
 /** A command's client tells slow brokers from dead ones. Time is simulated. */
 import { expect, onTestFinished, test } from 'vitest'
+import { requestAtCoordinators } from '../../src/client/admin/at-coordinators.ts'
 import { listGroups } from '../../src/client/admin/list-groups.ts'
 import { listOffsets } from '../../src/client/admin/offsets.ts'
 import { listTopics } from '../../src/client/admin/topics.ts'
@@ -7,11 +8,15 @@ import { listTransactions } from '../../src/client/admin/transactions.ts'
 import { Cluster } from '../../src/client/cluster.ts'
 import { Consumer } from '../../src/client/consumer.ts'
 import { Producer } from '../../src/client/producer.ts'
+import { resultOf } from '../../src/client/result.ts'
 import type { ClientSettings } from '../../src/client/settings.ts'
 import { toGap } from '../../src/client/unavailable.ts'
 import { pause } from '../../src/host/clock.ts'
+import { checkQuorum } from '../../src/inspect/check-quorum.ts'
 import { apiVersions } from '../../src/protocol/apis/api-versions.ts'
 import { describeGroups } from '../../src/protocol/apis/describe-groups.ts'
+import { describeQuorum } from '../../src/protocol/apis/describe-quorum.ts'
+import { findCoordinator } from '../../src/protocol/apis/find-coordinator.ts'
 import { initProducerId } from '../../src/protocol/apis/init-producer-id.ts'
 import { listGroups as listGroupsApi } from '../../src/protocol/apis/list-groups.ts'
 import { listOffsets as listOffsetsApi } from '../../src/protocol/apis/list-offsets.ts'
@@ -20,7 +25,7 @@ import { metadata } from '../../src/protocol/apis/metadata.ts'
 import { produce } from '../../src/protocol/apis/produce.ts'
 import { encodeBatch } from '../../src/protocol/batch/encode.ts'
 import { records } from '../../src/protocol/batch/reader.ts'
-import { code } from '../../src/protocol/errors.ts'
+import { code, type ErrorName } from '../../src/protocol/errors.ts'
 import { offsetsTopic } from '../../src/protocol/names.ts'
 import type { AnyApi } from '../../src/protocol/schema.ts'
 import { ScriptedCluster } from './support/scripted-cluster.ts'
@@ -439,4 +444,85 @@ test("a partition's timeout keeps the last error as its cause if it interrupts a
   })
   const [result] = (await play(clock, listOffsets(cluster, all))).values()
   expect(result).toMatchObject({ error: { cause: { error: 'NOT_LEADER_OR_FOLLOWER' } } })
+})
+
+test.each<[string, Partial<ClientSettings>, boolean, number, string[]]>([
+  ['a report gives up on', {}, true, 20_000, ["broker 2 hasn't been able to load its groups"]],
+  ['a report waits briefly for', {}, true, 10_000, []],
+  ['a gate waits for', {}, false, 40_000, []],
+  ['a report with a timeout waits for', { userTimeoutMs: 60_000 }, true, 40_000, []],
+  ['a script for Kafka waits for', { caller: 'kafka-script' }, true, 40_000, []],
+])('%s a coordinator that is loading', async (_, settings, isReport, loadMs, expected) => {
+  const { scripted, cluster, clock } = await begin(settings)
+  const loadedAt = clock.monotonic() + loadMs
+  for (const [id, broker] of scripted.brokers) {
+    broker.on(listGroupsApi, () => ({
+      errorCode:
+        id === 2 && clock.monotonic() < loadedAt ? code('COORDINATOR_LOAD_IN_PROGRESS') : 0,
+      groups: [{ groupId: `g${id}`, protocolType: '' }],
+    }))
+  }
+  if (isReport) await cluster.outages.beginReport()
+  const { groups, errors } = await play(clock, listGroups(cluster))
+  expect(errors.map(({ message }) => message)).toEqual(expected)
+  expect(groups).toHaveLength(3 - expected.length)
+})
+
+test('a client asks another broker when a coordinator that is cut off keeps naming itself', async () => {
+  const { scripted, cluster, clock } = await begin({ bootstrap: [{ host: 'b1', port: 9092 }] })
+  for (const [id, broker] of scripted.brokers) {
+    const nodeId = id === 1 ? 1 : 3
+    broker.on(findCoordinator, () => ({
+      coordinators: [
+        { key: 'g', nodeId, host: `b${nodeId}`, port: 9092, errorCode: 0, errorMessage: null },
+      ],
+    }))
+  }
+  const asking = requestAtCoordinators(
+    cluster,
+    { callName: 'describe' },
+    ['g'],
+    async ({ coordinator: { id } }) =>
+      new Map([['g', resultOf(id === 1 ? code('COORDINATOR_NOT_AVAILABLE') : 0, null, () => id)]]),
+  )
+  expect((await play(clock, asking)).get('g')).toEqual({ ok: true, value: 3 })
+})
+
+type QuorumReply = (brokerId: number, elapsedMs: number) => ErrorName | 'held'
+
+test.each<[string, QuorumReply, unknown, boolean]>([
+  ['has a leader', () => 'NONE', 2, false],
+  ['is electing one', (_, ms) => (ms < 2000 ? 'NOT_LEADER_OR_FOLLOWER' : 'NONE'), 2, false],
+  ['is cut off from one broker', (id) => (id === 1 ? 'held' : 'NONE'), 2, false],
+  ['may not be asked', () => 'CLUSTER_AUTHORIZATION_FAILED', { reason: 'denied' }, false],
+  ['never answers', () => 'held', { reason: 'late' }, true],
+])('a check of a quorum that %s', async (_, reply, controllerId, isOutage) => {
+  const { scripted, cluster, clock } = await begin({ bootstrap: [{ host: 'b1', port: 9092 }] })
+  const begunAt = clock.monotonic()
+  const partition = {
+    partitionIndex: 0,
+    errorCode: 0,
+    errorMessage: null,
+    leaderId: 2,
+    leaderEpoch: 1,
+    highWatermark: 1n,
+    currentVoters: [],
+    observers: [],
+  }
+  for (const [id, broker] of scripted.brokers) {
+    broker.on(describeQuorum, async () => {
+      const error = reply(id, clock.monotonic() - begunAt)
+      if (error === 'held') await pause(clock, never)
+      const topics = [{ topicName: '__cluster_metadata', partitions: [partition] }]
+      return {
+        errorCode: error === 'held' ? 0 : code(error),
+        errorMessage: null,
+        topics,
+        nodes: [],
+      }
+    })
+  }
+  const judgment = await play(clock, checkQuorum(cluster, { mustAsk: true }))
+  expect(judgment.controllerId).toEqual(controllerId)
+  expect(judgment.outage !== null).toBe(isOutage)
 })

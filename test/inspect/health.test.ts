@@ -1,13 +1,17 @@
 import { expect, test } from 'vitest'
-import type { BrokerStatus } from '../../src/cluster/brokers.ts'
+import type { BrokerProcess, BrokerStatus } from '../../src/cluster/brokers.ts'
 import { healthOf } from '../../src/inspect/health.ts'
 import { Unknown } from '../../src/inspect/tally.ts'
 import { topic } from '../support/topic-description.ts'
 
-const broker = (id: number, state: BrokerStatus['state'] = 'running'): BrokerStatus => ({
+const broker = (
+  id: number,
+  state: BrokerStatus['state'] = 'running',
+  voters: readonly number[] = [1, 2, 3],
+): BrokerStatus => ({
   id,
   state,
-  brokerProcess: null,
+  brokerProcess: state === 'stopped' ? null : ({ voters } as BrokerProcess),
 })
 
 const all = [broker(1), broker(2), broker(3)]
@@ -149,4 +153,22 @@ test('a cluster without room for more records is not healthy', () => {
     verdict: 'degraded',
     problems: ['the disk that holds /data is full'],
   })
+})
+
+test.each<[string, number[], string, string]>([
+  ['two of three voters are stopped', [1, 2, 3], 'running stopped stopped', 'down'],
+  ['one voter is paused and one stopped', [1, 2, 3], 'paused running stopped', 'down'],
+  ['the only voter is stopped', [1], 'stopped running', 'down'],
+  ['two voters of four brokers are stopped', [1, 2, 3], 'stopped stopped running running', 'down'],
+  ['one of two voters is stopped', [1, 2], 'running stopped', 'down'],
+  ['the observer of two brokers is stopped', [1], 'running stopped', 'degraded'],
+  ['a voter and an observer are stopped', [1, 2, 3], 'running running stopped stopped', 'degraded'],
+  ['voters are starting', [1, 2, 3], 'running starting stopped', 'degraded'],
+  ['most voters are in another home', [1, 101, 102], 'stopped running stopped', 'degraded'],
+  ['no broker names the voters', [], 'running stopped stopped', 'degraded'],
+])('without any answer, the processes decide: %s', (_, voters, states, verdict) => {
+  const brokers = states
+    .split(' ')
+    .map((state, index) => broker(index + 1, state as BrokerStatus['state'], voters))
+  expect(healthOf(brokers, new Unknown('late')).verdict).toBe(verdict)
 })

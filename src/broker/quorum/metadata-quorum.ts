@@ -67,6 +67,7 @@ export class MetadataQuorum {
   #hasFailed = false
   #hasCaughtUp = false
   #hasCommitted = false
+  #reportedVoters = ''
 
   /**
    * Resolves when this node takes part. If it is the only voter, it then is the active controller.
@@ -215,6 +216,10 @@ export class MetadataQuorum {
 
   get leaderEpoch(): number {
     return this.#leaderEpoch
+  }
+
+  get voterIds(): number[] {
+    return this.#raft.node.voters.map(({ id }) => id)
   }
 
   /** The level of kraft.version in this node's log, committed or not. 0 for static voters. */
@@ -533,6 +538,10 @@ export class MetadataQuorum {
 
   #commit(offset: bigint): void {
     this.#hasCommitted = true
+    const voters = this.voterIds.join()
+    if (this.#reportedVoters !== '' && voters !== this.#reportedVoters)
+      this.#options.onVotersChange?.()
+    this.#reportedVoters = voters
     this.#metadata.advance(offset, (from) => this.#controller?.take(from))
     this.#controller?.committed(offset)
     this.#startController()

@@ -62,6 +62,8 @@ export interface QuorumOptions {
   >
   /** Called when this node learns of a new leader, or loses one. */
   readonly onLeaderChange?: () => void
+  /** Called at the first commit after a voter was added or removed. */
+  readonly onVotersChange?: () => void
   readonly peers?: Peers
   /** Whether another node is suspended. Absent: the machine does not tell. */
   readonly isPaused?: ((nodeId: number) => boolean) | undefined

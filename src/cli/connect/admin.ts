@@ -55,6 +55,7 @@ export async function openAdmin(
         bootstrap: addresses,
         machine,
         server,
+        home: options.text('home'),
         contact: {
           ...contactSettings(tool, machine, userTimeoutMs),
           warn: warnAsAdmin(tool, machine, configs.get('client.id') || 'adminclient-1'),

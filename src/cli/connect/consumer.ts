@@ -67,9 +67,8 @@ export async function openConsumer(
     contact.firstContactTimeoutMs,
     Math.max(idleTimeoutMs, terminalTimeoutsMs.firstContact),
   )
-  const connecting = await clusterOptions(configs, { bootstrap, contact, machine, server }).catch(
-    throwConsumerConstruction,
-  )
+  const context = { bootstrap, contact, machine, server, home: options.text('home') }
+  const connecting = await clusterOptions(configs, context).catch(throwConsumerConstruction)
   const defaultApiTimeoutMs = configs.get('default.api.timeout.ms')
   const cluster = new Cluster({ ...connecting, defaultApiTimeoutMs, isReadOnly })
   return { consumer: new Consumer(cluster, wanted), configs }

@@ -45,9 +45,8 @@ export async function openProducer(
   await warnOfIgnoredConfigs(configs, 'producer.ProducerConfig', machine)
   const bootstrap = await findAddresses(server, options, machine).catch(throwProducerConstruction)
   const contact = contactSettings(tool, machine)
-  const connecting = await clusterOptions(configs, { bootstrap, contact, machine, server }).catch(
-    throwProducerConstruction,
-  )
+  const context = { bootstrap, contact, machine, server, home: options.text('home') }
+  const connecting = await clusterOptions(configs, context).catch(throwProducerConstruction)
   const producer = new Producer(new Cluster(connecting), {
     ...producerOptions(configs, { sized }),
     isLocal: server.kind === 'local',

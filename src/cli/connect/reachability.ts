@@ -65,6 +65,7 @@ export async function examineBrokers(
   cluster: Cluster,
   nodes: readonly Node[],
   timeoutMs: number,
+  { isLocal = false } = {},
 ): Promise<BrokerCheck[]> {
   cluster.cache.updateBrokers(nodes.map((node) => ({ ...node, nodeId: node.id })))
   return Promise.all(
@@ -85,7 +86,7 @@ export async function examineBrokers(
               `${broker}, which leads to broker ${other}`,
               'each broker needs its own forwarded port',
             ]
-          : [`${broker}, which is unreachable`, `${reason}; ${routeAdvice}`]
+          : [`${broker}, which is unreachable`, isLocal ? reason : `${reason}; ${routeAdvice}`]
       const fault = (reason ?? other) === null ? null : { verdict: 'bad' as const, text, advice }
       return { id, address, fault, isUnreachable: reason !== null }
     }),

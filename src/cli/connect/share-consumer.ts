@@ -57,9 +57,8 @@ export async function openShareConsumer(
   const wanted = shareOptions(configs)
   await warnOfIgnoredConfigs(configs, 'consumer.ShareConsumerConfig', machine)
   const contact = contactSettings(tool, machine)
-  const connecting = await clusterOptions(configs, { bootstrap, contact, machine, server }).catch(
-    throwConsumerConstruction,
-  )
+  const context = { bootstrap, contact, machine, server, home: options.text('home') }
+  const connecting = await clusterOptions(configs, context).catch(throwConsumerConstruction)
   if (topic.trim() === '') {
     throw illegalArgument('Topic collection to subscribe to cannot contain null or empty topic')
   }

@@ -155,3 +155,8 @@ export function ensureOneScenario(
     )
   }
 }
+
+const gates = ['until-lag', 'max-lag', 'max-time-lag'] as const
+
+export const isGate = ({ options }: { readonly options: Options }): boolean =>
+  gates.some((gate) => options.has(gate))

@@ -1,10 +1,16 @@
-import { statusOf } from '../../cluster/brokers.ts'
+import {
+  formatOutageWarning,
+  formatRemedies,
+  type QuorumOutage,
+} from '../../client/quorum-outage.ts'
+import { normalizeAddress } from '../../cluster/addresses.ts'
+import { type BrokerStatus, brokerIds, statusOf } from '../../cluster/brokers.ts'
 import { findHome } from '../../cluster/home.ts'
+import { isMajorityLost, listAbsent } from '../../cluster/majority.ts'
 import { clusterHost } from '../../cluster/system-host.ts'
-import { formatCommand } from '../../inspect/connect-options.ts'
+import { explainLostMajority, listRemedies } from '../../inspect/judgment.ts'
+import type { Context } from '../run/context.ts'
 import type { Machine } from '../run/machine.ts'
-
-const remedies = { stopped: 'start', paused: 'resume' }
 
 /** Such as `broker 3 is stopped; run "jackdaw start 3"`, by ID. */
 export function describeAbsentBrokers(
@@ -13,10 +19,9 @@ export function describeAbsentBrokers(
 ): Map<number, string> {
   const target = root === undefined ? {} : { home: root }
   return new Map(
-    statusOf(clusterHost, findHome(root, env)).flatMap(({ id, state }) => {
-      if (state !== 'stopped' && state !== 'paused') return []
-      const command = formatCommand([remedies[state], String(id)], target)
-      return [[id, `broker ${id} is ${state}; run "${command}"`] as const]
+    listAbsent(statusOf(clusterHost, findHome(root, env))).map(({ id, state }) => {
+      const [command] = listRemedies([{ id, state }], target)
+      return [id, `broker ${id} is ${state}; run "${command}"`]
     }),
   )
 }
@@ -30,8 +35,43 @@ export function describeRemedies(
   const home = findHome(root, env)
   const target = root === undefined ? {} : { home: root }
   const brokers = statusOf(clusterHost, home).filter(({ id }) => ids.has(id))
-  return Object.entries(remedies).flatMap(([state, verb]) => {
-    const words = brokers.filter((broker) => broker.state === state).map(({ id }) => String(id))
-    return words.length === 0 ? [] : [`Run "${formatCommand([verb, ...words], target)}".`]
-  })
+  return formatRemedies(listRemedies(listAbsent(brokers), target))
+}
+
+/** Null unless these processes prove that the metadata quorum has lost its majority. */
+export function judgeProcesses(
+  { machine, home }: Pick<Context, 'machine' | 'home'>,
+  brokers: readonly BrokerStatus[],
+): QuorumOutage | null {
+  if (!isMajorityLost(brokers)) return null
+  const isDefault = findHome(undefined, machine.env).root === home.root
+  return explainLostMajority(listAbsent(brokers), isDefault ? {} : { home: home.root })
+}
+
+/** The same for a client. With `addresses`, one of them must lead to a broker of this home. */
+export function findLostMajority(
+  machine: Machine,
+  root: string | undefined,
+  addresses: readonly string[] | null,
+): QuorumOutage | null {
+  const home = findHome(root, machine.env)
+  if (brokerIds(clusterHost, home).length < 2) return null
+  const brokers = statusOf(clusterHost, home)
+  const own = brokers
+    .flatMap(({ brokerProcess }) => Object.values(brokerProcess?.addresses ?? {}))
+    .map(normalizeAddress)
+  const isMeant = addresses?.some((address) => own.includes(normalizeAddress(address))) ?? true
+  return isMeant ? judgeProcesses({ machine, home }, brokers) : null
+}
+
+/** Stops or pauses brokers, and warns if that takes the majority from those that still run. */
+export async function warnIfMajorityTaken(
+  context: Context,
+  change: () => Promise<void>,
+): Promise<void> {
+  const { machine, host, home } = context
+  const wasLost = isMajorityLost(statusOf(host, home))
+  await change()
+  const outage = wasLost ? null : judgeProcesses(context, statusOf(host, home))
+  if (outage !== null) machine.stderr.write(`jackdaw: ${formatOutageWarning(outage)}\n`)
 }

@@ -9,6 +9,7 @@ import { reasonOf } from '../../wire/reasons.ts'
 import { isKafkaScript } from '../run/audience.ts'
 import { commandName, type Machine } from '../run/machine.ts'
 import { adminEvent, logEvent } from './log.ts'
+import { clearSpinner } from './spinner.ts'
 
 const logger = 'org.apache.kafka.clients.NetworkClient'
 
@@ -32,6 +33,7 @@ export function warnOfConnections(tool: string, machine: Machine): Warn {
         silence(cause, address) ??
         hangUp(cause, address) ??
         message)
+    clearSpinner()
     stderr.write(`${commandName(tool, machine)}: ${why}\n`)
   }
 }

@@ -57,7 +57,7 @@ export class BrokersView extends ListView<BrokerView> {
     grid.put(area.x, y++, 'EVENTS', { isBold: true, tone: 'dim' })
     if (events.length === 0) {
       const text =
-        this.console.local === null
+        this.console.local === null || problems.length > 0
           ? 'No events since top started.'
           : 'No events yet. Press x to kill the selected broker and watch the failover.'
       grid.put(area.x, y, text, { tone: 'dim' }, area.width)
@@ -80,6 +80,7 @@ export class BrokersView extends ListView<BrokerView> {
     const { local } = this.console
     if (local === null || broker === null || !broker.canSignal) return false
     const { id, state } = broker
+    const { isSilent, outage } = this.console.watch.view
     const isPaused = state === 'paused'
     if (key === 'x' && state !== 'stopped') {
       this.console.ask(`Kill broker ${id} to simulate a crash?`, async () => {
@@ -96,7 +97,7 @@ export class BrokersView extends ListView<BrokerView> {
         await local.resume(id)
         return `Resumed broker ${id}.`
       })
-    } else if (key === 'r' && this.console.watch.view.isSilent) {
+    } else if (key === 'r' && (isSilent || outage)) {
       // A single broker could not elect a controller.
       this.console.ask('Start all brokers in the cluster?', async () => {
         await local.startAll()

@@ -7,10 +7,12 @@ import { plural, timeText } from '../../base/format.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import type { Clock } from '../../host/clock.ts'
 import type { ConnectOptions } from '../../inspect/connect-options.ts'
+import { formatOutage } from '../../inspect/judgment.ts'
 import type { ClusterView, LocalBrokers } from '../../inspect/types.ts'
 import type { Tone } from '../../inspect/watch/columns.ts'
 import type { RecordDecoder } from '../../record-json/record-view.ts'
 import { cutEnd, folded, widthOf } from '../output/characters.ts'
+import { wrapProse } from '../output/prose.ts'
 import { BrokersView } from './brokers-view.ts'
 import { errorText, Form } from './form.ts'
 import { type Area, Grid, type Style } from './grid.ts'
@@ -268,9 +270,14 @@ export class TopConsole implements Console {
   draw(width: number, height: number): Grid {
     const grid = new Grid(width, height)
     this.#targets = []
-    this.#drawHead(grid)
+    const cutProblem = this.#drawHead(grid)
     this.#drawTabs(grid)
-    const area: Area = { x: 0, y: headRows, width, height: Math.max(1, height - headRows - 1) }
+    const { outage } = this.watch.view
+    const sentence = outage ? formatOutage(outage) : cutProblem
+    const alarm = sentence === null ? [] : [...wrapProse(sentence, width), '']
+    for (const [i, line] of alarm.entries()) grid.put(0, headRows + i, line, { tone: 'bad' })
+    const y = headRows + alarm.length
+    const area: Area = { x: 0, y, width, height: Math.max(1, height - y - 1) }
     if (this.watch.isReady) this.#view.draw(grid, area)
     else drawWaiting(grid, area, this.watch.view)
     this.#form?.draw(grid, area)
@@ -280,16 +287,14 @@ export class TopConsole implements Console {
     return grid
   }
 
-  #drawHead(grid: Grid): void {
+  /** Returns the worst problem if it doesn't fit, so that it needs lines of its own. */
+  #drawHead(grid: Grid): string | null {
     const { name, brokers, problems, isSilent, at: measuredAt } = this.watch.view
     const running = brokers.filter(({ state }) => state === 'running').length
     const count =
       running === brokers.length
         ? plural(running, 'broker')
         : `${running} of ${brokers.length} brokers`
-    const lead = this.watch.isReady ? `${name}  ${count}` : name
-    let at = grid.put(0, 0, 'jackdaw top', { isBold: true })
-    at = grid.put(at + 2, 0, lead, {}, grid.width - at - 2)
     const [first] = problems
     const age = timeText(Math.max(1000, this.clock.now() - measuredAt))
     const more =
@@ -299,14 +304,20 @@ export class TopConsole implements Console {
           ? ` (+${problems.length - 1})`
           : ''
     const state: [string, Style] =
-      !this.watch.isReady && first === undefined
+      (!this.watch.isReady || this.watch.view.isChecking) && first === undefined
         ? ['connecting …', { tone: 'dim' }]
         : first === undefined
           ? ['healthy', { tone: 'good' }]
           : [first, { tone: 'bad', isBold: true }]
-    const room = grid.width - at - 3
-    const text = `${cutEnd(state[0], room - more.length)}${more}`
+    const lead = this.watch.isReady ? `${name}  ${count}` : name
+    const start = grid.put(0, 0, 'jackdaw top', { isBold: true }) + 2
+    const room = grid.width - grid.put(start, 0, lead, {}, grid.width - start) - 3
+    const isMoved = this.watch.isReady && first !== undefined && widthOf(first + more) > room
+    const text = isMoved
+      ? cutEnd(plural(problems.length, 'problem'), room)
+      : `${cutEnd(state[0], room - more.length)}${more}`
     grid.put(grid.width - widthOf(text), 0, text, state[1])
+    return isMoved ? first + more : null
   }
 
   #drawTabs(grid: Grid): void {

@@ -1,6 +1,7 @@
 /** Requests for lists of groups or transactions, of which each broker has those it coordinates. */
 
 import { KafkaError } from '../../protocol/errors.ts'
+import { offsetsTopic } from '../../protocol/names.ts'
 import type { Connection } from '../../wire/connection.ts'
 import type { Cluster } from '../cluster.ts'
 import type { PartitionMetadata } from '../metadata-cache.ts'
@@ -26,6 +27,7 @@ export async function requestAtAllCoordinators<T>(
 ): Promise<Map<number, Result<T>>> {
   const { cache, outages } = cluster
   const follows = !cluster.settings.imitatesKafka
+  const coordinates = topic === offsetsTopic ? 'groups' : 'transactions'
   // Brokers log each denial, and a monitor lists every second.
   const isDenied = () => cache.topics.get(topic)?.error === 'TOPIC_AUTHORIZATION_FAILED'
   const readTopic = (on: Connection) =>
@@ -80,7 +82,7 @@ export async function requestAtAllCoordinators<T>(
     // Outdated metadata may not list a leader that has just restarted.
     const leaders = listPartitions()?.map(({ leaderId }) => leaderId) ?? []
     const ids = [...new Set([...cache.brokers.keys(), ...leaders.filter((id) => id >= 0)])]
-    const results = await requestAtBrokers(cluster, { ...call, role }, ids, ask)
+    const results = await requestAtBrokers(cluster, { ...call, role, coordinates }, ids, ask)
     const hasMoved = before === undefined ? results.size < ids.length : formatLeaders() !== before
     if (!hasMoved) return results
   }

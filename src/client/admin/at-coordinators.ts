@@ -41,7 +41,8 @@ export function requestAtCoordinators<V>(
     },
     mayFailOver: (groupId) => cluster.outages.hasCoordinatorSuccessor(offsetsTopic, groupId),
   }
-  return requestAtOwners(cluster, call, groupIds, owners, (connection, some, attempt, id) =>
+  const groupCall = { ...call, coordinates: 'groups' as const }
+  return requestAtOwners(cluster, groupCall, groupIds, owners, (connection, some, attempt, id) =>
     request({ connection, coordinator: brokers.get(id)!, groupIds: some, attempt }),
   )
 }

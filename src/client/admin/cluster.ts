@@ -146,12 +146,15 @@ export type Reassignment = TopicPartition & {
 export async function listPartitionReassignments(
   cluster: Cluster,
   topics: ReadonlyMap<string, readonly number[]> | null = null,
-  { timeoutMs }: TimeoutOption = {},
+  { timeoutMs, signal }: TimeoutOption & { signal?: AbortSignal } = {},
 ): Promise<Reassignment[]> {
   return cluster.atController(
     { callName: 'listPartitionReassignments', timeoutMs },
     async (connection) => {
+      signal?.throwIfAborted()
       if (connection.version(listReassignmentsApi) === null) return []
+      // A broker answers in order, so the requests behind this one need a new connection.
+      if (signal) signal.onabort = () => connection.close()
       const response = await connection.call(listReassignmentsApi, {
         topics:
           topics === null

@@ -2,6 +2,7 @@
 import { addRaftVoter as addApi } from '../../protocol/apis/add-raft-voter.ts'
 import { describeQuorum as describeApi } from '../../protocol/apis/describe-quorum.ts'
 import { removeRaftVoter as removeApi } from '../../protocol/apis/remove-raft-voter.ts'
+import type { Connection } from '../../wire/connection.ts'
 import type { Cluster } from '../cluster.ts'
 import { ensureNone, errorOf } from '../result.ts'
 import type { TimeoutOption } from './topics.ts'
@@ -34,31 +35,32 @@ export async function describeQuorum(
   cluster: Cluster,
   { timeoutMs }: TimeoutOption = {},
 ): Promise<Quorum> {
-  const call = { callName: 'describeMetadataQuorum', timeoutMs }
-  return cluster.atAny(call, async (connection) => {
-    const response = await connection.call(describeApi, {
-      topics: [{ topicName, partitions: [{ partitionIndex: 0 }] }],
-    })
-    ensureNone(response.errorCode, response.errorMessage)
-    const partition = response.topics[0]?.partitions[0]
-    if (partition === undefined) throw errorOf(-1, 'The response has no metadata partition.')
-    ensureNone(partition.errorCode, partition.errorMessage)
-    const replica = (each: (typeof partition.currentVoters)[number]): QuorumReplica => ({
-      id: each.replicaId,
-      directoryId: each.replicaDirectoryId,
-      logEndOffset: each.logEndOffset,
-      lastFetchTimestamp: each.lastFetchTimestamp,
-      lastCaughtUpTimestamp: each.lastCaughtUpTimestamp,
-    })
-    return {
-      leaderId: partition.leaderId,
-      leaderEpoch: partition.leaderEpoch,
-      highWatermark: partition.highWatermark,
-      voters: partition.currentVoters.map(replica),
-      observers: partition.observers.map(replica),
-      endpoints: new Map(response.nodes.map(({ nodeId, listeners }) => [nodeId, listeners])),
-    }
+  return cluster.atAny({ callName: 'describeMetadataQuorum', timeoutMs }, sendDescribeQuorum)
+}
+
+export async function sendDescribeQuorum(connection: Connection): Promise<Quorum> {
+  const response = await connection.call(describeApi, {
+    topics: [{ topicName, partitions: [{ partitionIndex: 0 }] }],
   })
+  ensureNone(response.errorCode, response.errorMessage)
+  const partition = response.topics[0]?.partitions[0]
+  if (partition === undefined) throw errorOf(-1, 'The response has no metadata partition.')
+  ensureNone(partition.errorCode, partition.errorMessage)
+  const replica = (each: (typeof partition.currentVoters)[number]): QuorumReplica => ({
+    id: each.replicaId,
+    directoryId: each.replicaDirectoryId,
+    logEndOffset: each.logEndOffset,
+    lastFetchTimestamp: each.lastFetchTimestamp,
+    lastCaughtUpTimestamp: each.lastCaughtUpTimestamp,
+  })
+  return {
+    leaderId: partition.leaderId,
+    leaderEpoch: partition.leaderEpoch,
+    highWatermark: partition.highWatermark,
+    voters: partition.currentVoters.map(replica),
+    observers: partition.observers.map(replica),
+    endpoints: new Map(response.nodes.map(({ nodeId, listeners }) => [nodeId, listeners])),
+  }
 }
 
 export type Voter = { readonly id: number; readonly directoryId: string }

@@ -2,6 +2,7 @@
 import type { Cluster } from '../../client/cluster.ts'
 import type { KafkaError } from '../../protocol/errors.ts'
 import { offsetsTopic } from '../../protocol/names.ts'
+import { type Judgment, judgeContact } from '../judgment.ts'
 import { Unknown } from '../tally.ts'
 import type { BrokerView, ClusterView, GroupView, LocalBroker, TopicView } from '../types.ts'
 import type { Brokers } from './brokers.ts'
@@ -24,8 +25,8 @@ interface Measurements {
   readonly listingErrors: ReadonlyMap<number, KafkaError>
   /** Building a view records broker and controller changes here. */
   readonly events: Events
-  readonly controllerId: number | null
-  readonly isControllerUnknown: boolean
+  /** Null until the quorum has been checked. */
+  readonly judgment: Judgment | null
   readonly failure: KafkaError | null
   /** When a broker last responded. */
   readonly answeredAt: number
@@ -33,16 +34,18 @@ interface Measurements {
 }
 
 export function buildView(measured: Measurements): ClusterView {
-  const { cache, now } = measured
+  const { cache, now, judgment } = measured
+  const { controllerId: leaderId = new Unknown('late'), outage = null } = judgment ?? {}
   const isDown = (id: number) => measured.connections.findOutage(id) !== null
   const findContact = (id: number) => measured.connections.findContact(id)
-  for (const topic of measured.topics.values()) topic.countUnanswered(findContact)
+  for (const topic of measured.topics.values())
+    topic.countUnanswered((id) => judgeContact(findContact(id), outage))
   const topics = sortedViews<TopicView>(measured.topics.values(), ({ name }) => name)
   const isSilent = measured.failure !== null && isSilence(measured.failure)
-  const controllerId = isSilent ? null : measured.controllerId
+  const controllerId = isSilent || leaderId instanceof Unknown ? null : leaderId
   const brokers = buildBrokerViews(measured, controllerId)
   measured.events.brokers(now, brokers)
-  measured.events.controller(now, measured.controllerId)
+  if (!(leaderId instanceof Unknown)) measured.events.controller(now, leaderId)
   const ids = [...cache.brokers.keys()]
   const refusals = ids.flatMap((id) => {
     const error = isDown(id) ? undefined : measured.listingErrors.get(id)
@@ -58,7 +61,9 @@ export function buildView(measured: Measurements): ClusterView {
     clusterId: cache.clusterId ?? '',
     name: measured.name,
     controllerId,
-    isControllerUnknown: measured.isControllerUnknown,
+    isControllerUnknown: leaderId instanceof Unknown,
+    isChecking: judgment === null,
+    outage: isSilent ? null : outage,
     isLocal: measured.isLocal,
     brokers,
     topics,
@@ -67,7 +72,7 @@ export function buildView(measured: Measurements): ClusterView {
     problems: problemsOf({
       brokers,
       topics,
-      hasNoController: controllerId === null && !measured.isControllerUnknown,
+      judgment,
       failure: measured.failure,
       isReady: cache.clusterId !== null,
     }).concat(isSilent ? [] : [...late, ...refusals]),
@@ -104,7 +109,8 @@ function buildBrokerViews(measured: Measurements, controllerId: number | null): 
     .map(([id, count]): BrokerView => {
       const known = brokers.get(id)
       const local = measured.local.find((each) => each.id === id)
-      const [, host = known?.host ?? '', port = known?.port ?? 0] =
+      // On a socket, the metadata names other sockets, which have no port.
+      const [, host = known?.port ? known.host : '', port = known?.port ?? 0] =
         /^(.*):(\d+)$/.exec(local?.address ?? '') ?? []
       const isReachable = measured.connections.findContact(id) !== 'unreachable'
       return {
@@ -115,6 +121,7 @@ function buildBrokerViews(measured: Measurements, controllerId: number | null): 
         state: local?.state ?? (isReachable ? 'running' : 'unreachable'),
         isController: id === controllerId,
         ...count,
+        ...(measured.judgment?.outage && { isUnconfirmed: true }),
         bytes: sumSizes(measured.sizes.get(id)),
         canSignal: local !== undefined,
       }

@@ -274,6 +274,8 @@ export const brokerColumns: readonly Column<BrokerView>[] = [
   }),
   number('BEHIND', ({ behind }) => behind, {
     help: 'The number of out-of-sync replicas on the broker.',
+    text: ({ behind, isUnconfirmed }) => (isUnconfirmed ? '?' : countText(behind)),
+    piped: ({ behind }) => countText(behind),
     tone: ({ behind }) => (behind > 0 ? 'warning' : 'dim'),
     rank: 1,
   }),
@@ -308,7 +310,7 @@ export const partitionColumns: readonly Column<PartitionView>[] = [
     tone: ({ leader }) => (leader === null ? 'bad' : 'plain'),
     rank: 0,
   }),
-  text('IN SYNC', ({ isr }) => isr.join(' '), {
+  text('IN SYNC', ({ isr, isUnconfirmed }) => (isUnconfirmed ? '?' : isr.join(' ')), {
     help: 'The in-sync replicas (ISR), which are eligible to become leader.',
     rank: 0,
   }),

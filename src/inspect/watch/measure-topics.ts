@@ -79,7 +79,12 @@ async function measureBroker(
   const noteFailure = (error: unknown) => {
     if (!(error instanceof KafkaError)) throw error
     if (contacts.get(id) !== 'answered')
-      contacts.set(id, isRefusedConnection(error) ? 'unreachable' : Unknown.from(error))
+      contacts.set(
+        id,
+        isRefusedConnection(error) || cluster.outages.findAbsence(id)
+          ? 'unreachable'
+          : Unknown.from(error),
+      )
     return null
   }
   const connection = await cluster.broker(id).catch(noteFailure)

@@ -1,4 +1,5 @@
 import type { ErrorName, KafkaError } from '../../protocol/errors.ts'
+import { describeBrokerState, type Judgment, noQuorumLeader } from '../judgment.ts'
 import { formatGroupNotes } from '../lag/notes.ts'
 import type {
   BrokerView,
@@ -8,12 +9,6 @@ import type {
   LocalBroker,
   TopicView,
 } from '../types.ts'
-
-const stateText = {
-  paused: 'is paused',
-  stopped: 'is stopped',
-  unreachable: 'is unreachable',
-} as const
 
 /**
  * Errors that mean that no broker has answered. Other errors, such as a refused login, are an
@@ -42,7 +37,7 @@ export function oldGroup(
 ): string | null {
   const broker = brokers.find(({ id }) => id === coordinator)
   if (isSilent || broker === undefined || broker.state === 'running') return null
-  const reason = `The group's coordinator, broker ${broker.id}, ${stateText[broker.state]}`
+  const reason = `The group's coordinator, broker ${broker.id}, is ${broker.state}`
   return `${reason}. The data shown here is stale.`
 }
 
@@ -59,19 +54,20 @@ export function listGroupNotes(groups: readonly GroupView[]): string[] {
 }
 
 /** Whether this sentence of `problemsOf` means that clients can't use some partitions. */
-export const isOutage = (problem: string): boolean => problem.endsWith(' are offline')
+export const isOutage = (problem: string): boolean =>
+  problem.endsWith(' are offline') || problem === noQuorumLeader
 
 /** Describes the problems of a cluster, with a sentence for each. The worst comes first. */
 export function problemsOf({
   brokers,
   topics,
-  hasNoController,
+  judgment,
   failure,
   isReady,
 }: {
   brokers: readonly BrokerView[]
   topics: readonly TopicView[]
-  hasNoController: boolean
+  judgment: Judgment | null
   failure: KafkaError | null
   /** Whether the cluster has ever answered. */
   isReady: boolean
@@ -86,9 +82,10 @@ export function problemsOf({
   if (!isReady) return problems
   const offline = countOf(topics, (topic) => topic.offline)
   if (offline !== null) problems.push(`${offline} offline`)
-  if (hasNoController) problems.push('the metadata quorum has no leader')
+  if (judgment?.outage) problems.push(judgment.outage.problem)
+  else if (judgment?.controllerId === null) problems.push(noQuorumLeader)
   for (const { id, state } of brokers) {
-    if (state !== 'running') problems.push(`broker ${id} ${stateText[state]}`)
+    if (state !== 'running') problems.push(describeBrokerState({ id, state }))
   }
   const underReplicated = countOf(topics, (topic) => topic.underReplicated)
   if (underReplicated !== null) problems.push(`${underReplicated} under-replicated`)

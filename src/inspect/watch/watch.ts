@@ -9,11 +9,12 @@ import { rememberCoordinator } from '../../client/coordinators.ts'
 import { silenceMs } from '../../client/health.ts'
 import { within } from '../../client/within.ts'
 import type { Cancel, Clock } from '../../host/clock.ts'
-import { describeQuorum } from '../../protocol/apis/describe-quorum.ts'
-import { code, KafkaError } from '../../protocol/errors.ts'
+import { KafkaError } from '../../protocol/errors.ts'
 import { debuggingConsumer } from '../../protocol/replica-ids.ts'
 import type { Connection } from '../../wire/connection.ts'
+import { checkQuorum, quorumTimeoutsMs } from '../check-quorum.ts'
 import { Denials } from '../denials.ts'
+import type { Judgment } from '../judgment.ts'
 import { LagSampler } from '../lag/sampler.ts'
 import { isToolGroup } from '../tool-groups.ts'
 import type {
@@ -78,9 +79,12 @@ export class Watch {
   readonly #due = { metadata: 0, sizes: 0, starts: 0 }
   readonly #events = new Events()
   #local: readonly LocalBroker[] = []
-  #controllerId: number | null = null
-  #isControllerUnknown = false
-  #hasQuorum = true
+  /** Null until the first check of the quorum has ended. */
+  #judgment: Judgment | null = null
+  /** The check that is still running. */
+  #checking: Promise<void> | null = null
+  /** The brokers that haven't answered the last request for sizes. */
+  readonly #sizing = new Set<number>()
   #focus: Focus = {}
   #nextTopic = 0
   #nextGroup = 0
@@ -169,9 +173,10 @@ export class Watch {
   /** Null if the topic does not exist. Only complete for the topic in focus. */
   topic(name: string): TopicDetail | null {
     const samples = this.#topics.get(name)
-    return samples === undefined
-      ? null
-      : { name, partitions: samples.partitionViews(this.#replicaEnds) }
+    if (samples === undefined) return null
+    const partitions = samples.partitionViews(this.#replicaEnds)
+    if (!this.#judgment?.outage) return { name, partitions }
+    return { name, partitions: partitions.map((view) => ({ ...view, isUnconfirmed: true })) }
   }
 
   /** Null if the group does not exist. Only complete for the group in focus. */
@@ -227,16 +232,20 @@ export class Watch {
     const outage = outageOf(this.#local)
     if (outage !== null) throw new KafkaError('BROKER_NOT_AVAILABLE', outage)
     const isFirst = !this.isReady
-    await Promise.all([this.#readMetadata(), this.#readController()])
+    await this.#readMetadata()
+    const checking = this.#checkQuorum()
     if (isFirst) this.#publish()
     const ids = [...this.#cluster.cache.brokers.keys()]
+    const sizing = this.#readSizes(ids)
     await this.#brokers.each(ids, (connection, id) => this.#listGroups(connection, id))
     this.#sampling ??= this.#measureGroups().finally(() => {
       this.#sampling = null
     })
     await Promise.all([
+      checking,
       this.#brokers.awaitBriefly(this.#sampling),
-      this.#readEnds(ids).then(() => this.#readSizes(ids)),
+      this.#readEnds(ids),
+      sizing,
     ])
     if (this.#hasPast || this.#groupPasses === 0) return
     this.#hasPast = true
@@ -293,29 +302,19 @@ export class Watch {
     this.#due.metadata = now + (partitionCount / partitionsPerRound) * roundMs
   }
 
-  async #readController(): Promise<void> {
-    const { cache } = this.#cluster
-    if (!this.#hasQuorum) {
-      this.#controllerId = cache.controllerId < 0 ? null : cache.controllerId
+  /** A check can outlast several rounds, and only its first one waits for it. */
+  async #checkQuorum(): Promise<void> {
+    if (this.#checking !== null) {
+      const outage = await this.#cluster.outages.checkMajority()
+      if (outage !== null) this.#judgment = { controllerId: null, outage }
       return
     }
-    if (this.#denials.find('quorum') !== null) return
-    try {
-      const { topics, errorCode } = await this.#brokers.any((connection) =>
-        connection.call(describeQuorum, { topics: metadataTopic }),
-      )
-      const partition = topics[0]?.partitions[0]
-      const leaderId = partition?.errorCode === 0 ? partition.leaderId : -1
-      this.#controllerId = leaderId < 0 ? null : leaderId
-      this.#isControllerUnknown = errorCode === code('CLUSTER_AUTHORIZATION_FAILED')
-      if (this.#isControllerUnknown) this.#denials.noteClusterDenial('quorum')
-    } catch (error) {
-      if (!(error instanceof KafkaError)) throw error
-      // Brokers before Kafka 3.0 and clusters with ZooKeeper have no quorum.
-      if (error.error !== 'UNSUPPORTED_VERSION') return
-      this.#hasQuorum = false
-      await this.#readController()
-    }
+    const check = { mustAsk: true, timeoutMs: quorumTimeoutsMs.diagnosis, denials: this.#denials }
+    this.#checking = checkQuorum(this.#cluster, check).then((judgment) => {
+      this.#judgment = judgment
+      this.#checking = null
+    })
+    await this.#brokers.awaitBriefly(this.#checking)
   }
 
   async #listGroups(connection: Connection, id: number): Promise<void> {
@@ -442,12 +441,28 @@ export class Watch {
   async #readSizes(ids: readonly number[]): Promise<void> {
     const now = this.#clock.monotonic()
     if (now < this.#due.sizes || this.#denials.find('sizes') !== null) return
-    this.#due.sizes = now + slowMs
-    await this.#brokers.each(ids, async (connection, id) => {
-      const sizes = await readSizesOn(connection)
+    const due = ids.filter((id) => !this.#sizing.has(id) && this.#brokers.findOutage(id) === null)
+    await this.#brokers.awaitBriefly(Promise.all(due.map((id) => this.#readSizesOf(id))))
+    // A broker that was slow for the whole interval isn't asked again at once.
+    this.#due.sizes = this.#clock.monotonic() + slowMs
+  }
+
+  /** Sizes can take long on a large cluster, which says nothing about the broker's health. */
+  async #readSizesOf(id: number): Promise<void> {
+    this.#sizing.add(id)
+    try {
+      const sizes = await readSizesOn(await this.#cluster.broker(id, 'sizes'))
       if (sizes === null) this.#denials.noteClusterDenial('sizes')
       else this.#sizes.set(id, sizes)
-    })
+    } catch (error) {
+      if (!(error instanceof KafkaError)) throw error
+    } finally {
+      this.#sizing.delete(id)
+    }
+    // A sum without a broker that may still answer would be too small.
+    const isAwaited = (other: number) =>
+      !this.#sizes.has(other) && this.#brokers.findOutage(other) === null
+    if ([...this.#cluster.cache.brokers.keys()].some(isAwaited)) return
     for (const topic of this.#topics.values()) topic.setSizes([...this.#sizes.values()])
   }
 
@@ -468,8 +483,7 @@ export class Watch {
       connections: this.#brokers,
       listingErrors: this.#listingErrors,
       events: this.#events,
-      controllerId: this.#controllerId,
-      isControllerUnknown: this.#isControllerUnknown,
+      judgment: this.#judgment,
       failure: this.#failure,
       answeredAt: this.#answeredAt,
       now: this.#clock.now(),
@@ -478,5 +492,3 @@ export class Watch {
 }
 
 const none: string[] = []
-
-const metadataTopic = [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }]

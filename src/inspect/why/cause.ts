@@ -5,6 +5,7 @@ import type { Gap } from './facts.ts'
 /** The most likely cause comes first. */
 export const kinds = [
   'unreachable',
+  'no-majority',
   'data-lost',
   'recovery',
   'other-build',

@@ -1,6 +1,10 @@
+import { capitalize } from '../../base/format.ts'
 import { Cluster } from '../../client/cluster.ts'
+import type { QuorumOutage } from '../../client/quorum-outage.ts'
+import { checkQuorum, quorumTimeoutsMs } from '../check-quorum.ts'
 import type { ConnectOptions } from '../connect-options.ts'
 import { formatCommand } from '../connect-options.ts'
+import { outageEffects } from '../judgment.ts'
 import type { Answer, Finding, ShownFinding } from './cause.ts'
 import { diagnose } from './diagnose.ts'
 import { readFacts } from './read-facts.ts'
@@ -12,9 +16,20 @@ const defaultWatchMs = 12_000
 export async function explain(
   cluster: Cluster,
   asked: string | null,
-  options: ConnectOptions & { readonly watchMs?: number },
+  options: ConnectOptions & {
+    readonly watchMs?: number
+    /** Whether to ask the quorum without a sign of trouble. A broker may log it as a denial. */
+    readonly asksQuorum?: boolean
+  },
 ): Promise<Answer> {
-  const facts = await readFacts(cluster, asked, { watchMs: options.watchMs ?? defaultWatchMs })
+  const { watchMs = defaultWatchMs, asksQuorum = false } = options
+  await cluster.outages.beginReport()
+  const check = { mustAsk: asksQuorum, timeoutMs: quorumTimeoutsMs.diagnosis }
+  const [facts, judgment] = await Promise.all([
+    readFacts(cluster, asked, { watchMs: cluster.outages.isWaitingFutile ? 0 : watchMs }),
+    asksQuorum ? checkQuorum(cluster, check) : null,
+  ])
+  const { outage } = judgment ?? (await checkQuorum(cluster, check))
   const topic = facts.topics.find(({ isInternal }) => !isInternal)?.name ?? null
   const { causes, notes, news, checked, gaps, limits } = diagnose(facts)
   const show = ({
@@ -35,13 +50,27 @@ export async function explain(
     command: formatCommand(command, options),
   })
   return {
-    causes: causes.map(show),
+    causes: [...(outage === null ? [] : [showOutage(outage, options)]), ...causes.map(show)],
     notes: notes.map(show),
     news,
     checked,
     gaps,
     limits,
     possible: asked === null ? [] : possibilities(topic, options),
+  }
+}
+
+function showOutage({ text, commands }: QuorumOutage, options: ConnectOptions): ShownFinding {
+  const [command = formatCommand(['metadata-quorum', 'describe', '--status'], options), ...later] =
+    commands
+  return {
+    kind: 'no-majority',
+    topic: null,
+    group: null,
+    text: `${capitalize(text)}.`,
+    evidence: [outageEffects, ...later.map((next) => `After the command below, run "${next}".`)],
+    candidates: [],
+    command,
   }
 }
 

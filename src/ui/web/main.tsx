@@ -15,6 +15,7 @@ import { call, messageOf } from './server.ts'
 import { saveSession } from './session.ts'
 import { access, cluster, followCluster, groups, mayChange, topics, trouble } from './state.ts'
 import './style.css'
+import { formatOutage } from '../../inspect/judgment.ts'
 import { startTheme, switchTheme, theme } from './theme.ts'
 import { ClusterPage } from './views/cluster.tsx'
 import { GroupPage } from './views/group.tsx'
@@ -68,10 +69,17 @@ function Connecting() {
   return trouble.value === null ? <p class="connecting">Connecting to the cluster …</p> : null
 }
 
-/** Stands above every view while its data is old. */
+/** Stands above every view while its data is old, or the metadata can't change. */
 function Trouble() {
   const shown = cluster.value
   const isKnown = shown !== null && shown.clusterId !== ''
+  if (trouble.value === null && shown?.outage) {
+    return (
+      <div class="trouble">
+        <p role="alert">{plain(formatOutage(shown.outage))}</p>
+      </div>
+    )
+  }
   if (trouble.value === null && shown?.isSilent !== true) return null
   const { message, isSignedOut } = trouble.value ?? {
     message: `${plain(sentence(shown!.problems[0]!))}.`,

@@ -1,5 +1,8 @@
-/** While requests are delayed, denied and dropped at random, a verdict is vague or true. */
-import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+/**
+ * While requests are delayed, denied and dropped at random, a verdict is vague or true. While a
+ * random majority is lost, every verdict says so.
+ */
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { changeFaults, type FaultOptions, faultOf } from '../../../src/client/admin/faults.ts'
 import { SeededRandom } from '../../sim/random.ts'
 import { runsAll } from '../../support/level.ts'
@@ -33,6 +36,9 @@ const requests: Record<string, Record<string, string | undefined>> = {
     DescribeTopicPartitions: undefined,
     ListOffsets: undefined,
   },
+  doctor: { DescribeQuorum: clusterDenial },
+  why: { DescribeQuorum: clusterDenial, DescribeLogDirs: undefined, DescribeConfigs: topicDenial },
+  top: { DescribeQuorum: clusterDenial, DescribeLogDirs: undefined },
 }
 
 function drawFaults(command: string, random: SeededRandom): FaultOptions[] {
@@ -83,7 +89,7 @@ function listFalseClaims(command: string, screen: string): string[] {
   const prose = screen.replace(/^[?+≤] .*$/gm, '').replace(/\s+/g, ' ')
   const [, topics, records] = /(\d+) topics?, (\d+) records/.exec(prose) ?? []
   const claims = [
-    /unreachable|reachable|no leader|under-replicated|offline|out of sync|refuses?|down|degraded/.test(
+    /unreachable|no broker is reachable|majority|quorum doesn't|checks? failed|no leader|under-replicated|offline|out of sync|refuses?|down|degraded/.test(
       prose,
     ) && 'the cluster is healthy',
     records !== undefined && Number(records) !== 30 * Number(topics) && 'a topic has 30 records',
@@ -91,6 +97,10 @@ function listFalseClaims(command: string, screen: string): string[] {
   ]
   return claims.filter((claim) => claim !== false)
 }
+
+/** In a pipe, `top` prints its model once. */
+const toOneScreen = (line: string): string =>
+  line.startsWith('jackdaw top ') ? `${line} | cat` : line
 
 describe.skipIf(!hasTerminals)('a verdict (needs `script` of util-linux)', () => {
   const session = newSession()
@@ -136,7 +146,7 @@ describe.skipIf(!hasTerminals)('a verdict (needs `script` of util-linux)', () =>
         const added = faults.map((fault, index) => faultOf(`${seed} ${command} ${index}`, fault))
         for (const socket of sockets) await changeFaults(socket, { added })
         const line = `jackdaw ${command}${command === 'status' ? '' : ` -b ${address}`}`
-        const { text } = await atTerminal(session, line)
+        const { text } = await atTerminal(session, toOneScreen(line))
         const hitCount = await removeFaults(added.length)
         const story = `${line}, with ${reserved} reserved and ${JSON.stringify(faults)}\n${text}`
         expect.soft(listFalseClaims(command, text), story).toEqual([])
@@ -148,4 +158,62 @@ describe.skipIf(!hasTerminals)('a verdict (needs `script` of util-linux)', () =>
     // A denial can spare a command the request that a fault was waiting for.
     expect(disturbed.length, `the faults only reached ${disturbed}`).toBeGreaterThan(2)
   })
+})
+
+const losses = [2, 3, 5].flatMap((size, row) =>
+  ['kill --hard', 'pause', 'stop'].map((verb, column) => ({
+    size,
+    verb,
+    seed: 3 * row + column + 1,
+  })),
+)
+type Loss = (typeof losses)[number]
+
+/** Null if it depends on who has led the partitions. */
+const exitCodes = {
+  status: 1,
+  doctor: 1,
+  why: 1,
+  'topics list': 0,
+  'topics describe orders': 0,
+  groups: null,
+  lag: null,
+  top: null,
+}
+
+async function judgeLostMajority({ size, verb, seed }: Loss): Promise<void> {
+  const random = new SeededRandom(seed)
+  const session = newSession()
+  onTestFinished(() => session.end())
+  // Of two brokers, only the first votes.
+  const lost = new Set(size === 2 ? [1] : [])
+  while (lost.size < size / 2) lost.add(1 + random.below(size))
+  const ids = [...lost].sort()
+  const survivor = [1, 2, 3, 4, 5].find((id) => !lost.has(id))!
+  const setup =
+    await session.sh(`jackdaw start --brokers ${size} --no-registry --override offsets.topic.num.partitions=5 &&
+    topics --create --topic orders --replica-assignment ${[survivor, ...ids].join(':')} &&
+    jackdaw produce orders first && jackdaw groups reset billing --topic orders --to-earliest --execute`)
+  expect(setup.code, setup.stderr).toBe(0)
+  const { address } = (await session.status()).brokers[survivor - 1]!
+  const remedy = `jackdaw ${verb === 'pause' ? 'resume' : 'start'} ${ids.join(' ')}`
+  expect.soft((await session.sh(`jackdaw ${verb} ${ids.join(' ')}`)).stderr).toContain(remedy)
+  for (const [command, exitCode] of Object.entries(exitCodes)) {
+    const line = `jackdaw ${command} ${command !== 'status' && random.chance(0.3) ? `-b ${address}` : ''}`
+    const { text, code } = await atTerminal(session, toOneScreen(line))
+    const [prose, story] = [text.replace(/\s+/g, ' '), `${line} after ${verb} ${ids}\n${text}`]
+    expect.soft(prose, story).toContain('has lost its majority')
+    expect.soft(prose, story).toContain(remedy)
+    expect
+      .soft(text, story)
+      .not.toMatch(/and is in sync|healthy|No problems|Clients can use|^orders .* ok\b/m)
+    if (exitCode !== null) expect.soft(code, story).toBe(exitCode)
+  }
+}
+
+describe.skipIf(!hasTerminals)('a lost majority (needs `script` of util-linux)', () => {
+  const title = 'is in every verdict after $verb in a cluster of $size'
+  const isQuick = ({ seed }: Loss) => seed === 2 || seed === 4
+  test.for(losses.filter(isQuick))(title, judgeLostMajority)
+  test.for(losses.filter((loss) => !isQuick(loss)))(title, { tags: 'slow' }, judgeLostMajority)
 })

@@ -8,7 +8,7 @@ const { view } = sampleViews({
     { name: '__consumer_offsets', partitions: 50 },
   ],
 })
-const given = { brokers: view.brokers, hasNoController: false, failure: null, isReady: true }
+const given = { brokers: view.brokers, judgment: null, failure: null, isReady: true }
 
 test.each([
   [{ orders: 2, __consumer_offsets: 33 }, '2 of 6 partitions and 33 of 50 internal partitions'],

@@ -1,6 +1,7 @@
 import { plural } from '../../../base/format.ts'
 import { addressText, parseBootstrap } from '../../../client/bootstrap.ts'
 import { Cluster } from '../../../client/cluster.ts'
+import type { QuorumOutage } from '../../../client/quorum-outage.ts'
 import type { ClientOptions } from '../../../client/settings.ts'
 import { answeringBrokers, ClusterError, statusOf } from '../../../cluster/brokers.ts'
 import { findHome } from '../../../cluster/home.ts'
@@ -11,6 +12,7 @@ import { clusterHost } from '../../../cluster/system-host.ts'
 import type { Address } from '../../../host/net.ts'
 import type { ConnectOptions } from '../../../inspect/connect-options.ts'
 import { parseAddresses } from '../../connect/addresses.ts'
+import { watchLocalMajority } from '../../connect/local-majority.ts'
 import { rejectOtherCredentials } from '../../connect/other-cluster.ts'
 import { type Finding, routeAdvice } from '../../connect/reachability.ts'
 import { findBootstrapServers, readProperties } from '../../connect/settings/file.ts'
@@ -55,6 +57,7 @@ export async function doctor(
   const addresses =
     named === undefined ? await localAddresses(machine, home) : parseAddresses(named)
   const isBrief = shows('layout', machine) && settings === null
+  const isLocal = named === undefined
   let client: Cluster | undefined
   async function* examineAll(): AsyncGenerator<Finding> {
     const reached = yield* examineAddresses(addresses, settings, {
@@ -69,11 +72,19 @@ export async function doctor(
         userTimeoutMs: 0,
         retries: 5,
         isReadOnly: true,
+        findLostMajority: route
+          ? undefined
+          : watchLocalMajority(machine, home, { ...reached, isLocal }),
       })
       const examined = new Set(addresses.map(addressText))
-      yield* examineCluster(client, { examined, isPlain: settings === null })
+      const outage = yield* examineCluster(client, {
+        examined,
+        isPlain: settings === null,
+        isLocal,
+      })
+      if (outage !== null) yield toFinding(outage)
     }
-    if (named === undefined) {
+    if (isLocal) {
       const local = findHome(home, machine.env)
       const running = statusOf(clusterHost, local).filter(({ state }) => state === 'running')
       for (const { kind, text } of listReports(clusterHost.disk, local, running)) {
@@ -92,7 +103,7 @@ export async function doctor(
   let failures = 0
   for await (const finding of examineAll()) {
     if (finding.verdict === 'bad') failures++
-    const more = finding.mayNeedRoute && route === undefined ? [routeAdvice] : []
+    const more = finding.mayNeedRoute && route === undefined && !isLocal ? [routeAdvice] : []
     machine.stdout.write(formatFinding(finding, machine, ...more))
   }
   if (failures > 0) {
@@ -110,6 +121,11 @@ export async function doctor(
   machine.stdout.write(await describeCauses(machine, client, options))
   announce({ machine }, 'Clients can use this cluster.')
   return 0
+}
+
+function toFinding({ text, commands }: QuorumOutage): Finding {
+  const steps = commands.map((command) => `run "${command}"`).join(', then ')
+  return { verdict: 'bad', text, advice: steps || 'check that most of its controllers are running' }
 }
 
 /** `--ssh` and `--proxy` replace each other, and `--connect-to` leaves them alone. */
@@ -186,12 +202,15 @@ function summarizeAddresses(fine: readonly Address[], all: readonly Address[]): 
   const count = (some: readonly Address[], isPort: boolean) =>
     some.filter((at) => 'host' in at === isPort).length
   const parts = [true, false]
-    .filter((isPort) => count(all, isPort) > 0)
+    .filter((isPort) => count(fine, isPort) > 0)
     .map(
       (isPort) =>
         `${count(fine, isPort)} of ${plural(count(all, isPort), isPort ? 'port' : 'socket')}`,
     )
-  return { verdict: 'good', text: `${parts.join(' and ')} respond` }
+  return {
+    verdict: 'good',
+    text: `${parts.join(' and ')} ${fine.length === 1 ? 'responds' : 'respond'}`,
+  }
 }
 
 /** The listeners of the local cluster that require a login. */

@@ -3,7 +3,9 @@ import { plural } from '../../../base/format.ts'
 import { describeCluster } from '../../../client/admin/cluster.ts'
 import { listTopics } from '../../../client/admin/topics.ts'
 import type { Cluster } from '../../../client/cluster.ts'
+import type { QuorumOutage } from '../../../client/quorum-outage.ts'
 import { listLeaderless } from '../../../client/unavailable.ts'
+import { checkQuorum, quorumTimeoutsMs } from '../../../inspect/check-quorum.ts'
 import { describeError } from '../../../protocol/describe-error.ts'
 import { KafkaError } from '../../../protocol/errors.ts'
 import { addressText } from '../../../wire/address.ts'
@@ -24,28 +26,42 @@ interface Earlier {
   readonly examined: ReadonlySet<string>
   /** Whether the client has no TLS, login or route, so that a raw connection shows what it sees. */
   readonly isPlain: boolean
+  /** Whether it's the local cluster, which no tunnel brings any closer. */
+  readonly isLocal?: boolean
 }
 
-export async function* examineCluster(cluster: Cluster, earlier: Earlier): AsyncGenerator<Finding> {
+/** Returns the outage of the metadata quorum, if there is one. */
+export async function* examineCluster(
+  cluster: Cluster,
+  earlier: Earlier,
+): AsyncGenerator<Finding, QuorumOutage | null> {
+  await cluster.outages.beginReport()
   try {
     // A stalled broker takes four seconds to detect, and then another one is asked.
     const limit = { timeoutMs: 2 * timeoutMs }
-    const { clusterId, controllerId, nodes } = await describeCluster(cluster, {
+    const { clusterId, nodes } = await describeCluster(cluster, {
       ...limit,
       includeFenced: true,
     })
-    const brokers = plural(nodes.length, 'broker')
+    const unfenced = nodes.filter(
+      ({ id, isFenced }) => !isFenced && !cluster.outages.findAbsence(id),
+    )
+    const [checks, { controllerId, outage }] = await Promise.all([
+      examineBrokers(cluster, unfenced, timeoutMs, earlier),
+      checkQuorum(cluster, { mustAsk: true, timeoutMs: quorumTimeoutsMs.diagnosis }),
+    ])
+    const controller = typeof controllerId === 'number' ? `, controller ${controllerId}` : ''
     yield good(
-      `cluster ${clusterId ?? 'without id'}: ${brokers}, controller ${controllerId ?? 'none'}`,
+      `cluster ${clusterId ?? 'without id'}: ${plural(nodes.length, 'broker')}${controller}`,
     )
     for (const { id } of nodes.filter(({ isFenced }) => isFenced)) {
       const advice = 'it is registered, but is not running or cannot reach the controller'
       yield { verdict: 'bad', text: `broker ${id} is fenced`, advice }
     }
-    const unfenced = nodes.filter(({ isFenced }) => !isFenced)
-    yield* await describeBrokers(await examineBrokers(cluster, unfenced, timeoutMs), earlier)
+    yield* await describeBrokers(checks, earlier)
     await listTopics(cluster)
     yield* findLeaderless(cluster)
+    return outage
   } catch (error) {
     yield {
       verdict: 'bad',
@@ -56,6 +72,7 @@ export async function* examineCluster(cluster: Cluster, earlier: Earlier): Async
             '(security.protocol=SASL_PLAINTEXT)'
           : describeError(error),
     }
+    return cluster.outages.checkMajority()
   }
 }
 
@@ -68,7 +85,7 @@ const isHangUp = (error: unknown): boolean =>
 /** Clients continue with the addresses that the brokers advertise, not with the first one. */
 async function describeBrokers(
   checks: readonly BrokerCheck[],
-  { examined, isPlain }: Earlier,
+  { examined, isPlain, isLocal }: Earlier,
 ): Promise<Finding[]> {
   const reachable = checks.filter(
     ({ fault, address }) => fault === null && !examined.has(addressText(address)),
@@ -86,7 +103,7 @@ async function describeBrokers(
       : undefined
     if (raw === undefined) return fault === null ? [] : [fault]
     const text = `broker ${id} advertises ${addressText(address)}, where no client can reach it`
-    const advice = `${raw.advice}; the address comes from advertised.listeners of that broker; ${routeAdvice}`
+    const advice = `${raw.advice}; the address comes from advertised.listeners of that broker${isLocal ? '' : `; ${routeAdvice}`}`
     return [{ verdict: 'bad', text, advice }]
   })
   return [...lines, ...(await Promise.all(faults)).flat()]

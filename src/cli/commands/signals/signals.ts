@@ -1,5 +1,6 @@
 import { brokerIds, stopBrokers } from '../../../cluster/brokers.ts'
 import { pauseOrResume } from '../../../cluster/pause.ts'
+import { warnIfMajorityTaken } from '../../local/absent-brokers.ts'
 import { brokersNamed } from '../../local/ids.ts'
 import { announceBrokers } from '../../local/introduction.ts'
 import { shows } from '../../output/display.ts'
@@ -8,17 +9,20 @@ import type { Context } from '../../run/context.ts'
 
 /** Stops brokers. With `hard` it kills them (SIGKILL), as a crash would. */
 export async function kill(
-  { machine, host, home }: Context,
+  context: Context,
   named: readonly string[],
   { hard = false }: { hard?: boolean },
 ): Promise<void> {
+  const { machine, host, home } = context
   const ids = brokersNamed(brokerIds(host, home), named)
-  const stopped = await stopBrokers(host, home, ids, hard ? 'SIGKILL' : 'SIGTERM')
-  announceBrokers(machine, stopped, hard ? 'killed' : 'stopped')
-  if (!shows('remarks', machine)) return
-  for (const id of ids.filter((id) => !stopped.includes(id))) {
-    machine.stderr.write(`Broker ${id} is not running.\n`)
-  }
+  await warnIfMajorityTaken(context, async () => {
+    const stopped = await stopBrokers(host, home, ids, hard ? 'SIGKILL' : 'SIGTERM')
+    announceBrokers(machine, stopped, hard ? 'killed' : 'stopped')
+    if (!shows('remarks', machine)) return
+    for (const id of ids.filter((id) => !stopped.includes(id))) {
+      machine.stderr.write(`Broker ${id} is not running.\n`)
+    }
+  })
 }
 
 /**
@@ -26,7 +30,7 @@ export async function kill(
  * overloaded machine.
  */
 export function pauseBrokers(context: Context, named: readonly string[]): Promise<void> {
-  return send(context, named, 'SIGSTOP')
+  return warnIfMajorityTaken(context, () => send(context, named, 'SIGSTOP'))
 }
 
 export function resumeBrokers(context: Context, named: readonly string[]): Promise<void> {

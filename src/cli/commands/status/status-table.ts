@@ -1,9 +1,11 @@
 /** The text of `jackdaw status`. */
 import { sep } from 'node:path'
-import { bytesText, exactText, plural } from '../../../base/format.ts'
+import { bytesText, capitalize, exactText, plural } from '../../../base/format.ts'
 import { terminalText } from '../../../base/terminal-text.ts'
+import type { QuorumOutage } from '../../../client/quorum-outage.ts'
 import { findHome } from '../../../cluster/home.ts'
 import type { BrokerHealth, Health } from '../../../inspect/health.ts'
+import { describeBrokerState, formatOutage } from '../../../inspect/judgment.ts'
 import { describeRemedies } from '../../local/absent-brokers.ts'
 import { shows } from '../../output/display.ts'
 import { type SheetColumn, sheetOf, toned } from '../../output/sheet.ts'
@@ -26,6 +28,7 @@ export interface BrokerRow {
 interface Facts {
   readonly brokers: readonly BrokerRow[]
   readonly health: Health
+  readonly outage: QuorumOutage | null
   /** How many of the partitions belong to internal topics. */
   readonly internal: number
   readonly registryUrl: string | null
@@ -57,7 +60,8 @@ export function formatStatus(facts: Facts, context: Context): string {
       ['STATE', 'left', ({ state }) => toned(state, state === 'running' ? 'good' : 'bad')],
       count('LEADS', 'leads'),
       count('REPLICAS', 'replicas'),
-      count('BEHIND', 'behind'),
+      // Without a majority, a broker stays among the in-sync replicas however far behind it is.
+      isLaidOut && facts.outage ? ['BEHIND', 'count', () => '?'] : count('BEHIND', 'behind'),
       count('LAG', 'lag'),
       ['PID', 'right', ({ pid }) => pid],
       ['ADDRESS', 'left', ({ address }) => address],
@@ -88,8 +92,16 @@ function formatPipedVerdict({ verdict, problems, controllerId, partitions }: Hea
   return `${verdict}: ${[...problems, ...facts].join(', ')}`
 }
 
-function describeHealth({ brokers, health, internal }: Facts, { machine, home }: Context): string {
+function describeHealth(
+  { brokers, health, internal, outage }: Facts,
+  { machine, home }: Context,
+): string {
   const { verdict, problems, controllerId, partitions } = health
+  if (outage !== null) {
+    const said = [outage.problem, ...outage.absent.map(describeBrokerState)]
+    const others = problems.filter((problem) => !said.includes(problem))
+    return [...others.map((problem) => `${capitalize(problem)}.`), formatOutage(outage)].join(' ')
+  }
   if (problems.length > 0 || partitions === null) {
     const isDefault = findHome(undefined, machine.env).root === home.root
     const remedies = describeRemedies(

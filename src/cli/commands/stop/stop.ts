@@ -1,6 +1,7 @@
 import { brokerIds, isSupervised, statusOf, stopBrokers } from '../../../cluster/brokers.ts'
 import { stopOnPurpose, withForeground } from '../../../cluster/foreground-link.ts'
 import { assertRestartable, listRestartAdvice } from '../../../cluster/other-builds.ts'
+import { warnIfMajorityTaken } from '../../local/absent-brokers.ts'
 import { brokersNamed } from '../../local/ids.ts'
 import { announceBrokers } from '../../local/introduction.ts'
 import { start } from '../../local/start.ts'
@@ -9,10 +10,12 @@ import type { Context } from '../../run/context.ts'
 
 export async function stop(context: Context, named: readonly string[] = []): Promise<void> {
   const { machine, host, home } = context
-  const stopped = await stopOnPurpose(host, home, brokersNamed(brokerIds(host, home), named))
-  const none = `broker is running in ${home.root}`
-  if (stopped.length === 0) announce(context, `No ${none}.`, `no ${none}\n`)
-  else announceBrokers(machine, stopped, 'stopped')
+  await warnIfMajorityTaken(context, async () => {
+    const stopped = await stopOnPurpose(host, home, brokersNamed(brokerIds(host, home), named))
+    const none = `broker is running in ${home.root}`
+    if (stopped.length === 0) announce(context, `No ${none}.`, `no ${none}\n`)
+    else announceBrokers(machine, stopped, 'stopped')
+  })
 }
 
 /** Restarts only the brokers that were running. */

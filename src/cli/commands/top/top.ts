@@ -52,6 +52,7 @@ export async function top(
       }
       const view = await waitForPass(watch)
       stdout.write(plainTables(view, machine))
+      cluster.outages.warnOfQuorum(view.outage ?? null)
       return !watch.hasFailed && !watch.hasUnmeasuredGroups && isComplete(view) ? 0 : 1
     } finally {
       stderr.isOpen = true
@@ -74,7 +75,7 @@ function waitForPass(watch: Watch): Promise<ClusterView> {
       const { view } = watch
       const hasRates = view.topics.every(({ recordsPerSecond }) => recordsPerSecond !== null)
       const passes = watch.hasUnmeasuredGroups ? groupPassesMax : 1
-      const isDone = watch.isReady && watch.groupPasses >= passes && hasRates
+      const isDone = watch.isReady && !view.isChecking && watch.groupPasses >= passes && hasRates
       if (!isDone && !watch.hasFailed) return
       stop()
       resolve(view)

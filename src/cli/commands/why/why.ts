@@ -13,6 +13,7 @@ import { withReadOnlyCluster } from '../../connect/cluster.ts'
 import { abridgeReports, findAwaited } from '../../local/recovery-notes.ts'
 import { causeLines } from '../../output/cause-lines.ts'
 import { colours, paint } from '../../output/colours.ts'
+import { shows } from '../../output/display.ts'
 import { jsonLine } from '../../output/json.ts'
 import { getWidth, wrapCommand, wrapProse } from '../../output/prose.ts'
 import type { Context } from '../../run/context.ts'
@@ -65,7 +66,9 @@ export async function why(
   for (const note of notes.slice(0, notesMax))
     lines.push('', ...causeLines(note, { mark: 'Note: ', machine }))
   if (notes.length > notesMax) lines.push('', `--json has all ${notes.length} notes.`)
-  const unsaid = limits.filter((limit) => !news.endsWith(limit))
+  // The gaps of each lost broker would push their cause off the screen.
+  const isBrief = !isComplete && causes[0]?.kind === 'no-majority' && shows('layout', machine)
+  const unsaid = isBrief ? [] : limits.filter((limit) => !news.endsWith(limit))
   if (unsaid.length > 0) lines.push('', ...unsaid.flatMap((limit) => wrap(limit, 'dim')))
   if (possible.length > 0) {
     const width = Math.max(...possible.map(({ command }) => command.length))
@@ -148,7 +151,7 @@ async function examine(
 ): Promise<Answer> {
   try {
     return await withReadOnlyCluster(withoutStart(machine), options, (cluster) =>
-      explain(cluster, asked, options),
+      explain(cluster, asked, { ...options, asksQuorum: true }),
     )
   } catch (error) {
     if (!(error instanceof ClusterError)) throw error

@@ -7,6 +7,7 @@ import { warnOnce } from '../../output/log.ts'
 import { isForPerson } from '../../run/audience.ts'
 import type { Machine } from '../../run/machine.ts'
 import type { Contact } from '../contact.ts'
+import { watchLocalMajority } from '../local-majority.ts'
 import type { Server } from '../server.ts'
 import type { ClientConfigs, CommonConfigs } from './client-configs.ts'
 import type { Protection } from './security/protection.ts'
@@ -18,6 +19,8 @@ type ConnectContext = {
   /** Receives warnings about the security settings. */
   readonly machine?: Machine
   readonly server?: Server
+  /** The value of --home. */
+  readonly home?: string | undefined
 }
 
 /** Translates connection configurations into the options of our client. */
@@ -43,6 +46,13 @@ export async function clusterOptions(
         },
       }),
     ...(await loadProtection(configs, { contact, ...context }, route)),
+    ...(machine &&
+      !route && {
+        findLostMajority: watchLocalMajority(machine, context.home, {
+          bootstrap,
+          isLocal: context.server?.kind === 'local',
+        }),
+      }),
     readOnlyProfile: given?.readOnlyProfile,
     bootstrap,
     ...contact,

@@ -5,13 +5,15 @@ import { exceptionOf, executionError, illegalArgument } from '../../../compat/ex
 import { groupsInOrder } from '../../../compat/java/group-order.ts'
 import { left } from '../../../compat/java/text.ts'
 import { type ToolError, usageError } from '../../../compat/tool-error.ts'
+import { runReport } from '../../connect/report.ts'
 import { groupStates, parseNames } from '../../groups/list.ts'
 import { refuseTogether } from '../../options/checks.ts'
 import type { Options } from '../../options/options.ts'
 import { isScreen } from '../../output/form.ts'
 import type { Gaps } from '../../output/gaps.ts'
+import { reportMissing } from '../../output/gaps.ts'
 import { type Shown, show } from '../../output/show.ts'
-import { adminTool } from '../../run/admin-tool.ts'
+import { adminTool, type Run } from '../../run/admin-tool.ts'
 import type { Machine } from '../../run/machine.ts'
 import { executionFailure, traced, withHelp } from '../../run/reports.ts'
 import type { GroupsOption } from './declaration.ts'
@@ -34,26 +36,36 @@ export const tool = adminTool(groupsDeclaration, {
     const filter: Filter = (group) => isOfKind(group) && isInState(group)
     return { filter, showsState: options.has('state') }
   },
-  async act({ options, cluster, wanted: { filter, showsState }, form, machine, gaps }) {
-    const found = await listMatching(cluster, filter, gaps)
-    const isComplete = gaps.missing.length === 0
-    if ((found.length === 0 && isComplete) || !isScreen(form, machine))
-      return show(shown(found, showsState), { form, machine })
-    const [{ formatGroupList }, { listed }] = await Promise.all([
-      import('../../groups/list-table.ts'),
-      import('../../groups/requests.ts'),
-    ])
-    const how = {
-      cluster,
-      isFolded: !showsState,
-      isComplete,
-      otherProtocols: new Set(found.flatMap((group) => (readsTopics(group) ? [] : group.groupId))),
-    }
-    machine.stdout.write(await formatGroupList(found.map(listed), how, { options, machine }))
-  },
+  act: (run) =>
+    runReport(run.cluster, async () => {
+      await list(run, run.wanted)
+      // The state of the cluster explains the gaps, so it comes after them.
+      return reportMissing(run.machine, run.presentation.name, run.gaps.missing.splice(0))
+    }),
   failure,
   parserFailure: withHelp,
 })
+
+async function list(
+  { options, cluster, form, machine, gaps }: Run<GroupsOption>,
+  { filter, showsState }: { filter: Filter; showsState: boolean },
+): Promise<void> {
+  const found = await listMatching(cluster, filter, gaps)
+  const isComplete = gaps.missing.length === 0
+  if ((found.length === 0 && isComplete) || !isScreen(form, machine))
+    return show(shown(found, showsState), { form, machine })
+  const [{ formatGroupList }, { listed }] = await Promise.all([
+    import('../../groups/list-table.ts'),
+    import('../../groups/requests.ts'),
+  ])
+  const how = {
+    cluster,
+    isFolded: !showsState,
+    isComplete,
+    otherProtocols: new Set(found.flatMap((group) => (readsTopics(group) ? [] : group.groupId))),
+  }
+  machine.stdout.write(await formatGroupList(found.map(listed), how, { options, machine }))
+}
 
 // Errors in the command line are printed as exceptions. Errors of the cluster are printed as a line
 // on stdout and a log event.

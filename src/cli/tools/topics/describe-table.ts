@@ -1,6 +1,7 @@
 /** `topics describe` as tables. */
 import { durationText } from '../../../base/duration.ts'
 import { bytesText, exactText, plural } from '../../../base/format.ts'
+import { formatOutage } from '../../../inspect/judgment.ts'
 import { topicStateColumn } from '../../../inspect/watch/columns.ts'
 import type { Measurement } from '../../../inspect/watch/measure-topics.ts'
 import { isInternalTopic } from '../../../inspect/watch/topic-samples.ts'
@@ -10,7 +11,7 @@ import { formatNotes, formatTable } from '../../output/table.ts'
 import type { Run } from '../../run/admin-tool.ts'
 import type { TopicsOption } from './declaration.ts'
 import { explainFigures, formatRecords, formatSize, readAmounts } from './figures.ts'
-import { countProblems, judgeHealth, listOutOfSync } from './health.ts'
+import { countProblems, judgeHealth, listOutOfSync, readSigns, type Signs } from './health.ts'
 import { compareTopics } from './list-table.ts'
 import { internalTopics } from './selection.ts'
 import {
@@ -44,10 +45,17 @@ export async function formatDescriptions(
       return { ...topic, isInternal, total: totals.get(name)! }
     })
     .sort(compareTopics)
-  if (topics.length === 0) return isFiltered ? 'No matching partitions.\n' : 'No matching topics.\n'
   const names = topics.map(({ name }) => name)
   const amounts = isFiltered || report.overrides ? null : await readAmounts(cluster, names)
-  const contacts: Measurement['contacts'] = amounts?.contacts ?? new Map()
+  const isLate = all.some(({ lacksReassignments }) => lacksReassignments)
+  const signs = await readSigns(cluster, amounts?.contacts ?? new Map(), isLate)
+  if (topics.length === 0) {
+    const none = isFiltered ? 'No matching partitions.' : 'No matching topics.'
+    return formatNotes(
+      [none, ...(signs.outage ? [toned(formatOutage(signs.outage), 'bad')] : [])],
+      machine,
+    )
+  }
   const named = options.has('topic-id') ? names : (options.text('topic')?.split(',') ?? [])
   const folded = new Set(
     topics.filter(({ name, isInternal }) => isInternal && !named.includes(name)),
@@ -55,15 +63,18 @@ export async function formatDescriptions(
   const listed = topics.filter((topic) => !folded.has(topic))
   const blocks = [
     ...listed.map((topic) => formatTable(toSheet(topic, report, amounts), machine)),
-    [...folded].map((topic) => formatTable(foldTopic(topic, contacts), machine)).join(''),
+    [...folded].map((topic) => formatTable(foldTopic(topic, signs), machine)).join(''),
   ]
   const listedNames = listed.map(({ name }) => name)
   const isComplete = run.gaps.missing.every(({ part }) => part !== undefined)
   const partitions = all.flatMap((topic) => topic.partitions)
   const notes = [
     ...(amounts === null ? [] : explainFigures(amounts, listedNames)),
+    ...(isLate && signs.outage === null
+      ? ["The controller hasn't listed the reassignments yet."]
+      : []),
     ...describeRefusedWrites(all),
-    await judgeHealth(partitions, { contacts, isComplete }, run),
+    await judgeHealth(partitions, { signs, isComplete }, run),
   ]
   return blocks.filter((block) => block !== '').join('\n') + formatNotes(notes, machine)
 }
@@ -71,8 +82,8 @@ export async function formatDescriptions(
 const formatPartitionCount = ({ partitions, total }: Topic): string =>
   `${partitions.length < total ? `${exactText(partitions.length)} of ` : ''}${plural(total, 'partition')}`
 
-function foldTopic(topic: Topic, contacts: Measurement['contacts']): Sheet {
-  const problems = countProblems(topic.partitions, contacts)
+function foldTopic(topic: Topic, signs: Signs): Sheet {
+  const problems = countProblems(topic.partitions, signs)
   const details = `${formatPartitionCount(topic)}, ${topicStateColumn.text(problems)}`
   return { title: { name: topic.name, details }, head: [], rows: [], shapes: [] }
 }
@@ -183,7 +194,11 @@ export function formatPipedDescriptions(
   const blocks = shown.map((topic) => {
     const { name, partitions, replicationFactor, topicId } = topic
     const count = `${partitions.length} ${partitions.length === 1 ? 'partition' : 'partitions'}`
-    const isFolded = mayFold && internalTopics.has(name) && partitions.every(isHealthy)
+    const isFolded =
+      mayFold &&
+      !topic.lacksReassignments &&
+      internalTopics.has(name) &&
+      partitions.every(isHealthy)
     const sheet = sheetOf(
       report.overrides || isFolded ? [] : partitions,
       [...placeColumns, ['IN SYNC', 'left', formatInSync], ...listRareColumns(partitions)],

@@ -4,9 +4,9 @@ import { illegalArgument } from '../../../compat/exceptions.ts'
 import { parseUuid } from '../../../compat/java/uuid.ts'
 import { isDense } from '../../../inspect/lag/topic-gaps.ts'
 import type { Measurement } from '../../../inspect/watch/measure-topics.ts'
+import { warnOfQuorum } from '../../connect/report.ts'
 import type { Options } from '../../options/options.ts'
 import { isScreen } from '../../output/form.ts'
-import type { Gaps } from '../../output/gaps.ts'
 import { jsonLine } from '../../output/json.ts'
 import type { Run } from '../../run/admin-tool.ts'
 import type { TopicsOption } from './declaration.ts'
@@ -15,6 +15,7 @@ import { listTopicNames } from './shared.ts'
 import {
   findLiveBrokers,
   type PartitionView,
+  type Reading,
   type Report,
   readTopicViewById,
   readTopicViews,
@@ -25,7 +26,16 @@ import {
 
 export async function describe(run: Run<TopicsOption>): Promise<void> {
   const { options, cluster, machine, form, gaps } = run
-  const views = await chooseTopics(options, cluster, gaps)
+  await cluster.outages.beginReport()
+  const views = await chooseTopics(options, cluster, { gaps, isScreen: isScreen(form, machine) })
+  await print(views, run)
+  // A screen has it in its verdict.
+  if (!isScreen(form, machine))
+    await warnOfQuorum(cluster, { mustAsk: views.some((view) => view.lacksReassignments) })
+}
+
+async function print(views: readonly TopicView[], run: Run<TopicsOption>): Promise<void> {
+  const { options, cluster, machine, form } = run
   const report: Report = {
     underReplicated: options.has('under-replicated-partitions'),
     unavailable: options.has('unavailable-partitions'),
@@ -52,7 +62,7 @@ export async function describe(run: Run<TopicsOption>): Promise<void> {
 async function chooseTopics(
   options: Options<TopicsOption>,
   cluster: Cluster,
-  gaps: Gaps,
+  reading: Reading,
 ): Promise<TopicView[]> {
   const idText = options.text('topic-id')
   const topicId = idText === undefined ? zeroUuid : parseUuid(idText)
@@ -60,10 +70,10 @@ async function chooseTopics(
     const found = await findTopicsOrFail(options, cluster)
     // The option only has to be a number. The broker decides how many partitions a response has.
     options.integer('partition-size-limit-per-response')
-    return readTopicViews(cluster, found, gaps)
+    return readTopicViews(cluster, found, reading)
   }
   const known = await idsOf(cluster)
-  if (known.has(topicId)) return readTopicViewById(cluster, topicId, gaps)
+  if (known.has(topicId)) return readTopicViewById(cluster, topicId, reading)
   if (options.has('if-exists')) return []
   throw illegalArgument(
     `TopicId '${topicId}' does not exist as expected`,

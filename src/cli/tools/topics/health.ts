@@ -1,5 +1,9 @@
 /** Says in words whether partitions are healthy, and why they aren't. */
 import { exactText, joinWords, plural } from '../../../base/format.ts'
+import type { Cluster } from '../../../client/cluster.ts'
+import type { QuorumOutage } from '../../../client/quorum-outage.ts'
+import { checkQuorum } from '../../../inspect/check-quorum.ts'
+import { formatOutage, judgeContact } from '../../../inspect/judgment.ts'
 import { Tally, Unknown } from '../../../inspect/tally.ts'
 import type { TopicHealth } from '../../../inspect/watch/columns.ts'
 import type { Measurement } from '../../../inspect/watch/measure-topics.ts'
@@ -15,29 +19,42 @@ export const listOutOfSync = ({ replicas, isr, reassignment }: Replicas): number
 
 type State = 'offline' | 'unreachable' | 'underReplicated' | 'healthy'
 
-/** Empty if no broker was asked, so that the metadata alone decides. */
-type Contacts = Measurement['contacts']
+export interface Signs {
+  /** Empty if no broker was asked, so that the metadata alone decides. */
+  readonly contacts: Measurement['contacts']
+  readonly outage: QuorumOutage | null
+}
+
+/** `isLate` says that another answer is missing, which is a reason to ask the quorum too. */
+export async function readSigns(
+  cluster: Cluster,
+  contacts: Signs['contacts'],
+  isLate = false,
+): Promise<Signs> {
+  const mustAsk = isLate || [...contacts.values()].some((contact) => contact !== 'answered')
+  return { contacts, outage: (await checkQuorum(cluster, { mustAsk })).outage }
+}
 
 /** Each partition counts for its worst problem. A frozen leader stays in the metadata for a while. */
-function classify(partition: Replicas, contacts: Contacts): State | Unknown {
+function classify(partition: Replicas, { contacts, outage }: Signs): State | Unknown {
   if (partition.leader === null) return 'offline'
-  const contact = contacts.get(partition.leader)
+  const contact = judgeContact(contacts.get(partition.leader) ?? 'answered', outage)
   if (contact === 'unreachable') return 'unreachable'
   if (listOutOfSync(partition).length > 0) return 'underReplicated'
   return contact instanceof Unknown ? contact : 'healthy'
 }
 
-const tallyPartitions = (partitions: readonly Replicas[], contacts: Contacts, isComplete = true) =>
+const tallyPartitions = (partitions: readonly Replicas[], signs: Signs, isComplete = true) =>
   new Tally(
-    partitions.map((partition) => classify(partition, contacts)),
+    partitions.map((partition) => classify(partition, signs)),
     { isComplete },
   )
 
 export function countProblems(
   partitions: readonly Replicas[],
-  contacts: Contacts,
+  signs: Signs,
 ): Required<TopicHealth> {
-  const tally = tallyPartitions(partitions, contacts)
+  const tally = tallyPartitions(partitions, signs)
   return {
     offline: tally.count('offline'),
     unreachable: tally.count('unreachable'),
@@ -49,17 +66,20 @@ export function countProblems(
 interface Evidence {
   /** The sentences before the verdict. */
   readonly lead?: readonly string[]
-  readonly contacts: Contacts
+  readonly signs: Signs
   /** False if some topic's partitions are unknown. */
   readonly isComplete: boolean
 }
 
 export async function judgeHealth(
   partitions: readonly Replicas[],
-  { lead = [], contacts, isComplete }: Evidence,
+  { lead = [], signs, isComplete }: Evidence,
   run: Run,
 ): Promise<Cell> {
-  const tally = tallyPartitions(partitions, contacts, isComplete)
+  const tally = tallyPartitions(partitions, signs, isComplete)
+  const { contacts, outage } = signs
+  if (outage !== null)
+    return toned([...lead, ...describeCounts(tally), formatOutage(outage)].join(' '), 'bad')
   const outOfSync = new Set(partitions.flatMap(listOutOfSync))
   const findTrouble = (id: number): Trouble | null => {
     if (!run.cluster.cache.brokers.has(id)) return 'offline'

@@ -9,7 +9,7 @@ import { shareColumn, sheetOf, toned } from '../../output/sheet.ts'
 import { formatTable } from '../../output/table.ts'
 import type { Run } from '../../run/admin-tool.ts'
 import { explainFigures, formatRecords, formatSize, readAmounts } from './figures.ts'
-import { countProblems, judgeHealth } from './health.ts'
+import { countProblems, judgeHealth, readSigns } from './health.ts'
 
 type Named = { readonly name: string; readonly isInternal: boolean }
 
@@ -22,7 +22,7 @@ export async function formatTopicList(names: readonly string[], run: Run): Promi
   // The requests for the figures may refresh the cache.
   const known = new Map(cluster.cache.topics)
   const amounts = await readAmounts(cluster, names)
-  const { contacts } = amounts
+  const signs = await readSigns(cluster, amounts.contacts)
   const topics = names
     .map((name) => {
       const { isInternal = false, partitions: listed = [] } = known.get(name) ?? {}
@@ -37,7 +37,7 @@ export async function formatTopicList(names: readonly string[], run: Run): Promi
         partitions,
         records: formatRecords(amounts, name),
         size: formatSize(amounts, name),
-        ...countProblems(partitions, contacts),
+        ...countProblems(partitions, signs),
       }
     })
     .sort(compareTopics)
@@ -58,7 +58,7 @@ export async function formatTopicList(names: readonly string[], run: Run): Promi
     {
       expendable: ['REPLICAS', 'SIZE', 'PARTITIONS'],
       notes: explainFigures(amounts, names),
-      verdict: await judgeHealth(partitions, { lead, contacts, isComplete }, run),
+      verdict: await judgeHealth(partitions, { lead, signs, isComplete }, run),
     },
   )
   return formatTable(sheet, machine)

@@ -1,3 +1,4 @@
+import { warnOfQuorum } from '../../connect/report.ts'
 import { type Form, isScreen } from '../../output/form.ts'
 import { jsonLine } from '../../output/json.ts'
 import { printProblem } from '../../output/messages.ts'
@@ -9,6 +10,7 @@ import { explainWildcard, findTopics } from './selection.ts'
 
 export async function list(run: Run<TopicsOption>): Promise<void> {
   const { options, cluster, machine, form } = run
+  await cluster.outages.beginReport()
   const found = await findTopics(options, cluster)
   if (found.length > 0 && isScreen(form, machine)) {
     const { formatTopicList } = await import('./list-table.ts')
@@ -18,6 +20,7 @@ export async function list(run: Run<TopicsOption>): Promise<void> {
   await showNames(found, { form, machine, none })
   const hint = found.length === 0 ? explainWildcard(options.text('topic') ?? '') : null
   if (hint !== null && isForPerson(machine)) printProblem(machine, run.presentation.name, hint)
+  await warnOfQuorum(cluster)
 }
 
 async function showNames(

@@ -1,14 +1,15 @@
 import { memoizeLast } from '../../../base/memoize-last.ts'
 import { zeroUuid } from '../../../base/uuid.ts'
-import { describeCluster, listPartitionReassignments } from '../../../client/admin/cluster.ts'
+import { describeCluster, type Reassignment } from '../../../client/admin/cluster.ts'
 import { type ConfigEntry, describeConfigs } from '../../../client/admin/configs.ts'
 import { describeTopicsById, type TopicDescription } from '../../../client/admin/describe-topics.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import { orThrow } from '../../../client/result.ts'
-import { KafkaError } from '../../../protocol/errors.ts'
+import { keyOf, partitionKey } from '../../../client/topic-partition.ts'
 import { javaHashMapOrder } from '../../../protocol/java-hash-map.ts'
 import { javaHashCode } from '../../../protocol/names.ts'
 import type { Gaps, Missing } from '../../output/gaps.ts'
+import { readReassignments } from './reassignments.ts'
 import { describeInKafkasOrder } from './shared.ts'
 
 /** What `--describe` reads about a topic, independent of the output format. */
@@ -20,6 +21,8 @@ export type TopicView = {
   readonly partitions: readonly PartitionView[]
   /** Why the configs are unknown. */
   readonly missing?: Missing
+  /** Set if the controller hasn't said which partitions are being reassigned. */
+  readonly lacksReassignments?: boolean
 }
 
 /** A configuration. `isDefault` is true if it is not set at any level. */
@@ -102,14 +105,17 @@ async function describeTopicById(cluster: Cluster, topicId: string): Promise<Top
   return orThrow(found.get(topicId)!)
 }
 
+export type Reading = { readonly gaps: Gaps; readonly isScreen: boolean }
+
 /** Combines descriptions, configurations and reassignments. */
 export async function readTopicViews(
   cluster: Cluster,
   names: readonly string[],
-  gaps: Gaps,
+  { gaps, isScreen }: Reading,
 ): Promise<TopicView[]> {
   // The requests run at the same time, but an error in the descriptions is reported first.
-  const [configs, moving] = [readConfigs(cluster, names, gaps), listReassignments(cluster)]
+  const configs = readConfigs(cluster, names, gaps)
+  const moving = readReassignments(cluster, { ahead: configs, isScreen })
   for (const request of [configs, moving]) request.catch(() => undefined)
   return joinViews(await describeInKafkasOrder(cluster, names), await configs, await moving)
 }
@@ -117,14 +123,15 @@ export async function readTopicViews(
 export async function readTopicViewById(
   cluster: Cluster,
   topicId: string,
-  gaps: Gaps,
+  { gaps, isScreen }: Reading,
 ): Promise<TopicView[]> {
   const topics = [await describeTopicById(cluster, topicId)]
   const names = topics.map(({ name }) => name)
+  const configs = readConfigs(cluster, names, gaps)
   return joinViews(
     topics,
-    await readConfigs(cluster, names, gaps),
-    await listReassignments(cluster),
+    await configs,
+    await readReassignments(cluster, { ahead: configs, isScreen }),
   )
 }
 
@@ -133,11 +140,17 @@ type Configs = Pick<TopicView, 'configs' | 'missing'>
 function joinViews(
   topics: readonly TopicDescription[],
   configs: ReadonlyMap<string, Configs>,
-  moving: ReadonlyMap<string, ReadonlyMap<number, Reassignment>>,
+  reassignments: readonly Reassignment[] | null,
 ): TopicView[] {
+  const moving = new Map(
+    reassignments?.map((move) => [
+      keyOf(move),
+      { adding: move.addingReplicas, removing: move.removingReplicas },
+    ]),
+  )
   return topics.map(({ name, topicId, partitions }) => {
     const views: PartitionView[] = partitions.map((each) => {
-      const reassignment = moving.get(name)?.get(each.partition)
+      const reassignment = moving.get(partitionKey(name, each.partition))
       return reassignment === undefined ? each : { ...each, reassignment }
     })
     return {
@@ -147,6 +160,7 @@ function joinViews(
       configs: [],
       ...configs.get(name),
       partitions: views,
+      lacksReassignments: reassignments === null,
     }
   })
 }
@@ -185,33 +199,6 @@ async function readConfigs(
       views.set(topic, { configs: [], missing: gaps.add({ topic, part: 'configs' }, result.error) })
   }
   return views
-}
-
-type Reassignment = NonNullable<PartitionView['reassignment']>
-
-// Like Kafka's tool, leaves the reassignments out if the broker does not support or allow the
-// request.
-const ignored = ['UNSUPPORTED_VERSION', 'CLUSTER_AUTHORIZATION_FAILED']
-
-async function listReassignments(
-  cluster: Cluster,
-): Promise<Map<string, Map<number, Reassignment>>> {
-  const byTopic = new Map<string, Map<number, Reassignment>>()
-  for (const { topic, partition, ...each } of await listAllReassignments(cluster)) {
-    const moving = byTopic.get(topic) ?? new Map<number, Reassignment>()
-    byTopic.set(topic, moving)
-    moving.set(partition, { adding: each.addingReplicas, removing: each.removingReplicas })
-  }
-  return byTopic
-}
-
-async function listAllReassignments(cluster: Cluster) {
-  try {
-    return await listPartitionReassignments(cluster)
-  } catch (error) {
-    if (error instanceof KafkaError && ignored.includes(error.error)) return []
-    throw error
-  }
 }
 
 export async function findLiveBrokers(cluster: Cluster): Promise<ReadonlySet<number>> {

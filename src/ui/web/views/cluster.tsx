@@ -97,7 +97,10 @@ export function ClusterPage() {
           {events.length === 0 ? (
             <p class="quiet">
               No events yet.
-              {mayChange.value && brokers.length > 1 && ' Kill a broker to watch the failover.'}
+              {mayChange.value &&
+                brokers.length > 1 &&
+                problems.length === 0 &&
+                ' Kill a broker to watch the failover.'}
             </p>
           ) : (
             // biome-ignore lint/a11y/noNoninteractiveTabindex: it scrolls

@@ -11,6 +11,7 @@ import { failureOf } from '../../../../inspect/lag/offsets.ts'
 import { type LagRow, LagSampler, type SampledGroup } from '../../../../inspect/lag/sampler.ts'
 import { type GroupLag, GroupTracker } from '../../../../inspect/lag/tracker.ts'
 import { findExistingTopic } from '../../../../inspect/messages/existing-topic.ts'
+import { isGate } from '../../../groups/checks.ts'
 import { toLagCell } from '../../../groups/describe/cells.ts'
 import { remark, type Show } from '../../../groups/describe/shared.ts'
 import { type Admin, type Run, viewOf } from '../../../groups/requests.ts'
@@ -25,7 +26,6 @@ import { listMissing } from '../lag/missing.ts'
 import {
   formatNoGroups,
   formatNoPartitions,
-  isGate,
   type LagScope,
   type Measurement,
   sampleScope,
@@ -56,7 +56,7 @@ export async function showLag(run: Run, how: Show): Promise<number> {
   const missing = [...scope.unlisted, ...sample.groups.flatMap(listMissing)]
   const code = reportMissing(machine, commandName('consumer-groups', machine), missing)
   const absent = new Set(missing.flatMap(({ brokers }) => brokers))
-  if (run.isLocal && absent.size > 0) {
+  if (run.isLocal && absent.size > 0 && !admin.cluster.outages.isWaitingFutile) {
     const { describeRemedies } = await import('../../../local/absent-brokers.ts')
     for (const remedy of describeRemedies(absent, machine, options.text('home')))
       machine.stderr.write(`${remedy}\n`)

@@ -5,9 +5,13 @@
 
 import { groupDigits } from '../../../../base/format.ts'
 import { terminalText } from '../../../../base/terminal-text.ts'
+import type { QuorumOutage } from '../../../../client/quorum-outage.ts'
 import { textOf } from '../../../../compat/exceptions.ts'
 import { refused } from '../../../../compat/tool-error.ts'
 import { pause } from '../../../../host/clock.ts'
+import { checkQuorum } from '../../../../inspect/check-quorum.ts'
+import { Denials } from '../../../../inspect/denials.ts'
+import { formatOutage } from '../../../../inspect/judgment.ts'
 import { type Limits, listExcesses } from '../../../../inspect/lag/limits.ts'
 import { failureOf } from '../../../../inspect/lag/offsets.ts'
 import { type LagSample, LagSampler } from '../../../../inspect/lag/sampler.ts'
@@ -18,6 +22,7 @@ import {
   LagTracker,
 } from '../../../../inspect/lag/tracker.ts'
 import { isErrorIn, KafkaError } from '../../../../protocol/errors.ts'
+import { isGate } from '../../../groups/checks.ts'
 import type { Run } from '../../../groups/requests.ts'
 import type { Options } from '../../../options/options.ts'
 import { warnAboutData } from '../../../output/data-warning.ts'
@@ -39,7 +44,6 @@ import {
   confirmScope,
   formatNoGroups,
   formatNoPartitions,
-  isGate,
   type LagScope,
   listUnmeasured,
   sampleScope,
@@ -211,14 +215,22 @@ function formatOutcome(measurement: Measurement, hasPassed: boolean, request: Ru
   return formatLagScreen(existing, measurement.scope, request) + formatNotes(verdict, machine)
 }
 
-function shown(measurement: Measurement, { options, machine }: Run): string {
+function shown(
+  measurement: Measurement,
+  { options, machine }: Run,
+  outage: QuorumOutage | null = null,
+): string {
   const { report } = measurement
   const { unlisted } = measurement.scope
   if (options.text('output') === 'prometheus') return prometheusText(report, unlisted.length)
   if (chosenForm(options, machine) === 'json') return jsonLine(lagJson(report, unlisted))
   const top = options.has('watch') ? positive(options, 'top') : Number.POSITIVE_INFINITY
   if (!isInPlace(options, machine)) return lagText(report.groups, { top, machine })
-  const what = { top, machine, missing: listGaps(measurement) }
+  const what = {
+    top,
+    machine,
+    missing: [...(outage ? [formatOutage(outage)] : []), ...listGaps(measurement)],
+  }
   // The cursor needs the last line of the screen.
   return lagTextWithin(machine.stdout.rows() - 1, report.groups, what)
 }
@@ -239,12 +251,17 @@ async function watch(request: Run, measure: Measure): Promise<number> {
   const untilSignal = listenForSignal(machine)
   const drawn = isInPlace(options, machine) ? redrawn() : inTurn
   let reported: readonly string[] = []
+  const { cluster } = request.admin
+  const denials = new Denials(clock)
   for (;;) {
     const look = await untilSignal(lookOnce(() => measure({ mustConfirm: false })))
     if (typeof look === 'string') return exitCodeOf[look]
+    const judgment = await untilSignal(checkQuorum(cluster, { denials }))
+    if (typeof judgment === 'string') return exitCodeOf[judgment]
+    cluster.outages.warnOfQuorum(judgment.outage)
     if (look.ok) {
       // One write for the whole screen prevents flicker.
-      stdout.write(drawn(shown(look, request)))
+      stdout.write(drawn(shown(look, request, judgment.outage)))
       const gaps = isInPlace(options, machine) ? [] : listGaps(look)
       warn(
         gaps.filter((gap) => !reported.includes(gap)),

@@ -8,7 +8,7 @@ import type { TopicPartition } from '../../../../client/topic-partition.ts'
 import { type LagSample, LagSampler } from '../../../../inspect/lag/sampler.ts'
 import { isToolGroup } from '../../../../inspect/tool-groups.ts'
 import { topicNameFault } from '../../../../protocol/names.ts'
-import { isOfAnyType } from '../../../groups/checks.ts'
+import { isGate, isOfAnyType } from '../../../groups/checks.ts'
 import { type Admin, isConsumerGroup, type Run, selectGroups } from '../../../groups/requests.ts'
 import { parseTopicArguments } from '../../../groups/reset/topic-arguments.ts'
 import { describeMissing, type Missing, toMissing } from '../../../output/gaps.ts'
@@ -29,10 +29,6 @@ export type LagScope = {
 }
 
 export type Measurement = { readonly scope: LagScope; readonly sample: LagSample }
-
-const gates = ['until-lag', 'max-lag', 'max-time-lag'] as const
-
-export const isGate = ({ options }: Run): boolean => gates.some((gate) => options.has(gate))
 
 /**
  * As in `jackdaw why`, the name after `jackdaw lag` can be a group or a topic. The group wins.
