@@ -25,6 +25,7 @@ import { topicConfigs } from '../../protocol/configs/topic.ts'
 import { topicNameFault } from '../../protocol/names.ts'
 import { readRecordJson, type WrittenRecord } from '../../record-json/record-json.ts'
 import type { SchemaType } from '../../schemas/format.ts'
+import { findAliasFault } from './aliases.ts'
 import { formatJson, isTypedNumber, keepAsTyped } from './as-typed.ts'
 import {
   type ClusterSettings,
@@ -134,6 +135,8 @@ export function parseTopicFile(text: string, name: string): TopicFile {
   if (errors.length > 0) {
     throw errorAt(errors.map(({ pos, message }) => ({ offset: pos[0], message })))
   }
+  const aliasFault = findAliasFault(read)
+  if (aliasFault !== null) throw errorAt([aliasFault])
   const locate = (path: Path) =>
     isManifest ? offsetOf(read[Number(path[0])]!, path.slice(1)) : offsetOf(read[0]!, path)
   const errorOf = (faults: readonly Fault[]) =>
@@ -150,16 +153,13 @@ export function parseTopicFile(text: string, name: string): TopicFile {
   return { topics, settings, errorOf }
 }
 
-/**
- * Aliases can refer to other aliases, so a small file can describe a value that does not fit into
- * memory. The library throws when it reaches a limit.
- */
+/** `findAliasFault` replaces the library's limit, which counts aliases instead of their size. */
 function contentOf(
   document: Document,
   errorAt: (faults: readonly { offset: number; message: string }[]) => ClusterError,
 ): unknown {
   try {
-    return document.toJS()
+    return document.toJS({ maxAliasCount: -1 })
   } catch (error) {
     throw errorAt([{ offset: 0, message: (error as Error).message }])
   }

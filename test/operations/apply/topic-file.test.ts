@@ -300,3 +300,39 @@ test.each([
     /^topics\.yaml:2: (?!Cannot convert)/,
   )
 })
+
+const repeatLines = (count: number, format: (index: number) => string): string =>
+  Array.from({ length: count }, (_, index) => `${format(index)}\n`).join('')
+
+test.each(['*usual', '{ <<: *usual }'])('2,000 topics reuse one anchor as %s', (use) => {
+  const topics = parse(
+    `topics:\n  first: &usual { partitions: 3 }\n${repeatLines(2000, (n) => `  t${n}: ${use}`)}`,
+  )
+  expect(topics.filter(({ partitions }) => partitions?.value === 3)).toHaveLength(2001)
+})
+
+test.each([
+  [
+    'nested lists',
+    `a0: &a0 [x]\n${repeatLines(40, (n) => `a${n + 1}: &a${n + 1} [*a${n}, *a${n}]`)}`,
+    /:21: the alias \*a19 exceeds the 5 million values/,
+  ],
+  [
+    'nested merges',
+    `a0: &a0 {}\n${repeatLines(40, (n) => `a${n + 1}: &a${n + 1} { <<: [*a${n}, *a${n}] }`)}`,
+    /exceeds the 5 million values/,
+  ],
+  [
+    'a long text',
+    `a: &a ${'x'.repeat(100_000)}\nb: [${'*a,'.repeat(2501)}]`,
+    /:2: .* 250 million characters/,
+  ],
+  [
+    'a cycle',
+    'topics:\n  a: &a { records: [{ value: *a }] }',
+    /:2: the alias \*a is inside its own anchor/,
+  ],
+  ['a missing anchor', 'topics:\n  a: *b', /:2: the alias \*b has no anchor before it/],
+])("a file whose aliases can't be expanded is refused: %s", (_, text, message) => {
+  expect(() => parse(text)).toThrow(message)
+})
