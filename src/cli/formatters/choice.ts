@@ -75,10 +75,8 @@ export function formatterChoice(
   if (form === 'pretty') {
     return { make: (machine) => makePretty(machine, { isOfSeveral }), notes: [] }
   }
-  if (form === 'jsonl') {
-    return { make: async () => (await import('./json.ts')).jsonFormatter(), notes: [] }
-  }
-  if (form === 'objects') return { make: makeObjects, notes: [] }
+  if (form === 'jsonl' || form === 'objects')
+    return { make: (machine) => makeJson(form, machine), notes: [] }
   try {
     const name = options.text('formatter')!
     const type = typeOfClass(name, 'Formatter')
@@ -98,8 +96,7 @@ export function formatterChoice(
 /** For the `--output` of Jackdaw's own commands. */
 export async function makeOutputFormatter(output: string, machine: Machine): Promise<Formatter> {
   if (output === 'pretty') return makePretty(machine, { isOfSeveral: false })
-  if (output === 'jsonl' || output === 'json') return (await import('./json.ts')).jsonFormatter()
-  if (output === 'objects') return makeObjects(machine)
+  if (['jsonl', 'json', 'objects'].includes(output)) return makeJson(output, machine)
   throw refused(`--output must be pretty, jsonl or objects, not "${output}"`)
 }
 
@@ -122,9 +119,9 @@ function schemaFormatter(
   }
 }
 
-async function makeObjects(machine: Machine): Promise<Formatter> {
-  const { objectsFormatter } = await import('./json.ts')
-  return objectsFormatter({ isForTerminal: shows('escapes', machine) })
+async function makeJson(form: string, machine: Machine): Promise<Formatter> {
+  const { jsonFormatter } = await import('./json.ts')
+  return jsonFormatter({ embedsJson: form === 'objects', isForTerminal: shows('escapes', machine) })
 }
 
 async function makePretty(

@@ -3,14 +3,12 @@ import { terminalText } from '../../base/terminal-text.ts'
 import { RecordJsonWriter } from '../../record-json/record-json-writer.ts'
 import type { Formatter } from './formatter.ts'
 
-/** `--output jsonl`: each record as a line of JSON, with all its fields. */
-export function jsonFormatter(): Formatter {
-  return new RecordJsonWriter()
-}
-
-/** `--output objects`: the same, but JSON in keys and values is embedded as JSON. */
-export function objectsFormatter({ isForTerminal }: { isForTerminal: boolean }): Formatter {
-  const writer = new RecordJsonWriter({ embedsJson: true })
+/**
+ * Prints each record as a line of JSON with all its fields, for `--output jsonl`. With `embedsJson`,
+ * for `--output objects`, JSON in keys and values is embedded as JSON.
+ */
+export function jsonFormatter({ embedsJson = false, isForTerminal = false } = {}): Formatter {
+  const writer = new RecordJsonWriter({ embedsJson })
   if (!isForTerminal) return writer
   const line = new OutputBuffer()
   return {

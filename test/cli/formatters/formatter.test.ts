@@ -3,7 +3,7 @@ import { OutputBuffer } from '../../../src/base/output-buffer.ts'
 import { DefaultFormatter, type Deserializers } from '../../../src/cli/formatters/default.ts'
 import { deserializerOf } from '../../../src/cli/formatters/deserializers.ts'
 import type { Formatter } from '../../../src/cli/formatters/formatter.ts'
-import { jsonFormatter, objectsFormatter } from '../../../src/cli/formatters/json.ts'
+import { jsonFormatter } from '../../../src/cli/formatters/json.ts'
 import { javaText } from '../../../src/compat/exceptions.ts'
 import { RecordCursor } from '../../../src/protocol/batch/cursor.ts'
 import type { BatchFields } from '../../../src/protocol/batch/fields.ts'
@@ -140,7 +140,7 @@ describe('as JSON', () => {
   test('objects for a terminal have no control characters, but the same JSON', () => {
     const value = Buffer.from(JSON.stringify({ '\u009b31m': '\u202e' }))
     const record = { key: Buffer.from('\u009b'), value, headers: [] }
-    const text = textOf(objectsFormatter({ isForTerminal: true }), record)
+    const text = textOf(jsonFormatter({ embedsJson: true, isForTerminal: true }), record)
     expect(text).toMatch(/^[\x20-\x7e]+\n$/)
     expect(JSON.parse(text)).toMatchObject({ key: '\u009b', value: { '\u009b31m': '\u202e' } })
   })
