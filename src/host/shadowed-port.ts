@@ -23,8 +23,13 @@ const localAddresses = new Map([
 export async function wouldShadow(host: string, port: number): Promise<boolean> {
   const local = localAddresses.get(host)
   if (!(isMacOs || isWindows) || port === 0 || local === undefined) return false
+  return acceptsConnections(local, port)
+}
+
+/** For an address of this machine. Unlike a trial `listen`, it can't take the port from anybody. */
+export function acceptsConnections(host: string, port: number): Promise<boolean> {
   return new Promise((resolve) => {
-    const socket = net.connect({ host: local, port })
+    const socket = net.connect({ host, port })
     const finish = (isAnswered: boolean) => {
       clearTimeout(timer)
       socket.destroy()

@@ -347,9 +347,9 @@ export function releaseClosedTerminalAtExit(): void {
 
 /**
  * Reads a line from the terminal, even if standard input is a pipe. Standard error must be a
- * terminal. The result is empty after Ctrl-D.
+ * terminal. The result is empty after Ctrl-D, or once the question is `withdrawn`.
  */
-export function readAnswer(): Promise<string> {
+export function readAnswer(withdrawn?: Promise<void>): Promise<string> {
   let descriptor = tty.isatty(0) ? 0 : 2
   try {
     descriptor = fs.openSync(isWindows ? '\\\\.\\CONIN$' : '/dev/tty', 'r')
@@ -364,5 +364,6 @@ export function readAnswer(): Promise<string> {
     }
     terminal.once('data', (bytes) => settle(bytes.toString()))
     endOnce(terminal, () => settle(''))
+    void withdrawn?.then(() => settle(''))
   })
 }

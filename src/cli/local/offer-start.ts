@@ -1,10 +1,14 @@
 /** Recognizes the local cluster by its address, as tutorials name it with --bootstrap-server. */
+
 import { isLocalAddress, normalizeAddress } from '../../cluster/addresses.ts'
 import { brokerIds, statusOf } from '../../cluster/brokers.ts'
 import { keeperOf } from '../../cluster/ports.ts'
+import { pause } from '../../host/clock.ts'
 import { isFree } from '../../host/ports.ts'
+import { acceptsConnections } from '../../host/shadowed-port.ts'
 import type { Options } from '../options/options.ts'
 import { confirmAside } from '../output/confirm.ts'
+import { standsInForKafka } from '../run/audience.ts'
 import { type Context, context } from '../run/context.ts'
 import type { Machine } from '../run/machine.ts'
 
@@ -22,7 +26,30 @@ export async function offerStart(
   if (statusOf(host, home).some(({ state }) => state !== 'stopped')) return false
   // Another broker, such as one in a container, may have the port.
   for (const port of ports) if (!(await isFree(port))) return false
-  return confirmAside(machine, `Nothing is listening on ${own}. Start the local cluster there?`)
+  const question = `Nothing is listening on ${own}. Start the local cluster there?`
+  return standsInForKafka(machine)
+    ? askUntilListening(question, ports, machine)
+    : confirmAside(machine, question)
+}
+
+const probeIntervalMs = 250
+
+/** A script may have just started a broker, for which Kafka's tool would wait without a question. */
+async function askUntilListening(
+  question: string,
+  ports: readonly number[],
+  machine: Machine,
+): Promise<boolean> {
+  let isAsking = true
+  const awaitListener = async (port: number): Promise<void> => {
+    while (isAsking && !(await acceptsConnections('127.0.0.1', port)))
+      await pause(machine.clock, probeIntervalMs)
+  }
+  try {
+    return await confirmAside(machine, question, Promise.race(ports.map(awaitListener)))
+  } finally {
+    isAsking = false
+  }
 }
 
 function wouldListenOn(address: string, { host, home }: Context): boolean {

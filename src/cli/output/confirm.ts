@@ -30,10 +30,11 @@ export function confirm(machine: Machine, question: string): Promise<boolean> {
 export async function confirmAside(
   { stderr, readAnswer }: Machine,
   question: string,
+  withdrawn?: Promise<void>,
 ): Promise<boolean> {
   if (readAnswer === undefined) return false
   stderr.write(`${terminalText(question)} [y/N] `)
-  const answer = await readAnswer()
+  const answer = await readAnswer(withdrawn)
   if (!answer.endsWith('\n')) stderr.write('\n')
   return isYes(answer)
 }

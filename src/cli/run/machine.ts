@@ -12,7 +12,7 @@ export interface Machine {
   readonly stderr: Output
   readonly clock: Clock
   /** Reads a line from the terminal, and leaves piped input alone. */
-  readonly readAnswer?: () => Promise<string>
+  readonly readAnswer?: (withdrawn?: Promise<void>) => Promise<string>
   /** The verb of `jackdaw` that runs the tool, such as `produce`. */
   readonly verb?: string
   /** The tool or command that is running, for the messages of code that several of them share. */
