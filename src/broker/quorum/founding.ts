@@ -91,7 +91,7 @@ export class Founding {
       const others = targets.filter(({ owner }) => owner !== 'self')
       if (!isStandalone && others.some(({ owner }) => owner === 'other')) {
         return this.#join(
-          'It starts no quorum by itself, because not every bootstrap server is this node alone. For a new cluster, format one controller with --standalone, or set STORAGE_FORMAT_ARGS=--standalone in its container',
+          `It starts no quorum by itself, because not every bootstrap server is this node alone. ${standaloneAdvice}`,
         )
       }
       const answers = isStandalone ? await Promise.all(others.map((at) => this.#ask(at))) : []
@@ -119,7 +119,7 @@ export class Founding {
       }
       const doubts = isStandalone ? silent : others
       if (doubts.length === 0 && roundBegan - began >= listenMs) return 'standalone'
-      this.reason = describeDoubts(doubts)
+      this.reason = describeDoubts(doubts, isStandalone)
       await pause(clock, roundMs)
     }
   }
@@ -190,10 +190,13 @@ function showsMetadata({ key }: AnyApi, request: unknown): boolean {
   return key === beginQuorumEpoch.key
 }
 
-function describeDoubts(doubts: readonly Target[]): string {
+const standaloneAdvice =
+  'For a new cluster, format one controller with --standalone, or set STORAGE_FORMAT_ARGS=--standalone in its container'
+
+function describeDoubts(doubts: readonly Target[], isStandalone: boolean): string {
   if (doubts.length === 0) return ''
   const addresses = joinWords(doubts.map(hostAndPort))
   return doubts.every(({ owner }) => owner === 'unknown')
-    ? `It starts no quorum while it can't resolve ${addresses}`
+    ? `It starts no quorum while it can't resolve ${addresses}${isStandalone ? '' : `. ${standaloneAdvice}`}`
     : `It starts no quorum while it gets no response from ${addresses}`
 }
