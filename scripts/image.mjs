@@ -16,6 +16,9 @@ import { gzip } from 'node:zlib'
 import { filesIn, publishedNames, run, version, withContents } from './package/contents.mjs'
 
 const { tarOf } = await import('./package/tar.ts')
+const { usualVolumes } = await import('../src/cluster/image-data.ts')
+const { configFiles } = await import('../src/cli/commands/shims/kafka-home/config-files.ts')
+const { listServerScripts } = await import('../src/cli/commands/shims/kafka-home/write-home.ts')
 
 /** The names of processors at Debian and in images. */
 const processors = { 'linux-x64': 'amd64', 'linux-arm64': 'arm64' }
@@ -37,12 +40,15 @@ const packages = [
 
 /** Commands for health checks and for scripts that create topics. */
 const busyboxCommands =
-  '[ awk basename cat chmod clear cp cut date df dirname du echo env expr false find free grep gunzip gzip head hostname id kill less ln ls md5sum mkdir mktemp mv nslookup od ping printf ps pwd readlink realpath rm sed seq sh sha256sum sleep sort stat tail tar tee test timeout touch tr true tty uname uniq vi wc wget which whoami xargs yes'
+  '[ awk base64 basename cat chgrp chmod chown clear cp cut date df dirname du echo egrep env expr false find free grep gunzip gzip head hostname id kill less ln ls md5sum mkdir mktemp mv netstat nslookup od pidof ping printf ps pwd readlink realpath rm rmdir sed seq sh sha256sum sleep sort stat tail tar tee test timeout touch tr true tty uname uniq vi wc wget which whoami xargs yes'
 
 /** The user of apache/kafka has this id, too. */
 const user = 1000
-/** The default of apache/kafka, and the place that images of Confluent have. */
-const dataFolders = ['tmp/kraft-combined-logs', 'var/lib/kafka/data']
+/** The default of apache/kafka, and then the other places where people mount the data. */
+const dataFolders = [
+  'tmp/kraft-combined-logs',
+  ...[...usualVolumes.keys()].map((path) => path.slice(1)).sort(),
+]
 const home = 'var/lib/jackdaw'
 
 const wanted = process.argv.slice(2)
@@ -61,7 +67,7 @@ await withContents(wanted.length > 0 ? wanted : Object.keys(processors), async (
   // A new release of Jackdaw changes only the second layer.
   const layers = [
     [...systemFiles, ...system(sources), ...used.filter((file) => !isOwn(file)).map(placed)],
-    used.filter(isOwn).map(placed),
+    [...listKafkaHomeFiles(), ...used.filter(isOwn).map(placed)],
   ].map(tarOf)
   const file = `jackdaw-${version}-image-${name}.tar`
   const bytes = await imageOf(layers, processors[name])
@@ -72,7 +78,27 @@ await withContents(wanted.length > 0 ? wanted : Object.keys(processors), async (
   console.log(`${file}  ${inMb(bytes.length)}, unpacked ${inMb(unpacked)}`)
 })
 
-/** All other commands are links to this one. */
+/** What `jackdaw shims --kafka-home` writes besides the tools. /opt/kafka is a link to it. */
+function listKafkaHomeFiles() {
+  const root = 'opt/jackdaw'
+  return [
+    // Any user can add directories, but not replace Jackdaw's.
+    { path: root, mode: 0o1777 },
+    ...listServerScripts(`/${root}/bin/jackdaw`, '/opt/kafka').map(({ fileName, text }) => ({
+      path: `${root}/bin/${fileName}`,
+      bytes: Buffer.from(text),
+    })),
+    ...['config', 'config/kraft'].map((name) => ({ path: `${root}/${name}`, user })),
+    ...Object.entries(configFiles).map(([name, text]) => ({
+      path: `${root}/config/${name}`,
+      bytes: Buffer.from(text),
+      mode: 0o644,
+      user,
+    })),
+  ]
+}
+
+/** All other commands are links to this one, or run it. */
 function withPrologue(file) {
   if (file.path !== 'bin/jackdaw') return file
   const prologue = readFileSync(new URL('image/prologue.sh', import.meta.url), 'utf8')
@@ -104,12 +130,12 @@ async function imageOf(layers, architecture) {
         `JACKDAW_HOME=/${home}`,
         // Tools that someone runs in the container are for its broker, or for another container's.
         'JACKDAW_NO_START=1',
-        `KAFKA_LOG_DIRS=/${dataFolders[0]}`,
+        `JACKDAW_IMAGE_LOG_DIR=/${dataFolders[0]}`,
       ],
       ExposedPorts: { '9092/tcp': {}, '8081/tcp': {}, '9900/tcp': {} },
       Volumes: { [`/${dataFolders[0]}`]: {} },
       Healthcheck: {
-        Test: ['CMD', 'jackdaw', 'cluster', 'cluster-id'],
+        Test: ['CMD', '/etc/kafka/docker/healthcheck'],
         ...{ Interval: 10e9, Timeout: 10e9, StartPeriod: 60e9, StartInterval: 1e9, Retries: 3 },
       },
     },
@@ -144,7 +170,6 @@ function jsonOf(value) {
 
 function system(sources) {
   const text = (path, lines, mode = 0o644) => ({ path, bytes: Buffer.from(`${lines}\n`), mode })
-  const start = fileURLToPath(new URL('image/run.sh', import.meta.url))
   return [
     text('usr/share/doc/SOURCES', sources),
     ...busyboxCommands.split(' ').map((name) => ({ path: `bin/${name}`, link: 'busybox' })),
@@ -157,7 +182,10 @@ function system(sources) {
     text('etc/group', `root:x:0:\nappuser:x:${user}:`),
     // Where scripts look for Kafka.
     { path: 'opt/kafka', link: 'jackdaw' },
-    { path: 'etc/kafka/docker/run', bytes: readFileSync(start) },
+    ...['run', 'healthcheck'].map((name) => ({
+      path: `etc/kafka/docker/${name}`,
+      bytes: readFileSync(new URL(`image/${name}.sh`, import.meta.url)),
+    })),
     { path: 'tmp', mode: 0o1777 },
     { path: 'usr/bin/env', link: '/bin/busybox' },
     ...['home/appuser', home].map((path) => ({ path, user })),

@@ -9,7 +9,7 @@ hasCluster() {
   set -- "$1"/broker-*.properties
   [ -e "$1" ]
 }
-if [ "${JACKDAW_HOME-}" = /var/lib/jackdaw ] && [ -n "${KAFKA_LOG_DIRS-}" ] && ! hasCluster "$JACKDAW_HOME"; then
+if [ "${JACKDAW_HOME-}" = /var/lib/jackdaw ] && [ -n "${KAFKA_LOG_DIRS-${JACKDAW_IMAGE_LOG_DIR-}}" ] && ! hasCluster "$JACKDAW_HOME"; then
   # BusyBox's "test -w" only looks at the permissions.
   if hasCluster /tmp/jackdaw-home || ! touch -c "$JACKDAW_HOME" 2> /dev/null; then
     export JACKDAW_HOME=/tmp/jackdaw-home

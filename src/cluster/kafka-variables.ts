@@ -72,7 +72,9 @@ export function variableConfigs(env: Environment, read: (path: string) => string
     configs.set('jackdaw.standalone', 'true')
   }
   const clusterId = clusterIds.map((each) => env[each]).find(Boolean)
-  if (configs.size > 0 && clusterId) configs.set('jackdaw.cluster.id', clusterId)
+  // Outside the image, a lone CLUSTER_ID may be meant for another program.
+  if ((configs.size > 0 || env.JACKDAW_IMAGE_LOG_DIR) && clusterId)
+    configs.set('jackdaw.cluster.id', clusterId)
   return [...configs].map(([name, value]) => `${name}=${value}`)
 }
 

@@ -37,7 +37,7 @@ export async function createProject(nodes: readonly Node[], network: ComposeNetw
       env: {
         JACKDAW_HOME: join(network.volume, 'home'),
         JACKDAW_NO_START: '1',
-        KAFKA_LOG_DIRS: data,
+        JACKDAW_IMAGE_LOG_DIR: data,
         XDG_STATE_HOME: join(network.volume, 'state'),
         XDG_RUNTIME_DIR: network.volume,
         NODE_OPTIONS: '',
@@ -47,10 +47,13 @@ export async function createProject(nodes: readonly Node[], network: ComposeNetw
 
   return {
     places: { host, container: containers.at(-1)! },
+    /** The image's own data directory. */
+    data,
+    containers,
     /** Like `docker compose exec`. */
     exec: (index: number, ...args: string[]) => run(jackdaw(index, args), { timeoutMs }),
-    up(index: number): Running {
-      running.set(index, network.start(jackdaw(index, ['broker', '--container'])))
+    up(index: number, ...args: string[]): Running {
+      running.set(index, network.start(jackdaw(index, ['broker', '--container', ...args])))
       return running.get(index)!
     },
     async upOnKafka(index: number): Promise<Running> {
@@ -64,6 +67,13 @@ export async function createProject(nodes: readonly Node[], network: ComposeNetw
         timeoutMs,
       })
       return network.start(java('kafka.Kafka', file))
+    },
+    /** Like `docker compose down`. Only what a test has mounted remains. */
+    async down(index: number, { keepsData = false } = {}): Promise<void> {
+      const { child, finished } = running.get(index)!
+      process.kill(-child.pid!, 'SIGTERM')
+      await finished
+      await sh(containers[index]!, `rm -rf '${network.volume}'/${keepsData ? 'home' : '*'}`)
     },
     /** Like removing the container with its volume. */
     async remove(index: number): Promise<void> {

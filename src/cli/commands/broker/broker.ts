@@ -3,6 +3,7 @@ import { thisCommand } from '../../../base/shell-word.ts'
 import { brokerIds } from '../../../cluster/brokers.ts'
 import { assertNotGone } from '../../../cluster/graduation.ts'
 import { kafkaPort } from '../../../cluster/home.ts'
+import { placeImageData } from '../../../cluster/image-data.ts'
 import { variableConfigs } from '../../../cluster/kafka-variables.ts'
 import { prepare } from '../../../cluster/prepare.ts'
 import { type RunningBroker, runBroker } from '../../../cluster/run-broker.ts'
@@ -36,7 +37,10 @@ export async function broker(context: Context, options: BrokerOptions): Promise<
     machine.stderr.write(`jackdaw: from the environment: ${names.sort().join(', ')}\n`)
   }
   const defaults = isContainer ? forContainer : []
-  const configs = [...(isContainer ? mountedConfigs(host) : []), ...variables]
+  const warn = (message: string) => machine.stderr.write(`jackdaw: ${message}\n`)
+  const given = [...(isContainer ? mountedConfigs(host) : []), ...variables]
+  const settings = { env: machine.env, file: config, configs: given, overrides: override }
+  const configs = await placeImageData(host.disk, settings, warn)
   const overrides = [...defaults, ...configs, ...override]
   if (config !== undefined) {
     return runBroker(['--config', config, ...overrides.flatMap((each) => ['--override', each])], {
@@ -44,7 +48,6 @@ export async function broker(context: Context, options: BrokerOptions): Promise<
       onRunning: isContainer ? (broker) => adviseOnAddresses(machine, broker) : undefined,
     })
   }
-  const onChanged = (message: string) => machine.stderr.write(`jackdaw: ${message}\n`)
   const { id, usable } = await withHome(host, home, async () => {
     assertNotGone(host, home)
     const known = brokerIds(host, home)
@@ -55,7 +58,7 @@ export async function broker(context: Context, options: BrokerOptions): Promise<
       configValueIn(configs, `controller.quorum.${name}`),
     )
     const shared = mayHaveOthers ? [`jackdaw.cluster.id=${imageClusterId}`] : []
-    const preparation = { all: [id], overrides: [...shared, ...overrides], onChanged }
+    const preparation = { all: [id], overrides: [...shared, ...overrides], onChanged: warn }
     return { id, usable: await prepare(host, home, preparation) }
   })
   // As in the images, the variable with the id of the cluster only counts for a new one.
