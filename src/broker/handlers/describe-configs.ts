@@ -17,7 +17,7 @@ import { documentationOf } from '../../protocol/configs/documentation.ts'
 import { resourceTypes } from '../../protocol/configs/resource-types.ts'
 import { orderOfTopics } from '../../protocol/configs/response-order.ts'
 import { code, KafkaError } from '../../protocol/errors.ts'
-import { topicNameFault } from '../../protocol/names.ts'
+import { directoryIdsConfig, topicNameFault } from '../../protocol/names.ts'
 import type { RequestOf } from '../../protocol/schema.ts'
 import type { Broker } from '../broker.ts'
 import { supportFor } from '../configs/config-warnings.ts'
@@ -71,7 +71,10 @@ function isUnconfigured({ settings, image }: Broker, resource: Resource): boolea
   )
 }
 
-function entriesOf(broker: Broker, { resourceType, resourceName: name }: Resource): ConfigEntry[] {
+function entriesOf(
+  broker: Broker,
+  { resourceType, resourceName: name, configurationKeys }: Resource,
+): ConfigEntry[] {
   const { settings, image } = broker
   switch (resourceType) {
     case resourceTypes.topic: {
@@ -83,8 +86,11 @@ function entriesOf(broker: Broker, { resourceType, resourceName: name }: Resourc
     case resourceTypes.broker:
       if (name === '') return describeClusterDefault(settings.broker)
       checkIsThisBroker(broker, name, 'or empty string, ')
-      // Whatever starts the node sets this one. Its user doesn't.
-      return describeBroker(settings.broker).filter(({ name }) => name !== 'jackdaw.card.file')
+      return [
+        // Whatever starts the node sets this one. Its user doesn't.
+        ...describeBroker(settings.broker).filter(({ name }) => name !== 'jackdaw.card.file'),
+        ...(configurationKeys?.includes(directoryIdsConfig) ? [describeDirectoryIds(broker)] : []),
+      ]
     case resourceTypes.brokerLogger:
       if (name === '') throw new KafkaError('INVALID_REQUEST', 'Broker id must not be empty')
       checkIsThisBroker(broker, name, '')
@@ -102,6 +108,17 @@ function entriesOf(broker: Broker, { resourceType, resourceName: name }: Resourc
       throw new KafkaError('INVALID_REQUEST')
   }
 }
+
+const describeDirectoryIds = ({ image }: Broker): ConfigEntry => ({
+  name: directoryIdsConfig,
+  value: [...image.brokers.values()].flatMap(({ logDirs }) => logDirs).join(','),
+  readOnly: true,
+  configSource: configSources.DEFAULT_CONFIG,
+  isSensitive: false,
+  synonyms: [],
+  configType: 0,
+  documentation: null,
+})
 
 /** Only the broker itself knows its properties file. */
 function checkIsThisBroker({ id }: Broker, name: string, orElse: string): void {

@@ -3,6 +3,7 @@
  * that mean other schemas to their readers, and the schemas would land in the wrong registry.
  */
 import { terminalText } from '../../base/terminal-text.ts'
+import { proveDifference, readFingerprint } from '../../client/admin/fingerprint.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { isHomeOf } from '../../cluster/brokers.ts'
 import { findHome } from '../../cluster/home.ts'
@@ -83,8 +84,10 @@ async function findOtherOwner(
     const isSame = isHomeOf(clusterHost, home, { clusterId, nodes: [...nodes] })
     return isSame ? null : `the local cluster in ${home.root}`
   }
-  const storedIn = await readClusterId(servers)
-  if (storedIn !== null && storedIn === clusterId) return null
+  const registry = new SchemaRegistry(servers)
+  const storedIn = await registry.getKafkaClusterId().catch(treatAsUnknown)
+  const hasSameId = storedIn !== null && storedIn === clusterId
+  if (hasSameId && !(await hasOtherFingerprint(registry, cluster))) return null
   const profiles = [...readClusters(machine).values()].filter(({ settings }) =>
     listRegistryUrls(settings.get(urlSetting)).some((url) => urls.includes(normalizeUrl(url))),
   )
@@ -100,18 +103,20 @@ async function findOtherOwner(
   }
   // Elsewhere, several clusters often share a registry that stores its schemas in one of them.
   const isOnThisMachine = urls.some((url) => localAddress.test(new URL(url).host))
-  return differs && (isLocal || isOnThisMachine) ? `the cluster with the ID ${storedIn}` : null
+  if (!differs || !(isLocal || isOnThisMachine)) return null
+  return hasSameId ? 'another cluster with the same ID' : `the cluster with the ID ${storedIn}`
 }
 
 const normalizeUrl = (url: string): string =>
   url.replace(/\/\/(localhost|\[::1\])(?=[:/]|$)/, '//127.0.0.1')
 
-/** Null if the registry doesn't tell. If it's unusable, the write itself reports that. */
-async function readClusterId(servers: readonly RegistryServer[]): Promise<string | null> {
-  try {
-    return await new SchemaRegistry(servers).getKafkaClusterId()
-  } catch (error) {
-    if (error instanceof RegistryError) return null
-    throw error
-  }
+async function hasOtherFingerprint(registry: SchemaRegistry, cluster: Cluster): Promise<boolean> {
+  const reported = await registry.getClusterFingerprint().catch(treatAsUnknown)
+  return reported !== null && proveDifference(reported, await readFingerprint(cluster))
+}
+
+/** If the registry is unusable, the write itself reports that. */
+function treatAsUnknown(error: unknown): null {
+  if (error instanceof RegistryError) return null
+  throw error
 }

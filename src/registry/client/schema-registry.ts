@@ -2,11 +2,12 @@
 
 import { inParallel } from '../../base/in-parallel.ts'
 import { ReadOnlyError } from '../../base/read-only-error.ts'
+import type { Fingerprint } from '../../client/admin/fingerprint.ts'
 import { HttpClient, type HttpEndpoint, HttpFailure } from '../../host/http-client.ts'
 import type { Dial } from '../../host/routes/dial.ts'
 import type { TlsOptions } from '../../host/tls.ts'
 import type { CompatibilityLevel } from '../../schemas/compatibility.ts'
-import { hiddenTopicsPath, ownerTokenHeader } from '../core/extensions.ts'
+import { fingerprintPath, hiddenTopicsPath, ownerTokenHeader } from '../core/extensions.ts'
 import {
   explainFailure,
   explainResponse,
@@ -111,6 +112,15 @@ export class SchemaRegistry {
     })
     const { id } = await this.#send('GET', '/v1/metadata/id', read)
     return typeof id === 'string' && id !== '' ? id : null
+  }
+
+  /** Of the Kafka cluster that stores the schemas. Only Jackdaw's registry has this route. */
+  async getClusterFingerprint(): Promise<Fingerprint | null> {
+    const read: Read<Partial<Fingerprint>> = (json) => ({ ...(json as object) })
+    const { brokerId, directoryIds } = await this.#send('GET', fingerprintPath, read)
+    const isComplete =
+      typeof brokerId === 'number' && (directoryIds === null || Array.isArray(directoryIds))
+    return isComplete ? { brokerId, directoryIds } : null
   }
 
   listSubjects(): Promise<string[]> {

@@ -8,3 +8,6 @@ export const ownerTokenHeader = 'x-jackdaw-owner-token'
  * It doesn't tell which of them have subjects, but is empty if the caller sees every subject.
  */
 export const hiddenTopicsPath = '/v1/jackdaw/hidden-topics'
+
+/** The `Fingerprint` of the cluster that stores the schemas, or an empty object if it's unknown. */
+export const fingerprintPath = '/v1/jackdaw/cluster-fingerprint'

@@ -2,12 +2,13 @@
  * Answers requests from the topic `_schemas`, and writes changes to it, one after the other. If
  * another registry leads, it gets the changes.
  */
+import { readFingerprint } from '../../client/admin/fingerprint.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { within } from '../../client/within.ts'
 import { HttpClient, HttpFailure } from '../../host/http-client.ts'
 import { type ErrorName, KafkaError } from '../../protocol/errors.ts'
 import { type Answer, answer, refusalResponse } from '../core/answer.ts'
-import { hiddenTopicsPath } from '../core/extensions.ts'
+import { fingerprintPath, hiddenTopicsPath } from '../core/extensions.ts'
 import { chooseType } from '../core/media-types.ts'
 import { notPermitted, Refusal, schemaTooLarge } from '../core/refusal.ts'
 import type { RegistryIdentity, RegistryRequest, RegistryResponse } from '../core/request.ts'
@@ -77,6 +78,8 @@ export class LiveRegistry {
       if (request.method === 'GET' && request.path.split('?')[0] === hiddenTopicsPath) {
         return await this.#listHiddenTopics(request)
       }
+      if (request.method === 'GET' && request.path === fingerprintPath)
+        return await this.#describeFingerprint(request)
       const { records, response } = await this.#decide(request)
       if (records.length === 0) return response
       const leadership = this.#leadership
@@ -117,6 +120,13 @@ export class LiveRegistry {
     const isRestricted = rights !== null && hidesSubjects(rights, state)
     const hidden = isRestricted ? topics.filter((name) => !rights.mayRead(name)) : []
     return { status: 200, contentType: 'application/json', body: JSON.stringify(hidden) }
+  }
+
+  async #describeFingerprint(request: LiveRequest): Promise<RegistryResponse> {
+    // Any caller who can authenticate may ask.
+    await this.#callers?.rightsOf(request, () => [])
+    const body = JSON.stringify((await readFingerprint(this.#cluster)) ?? {})
+    return { status: 200, contentType: 'application/json', body }
   }
 
   async #waitBriefly(reading: Promise<void>): Promise<void> {

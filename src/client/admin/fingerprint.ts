@@ -1,0 +1,52 @@
+/** Tells clusters apart that have the same cluster ID, as those of Compose files often do. */
+import { KafkaError } from '../../protocol/errors.ts'
+import { directoryIdsConfig } from '../../protocol/names.ts'
+import type { Cluster } from '../cluster.ts'
+import { orThrow } from '../result.ts'
+import { within } from '../within.ts'
+import { describeConfigs } from './configs.ts'
+
+export interface Fingerprint {
+  /** The broker that was asked. */
+  readonly brokerId: number
+  /** Null from Apache Kafka and from earlier releases. */
+  readonly directoryIds: readonly string[] | null
+}
+
+/** A write that doesn't need this broker shouldn't wait long for it. */
+const timeoutMs = 5000
+
+/** Null if the look-up is denied or late. */
+export async function readFingerprint(cluster: Cluster): Promise<Fingerprint | null> {
+  const asking = askFirstBroker(cluster).catch((error) => {
+    if (error instanceof KafkaError) return null
+    throw error
+  })
+  const outcome = await within(cluster.settings.host.clock, timeoutMs, asking)
+  return outcome.ended ? outcome.value : null
+}
+
+async function askFirstBroker(cluster: Cluster): Promise<Fingerprint | null> {
+  await cluster.metadata([])
+  const [brokerId] = [...cluster.cache.brokers.keys()].sort((a, b) => a - b)
+  if (brokerId === undefined) return null
+  const resource = { type: 'broker', name: String(brokerId) } as const
+  const results = await describeConfigs(cluster, [resource], {
+    names: [directoryIdsConfig],
+    timeoutMs,
+  })
+  const entry = orThrow(results.get(resource)!).find(({ name }) => name === directoryIdsConfig)
+  return {
+    brokerId,
+    directoryIds: entry === undefined ? null : (entry.value ?? '').split(',').filter(Boolean),
+  }
+}
+
+/** Whether the fingerprints prove that there are two clusters. */
+export function proveDifference(one: Fingerprint | null, other: Fingerprint | null): boolean {
+  if (one === null || other === null) return false
+  const [ours, theirs] = [one.directoryIds, other.directoryIds]
+  // A cluster can mix kinds of brokers, but one broker gives every client the same answer.
+  if (ours === null || theirs === null) return ours !== theirs && one.brokerId === other.brokerId
+  return ours.length > 0 && theirs.length > 0 && !ours.some((id) => theirs.includes(id))
+}
