@@ -56,9 +56,21 @@ jobs:
         platform: [musl, gvisor, podman, docker, bubblewrap, arm64]
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          # The test on Docker also builds the image of an earlier commit.
+          fetch-depth: 0
       - name: Install the tools
         run: |
           git config --global --add safe.directory "$PWD"
           apt-get update
           apt-get install -y bubblewrap iproute2 jq kcat podman python3-pip runc unzip
+      # With cgroup v2, a group that has processes can't delegate its controllers to containers.
+      - name: Prepare cgroups for the nested Docker daemon
+        if: matrix.platform == 'docker'
+        run: |
+          cd /sys/fs/cgroup
+          [ -e cgroup.controllers ] || exit 0
+          mkdir -p job
+          for pid in $(cat cgroup.procs); do echo "$pid" > job/cgroup.procs || true; done
+          sed 's/[^ ]*/+&/g' cgroup.controllers > cgroup.subtree_control
       - run: npm ci && npm run test:platforms -- ${{ matrix.platform }}

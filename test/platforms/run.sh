@@ -1,9 +1,10 @@
 #!/usr/bin/env bash
 # npm run test:platforms [-- PLATFORM...]: runs session.sh on each of $platforms. It requires root
 # on Debian 12 for x64, and jq, pip and unzip. It uses no image registry, installs nothing, and gives
-# each platform a network of its own. `podman` requires Podman and runc, `docker` runc and kcat,
+# each platform a network of its own. `podman` requires Podman and runc, `docker` runc, kcat and Git's history,
 # `bubblewrap` bwrap, and `arm64` Linux 6.7 or later.
-# JACKDAW_PACKAGES may name a directory with the tarball and the images.
+# JACKDAW_PACKAGES may name a directory with the tarball and the images, and JACKDAW_EARLIER_IMAGE
+# the image of $earlierCommit.
 set -u
 platforms='musl gvisor podman docker bubblewrap arm64'
 here=$(cd "$(dirname "$0")" && pwd)
@@ -141,11 +142,22 @@ podman() {
   done
 }
 
+# The last commit whose image set KAFKA_LOG_DIRS itself.
+earlierCommit=d8851839
+
+buildEarlierImage() {
+  mkdir earlier
+  git -C "$project" archive $earlierCommit | tar -x -C earlier
+  (cd earlier && npm ci --silent --no-audit && node scripts/image.mjs linux-x64)
+}
+
 docker() {
+  [ -n "${JACKDAW_EARLIER_IMAGE-}" ] || buildEarlierImage
   fetchTools docker.io docker-cli docker-compose containerd
   # The runc of Debian 13 needs a newer glibc, so the machine's own is used.
   PATH=$PWD/tools/usr/bin:$PWD/tools/usr/sbin:$PATH "${isolate[@]}" --mount-proc \
-    bash "$here/docker.sh" "$(findImage x64)" "$PWD/tools/usr/libexec/docker/cli-plugins"
+    bash "$here/docker.sh" "$(findImage x64)" "$PWD/tools/usr/libexec/docker/cli-plugins" \
+    "${JACKDAW_EARLIER_IMAGE:-$(compgen -G "$PWD/earlier/*.tar")}"
 }
 
 bubblewrap() {
