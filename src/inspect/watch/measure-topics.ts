@@ -26,7 +26,7 @@ export interface TopicAmount extends Amount {
 
 export interface Measurement {
   readonly topics: ReadonlyMap<string, TopicAmount>
-  /** For each broker that the metadata lists. */
+  /** For each broker that the metadata lists, or that has a replica. */
   readonly contacts: ReadonlyMap<number, Contact>
 }
 
@@ -46,6 +46,10 @@ export async function measureTopics(
   const sizes = new Map<number, ReplicaSizes>()
   const ids = [...cluster.cache.brokers.keys()]
   const contacts = new Map<number, Contact>(ids.map((id) => [id, new Unknown('late')]))
+  for (const { metadata } of topics.values()) {
+    for (const id of metadata.partitions.flatMap(({ replicas }) => replicas))
+      if (!contacts.has(id)) contacts.set(id, new Unknown('unasked'))
+  }
   let gaps: ReadonlyMap<string, TopicGaps> = new Map()
   const requests = [
     ...ids.map((id) => measureBroker(cluster, id, { topics, sizes, contacts })),

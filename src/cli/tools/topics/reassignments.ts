@@ -2,6 +2,7 @@
 import { listPartitionReassignments, type Reassignment } from '../../../client/admin/cluster.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import { within } from '../../../client/within.ts'
+import { pause } from '../../../host/clock.ts'
 import { KafkaError } from '../../../protocol/errors.ts'
 
 // Like Kafka's tool, leaves the reassignments out if the broker does not support or allow the
@@ -10,6 +11,8 @@ const ignored = ['UNSUPPORTED_VERSION', 'CLUSTER_AUTHORIZATION_FAILED']
 
 const lateMs = 1500
 const pipedWaitMs = 10_000
+/** A long answer takes several requests, and the later ones are behind this one. */
+const aheadMsMax = 5000
 /** With ZooKeeper, the request needs a connection to the controller. */
 const roundTripsAllowed = 8
 
@@ -23,6 +26,9 @@ export async function readReassignments(
 ): Promise<Reassignment[] | null> {
   const { outages, settings } = cluster
   if (outages.isWaitingFutile) return null
+  const { clock } = settings.host
+  // A broker answers in order, so the other requests go first.
+  if (outages.isReport) await pause(clock, 0)
   const request = new AbortController()
   const listing = listPartitionReassignments(cluster, null, { signal: request.signal }).catch(
     (error) => {
@@ -31,8 +37,7 @@ export async function readReassignments(
     },
   )
   if (!outages.isReport) return listing
-  await Promise.race([ahead, listing])
-  const { clock } = settings.host
+  await within(clock, aheadMsMax, Promise.race([ahead, listing]))
   let found = await within(clock, lateMs + roundTripsAllowed * cluster.longestRoundTripMs, listing)
   if (!found.ended && !isScreen) {
     settings.warn("the controller hasn't listed the reassignments yet")

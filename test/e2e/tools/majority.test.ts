@@ -1,0 +1,111 @@
+/** Waits and warnings around a lost majority, and the healthy clusters that look like one. */
+import { describe, expect, onTestFinished, test } from 'vitest'
+import { startBrokerProxy } from '../../support/broker-proxy.ts'
+import { runFullScreen } from '../../support/full-screen.ts'
+import { atTerminal, hasTerminals } from '../../support/terminal.ts'
+import { newSession, type Session } from '../session.ts'
+
+const patienceMs = 60_000
+const alarm = /majority|quorum (has|doesn't)/
+
+async function run(session: Session, line: string): Promise<string> {
+  const { code, stdout, stderr } = await session.sh(line)
+  expect(code, `${line}\n${stdout}${stderr}`).toBe(0)
+  return stdout + stderr
+}
+
+/** Broker 1 leads `orders`. */
+async function startCluster(size: number): Promise<Session> {
+  const session = newSession()
+  onTestFinished(() => session.end())
+  const replicas = [1, 2, 3].slice(0, size).join(':')
+  await run(
+    session,
+    `jackdaw start --brokers ${size} --no-registry --override offsets.topic.num.partitions=3 &&
+    topics --create --topic orders --replica-assignment ${replicas} && jackdaw produce orders first`,
+  )
+  return session
+}
+
+/** Behind a proxy, the tools can't tell that the cluster is the local one. */
+async function startProxy(session: Session): ReturnType<typeof startBrokerProxy> {
+  const proxy = await startBrokerProxy(
+    (await session.status()).brokers.map(({ address }) => address),
+  )
+  onTestFinished(() => proxy.close())
+  return proxy
+}
+
+async function expectNoAlarm(session: Session): Promise<void> {
+  for (const command of ['status', 'topics list', 'doctor', 'why', 'groups', 'top | cat']) {
+    const { text } = await atTerminal(session, `jackdaw ${command}`)
+    expect.soft(text.replace(/\s+/g, ' '), command).not.toMatch(alarm)
+  }
+}
+
+describe.skipIf(!hasTerminals)('the metadata quorum (needs `script` of util-linux)', () => {
+  test('changes say why they wait, and succeed when the brokers return', async () => {
+    const session = await startCluster(3)
+    await run(session, 'jackdaw pause 2 3')
+    const top = runFullScreen(session, 'jackdaw top')
+    await top.until('Run "jackdaw resume 2 3".')
+    top.type('3')
+    expect(await top.until('EVENTS')).not.toContain('Press x to kill')
+    top.type('q')
+    await top.finished
+    const changes = ['produce orders second', 'topics create later -r 1'].map((line) =>
+      session.start(`exec jackdaw ${line} 2>&1`),
+    )
+    for (const change of changes)
+      await change.outputs(() => change.stdout().includes('Run "jackdaw resume 2 3".'), patienceMs)
+    await run(session, 'jackdaw resume 2 3')
+    for (const change of changes) {
+      const { code, stdout } = await change.finished
+      expect(code, stdout.toString()).toBe(0)
+      expect(stdout.toString().match(/lost its majority/g)).toHaveLength(1)
+    }
+  })
+
+  test('of a distant cluster is only asked after a sign of trouble, and its silence is reported', async () => {
+    const session = await startCluster(3)
+    const proxy = await startProxy(session)
+    const target = `-b ${proxy.addresses[0]}`
+    for (const command of ['topics list', 'groups list', 'lag'])
+      await run(session, `jackdaw ${command} ${target}`)
+    expect(proxy.traffic.requests).not.toContain('DescribeQuorum')
+    await run(session, 'jackdaw kill 2 3 --hard')
+    // A leader takes a few seconds to resign.
+    await session.until('cat "$JACKDAW_HOME"/run/*1.json', (text) => text.includes('"standing"'))
+    const exitCodes = { doctor: 1, why: 1, 'topics list': 0, 'topics describe orders': 0 }
+    const checks = Object.entries(exitCodes).map(async ([command, exitCode]) => {
+      const { text, code } = await atTerminal(session, `jackdaw ${command} ${target}`)
+      expect(text.replace(/\s+/g, ' ')).toContain('may have lost its majority')
+      expect(code, text).toBe(exitCode)
+    })
+    await Promise.all(checks)
+  })
+
+  test('keeps its majority without the second of two brokers, and counts added voters', async () => {
+    const session = await startCluster(2)
+    expect(await run(session, 'jackdaw kill 2')).not.toMatch(alarm)
+    await expectNoAlarm(session)
+    await run(session, 'jackdaw start && jackdaw broker add')
+    expect(await run(session, 'jackdaw kill 1')).not.toMatch(alarm)
+    expect(await run(session, 'jackdaw kill 3 --hard')).toContain('Run "jackdaw start 1 3".')
+    expect(await run(session, 'jackdaw stop')).not.toMatch(alarm)
+  })
+
+  test('keeps its majority without two of four brokers, and in an election', {
+    tags: 'slow',
+  }, async () => {
+    const session = await startCluster(4)
+    expect(await run(session, 'jackdaw kill 3 4')).not.toMatch(alarm)
+    await expectNoAlarm(session)
+    await run(session, 'jackdaw start')
+    const { health } = JSON.parse(
+      await session.until('jackdaw status --json', (text) => text.includes('"healthy"')),
+    )
+    expect(await run(session, `jackdaw kill --hard ${health.controllerId}`)).not.toMatch(alarm)
+    await expectNoAlarm(session)
+  })
+})
