@@ -32,7 +32,10 @@ export function applyChanges(
   image: MetadataImage,
   delta: MetadataDelta,
 ): void {
-  if (delta.snapshot) return applyAll(users, image)
+  if (delta.snapshot) {
+    applyAll(users, image)
+    return users.recovery.dropDeleted()
+  }
   const { settings, replicas, groups, shareStates, logs, replication, configWarnings } = users
   configWarnings.check(image, delta)
   groups.onMetadata(delta)
@@ -68,9 +71,10 @@ export function applyAll(users: MetadataUsers, image: MetadataImage): void {
   refreshSettings(users)
   configWarnings.checkAll(image)
   groups.onMetadata(null)
-  const deleted = [...replicas.topics()].filter((name) => !image.topicsByName.has(name))
+  const deleted = replicas.listDeletedTopics()
   for (const name of deleted) replicas.topicDeleted(name)
-  // `deleted` lacks topics without a replica here, and topics that were recreated.
+  users.timeline.forgetTopics(deleted)
+  // `deleted` lacks the topics without a replica here.
   groups.onTopicsDeleted(null)
   shareStates.topicsDeleted()
   for (const [name, { partitions }] of image.topicsByName) {
