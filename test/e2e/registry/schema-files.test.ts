@@ -1,7 +1,7 @@
 /** Schemas with keys, several messages and imports, and registries that need TLS and a login. */
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import { afterEach, beforeEach, expect, test } from 'vitest'
 import { newSession, type Session } from '../session.ts'
 
 const proto3 = 'syntax = "proto3";'
@@ -28,7 +28,7 @@ const order = 'proto/shop/v1/order.proto'
 
 let session: Session
 let url: string
-beforeAll(async () => {
+beforeEach(async () => {
   session = newSession()
   for (const [path, text] of Object.entries(files)) {
     mkdirSync(dirname(join(session.folder, path)), { recursive: true })
@@ -37,7 +37,7 @@ beforeAll(async () => {
   await run('jackdaw start --registry')
   url = JSON.parse(await run('jackdaw status --json')).schemaRegistryUrl
 })
-afterAll(() => session.end())
+afterEach(() => session.end())
 
 async function run(line: string): Promise<string> {
   const result = await session.sh(line)

@@ -1,11 +1,11 @@
-/** What `jackdaw topics` does beyond Kafka's tool. The tests share one cluster, in order. */
+/** What `jackdaw topics` does beyond Kafka's tool. Each test has its own cluster. */
 import { readdirSync } from 'node:fs'
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import { afterEach, beforeEach, expect, test } from 'vitest'
 import { atTerminal, hasTerminals } from '../../support/terminal.ts'
 import { newSession, type Session } from '../session.ts'
 
 let session: Session
-beforeAll(async () => {
+beforeEach(async () => {
   session = newSession()
   const authorizer = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer'
   await succeed(`jackdaw start --brokers 2 --override authorizer.class.name=${authorizer} \\
@@ -16,7 +16,7 @@ beforeAll(async () => {
     seq 1200 | jackdaw produce orders -p 0 && jackdaw produce orders -p 1 x &&
     jackdaw produce users -k a b`)
 })
-afterAll(() => session.end())
+afterEach(() => session.end())
 
 async function succeed(line: string): Promise<string> {
   const { code, stdout, stderr } = await session.sh(line)
@@ -97,7 +97,7 @@ test.skipIf(!hasTerminals)(
     )
     await expectScreen(
       'jackdaw topics list',
-      /\norders 3 1 1,203 [^$]*\nCounts may include transaction markers\.\n/,
+      /\norders 2 1 1,203 [^$]*\nCounts may include transaction markers\.\n/,
     )
   },
 )
