@@ -71,9 +71,3 @@ function absolute(hash: number): number {
 /** Kafka Streams creates these internal topics itself. */
 export const isChangelogOrRepartition = (topic: string): boolean =>
   /-(changelog|repartition)$/.test(topic)
-
-/**
- * A read-only broker config that Jackdaw only describes if a request names it: the log directory IDs
- * of all registered brokers. They are random, so they tell clusters with the same ID apart.
- */
-export const directoryIdsConfig = 'jackdaw.cluster.directory.ids'

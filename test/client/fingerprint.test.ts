@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
-import { type Fingerprint, proveDifference } from '../../src/client/admin/fingerprint.ts'
+import { proveDifference } from '../../src/client/admin/fingerprint.ts'
+import type { Fingerprint } from '../../src/protocol/fingerprint.ts'
 
 const from = (brokerId: number, directoryIds: string[] | null): Fingerprint => ({
   brokerId,

@@ -1,17 +1,10 @@
-/** Tells clusters apart that have the same cluster ID, as those of Compose files often do. */
+/** Reads and compares the fingerprints of clusters. */
 import { KafkaError } from '../../protocol/errors.ts'
-import { directoryIdsConfig } from '../../protocol/names.ts'
+import { directoryIdsConfig, type Fingerprint } from '../../protocol/fingerprint.ts'
 import type { Cluster } from '../cluster.ts'
 import { orThrow } from '../result.ts'
 import { within } from '../within.ts'
 import { describeConfigs } from './configs.ts'
-
-export interface Fingerprint {
-  /** The broker that was asked. */
-  readonly brokerId: number
-  /** Null from Apache Kafka and from earlier releases. */
-  readonly directoryIds: readonly string[] | null
-}
 
 /** A write that doesn't need this broker shouldn't wait long for it. */
 const timeoutMs = 5000

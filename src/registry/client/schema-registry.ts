@@ -2,10 +2,10 @@
 
 import { inParallel } from '../../base/in-parallel.ts'
 import { ReadOnlyError } from '../../base/read-only-error.ts'
-import type { Fingerprint } from '../../client/admin/fingerprint.ts'
 import { HttpClient, type HttpEndpoint, HttpFailure } from '../../host/http-client.ts'
 import type { Dial } from '../../host/routes/dial.ts'
 import type { TlsOptions } from '../../host/tls.ts'
+import type { Fingerprint } from '../../protocol/fingerprint.ts'
 import type { CompatibilityLevel } from '../../schemas/compatibility.ts'
 import { fingerprintPath, hiddenTopicsPath, ownerTokenHeader } from '../core/extensions.ts'
 import {
