@@ -45,6 +45,11 @@ export async function createProject(nodes: readonly Node[], network: ComposeNetw
       },
     })
 
+  function upWith(index: number, args: readonly string[]): Running {
+    running.set(index, network.start(jackdaw(index, ['broker', '--container', ...args])))
+    return running.get(index)!
+  }
+
   return {
     places: { host, container: containers.at(-1)! },
     /** The image's own data directory. */
@@ -52,10 +57,8 @@ export async function createProject(nodes: readonly Node[], network: ComposeNetw
     containers,
     /** Like `docker compose exec`. */
     exec: (index: number, ...args: string[]) => run(jackdaw(index, args), { timeoutMs }),
-    up(index: number, ...args: string[]): Running {
-      running.set(index, network.start(jackdaw(index, ['broker', '--container', ...args])))
-      return running.get(index)!
-    },
+    up: (index: number): Running => upWith(index, []),
+    upWith,
     async upOnKafka(index: number): Promise<Running> {
       const file = join(network.volume, 'server.properties')
       const { properties, format } = translateForKafka(parse(nodes[index]!), index === 0)

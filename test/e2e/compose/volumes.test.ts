@@ -23,7 +23,7 @@ async function openContainer({ skip, onTestFinished }: TestContext, environment 
       run(`printf '%s\\n' ${lines.replace('IMAGE', project.data)} > ${mountedFile}`),
     /** Adds a record, and returns all records and the container's warnings. */
     async runOnce(value: string, { args = [] as string[], keepsData = false } = {}) {
-      const node = project.up(0, ...args)
+      const node = project.upWith(0, args)
       await awaitStart(node)
       await kcat(place, '-b localhost:9092 -t orders -p 0 -P', value)
       const records = await kcat(place, '-b localhost:9092 -t orders -p 0 -C -e -q')
