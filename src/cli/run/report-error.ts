@@ -1,12 +1,15 @@
 import { exceptionText } from '../../compat/exceptions.ts'
 import { isClosedPipe, isFinal, ToolError } from '../../compat/tool-error.ts'
 import { describeError } from '../../protocol/describe-error.ts'
+import { KafkaError } from '../../protocol/errors.ts'
+import { HungUp } from '../../wire/hung-up.ts'
+import { reasonOf } from '../../wire/reasons.ts'
 import type { ToolDeclaration } from '../options/declare.ts'
 import { askedHelp, helpText } from '../options/help.ts'
 import { respell } from '../options/words.ts'
 import { rewordKafkaText } from '../output/kafka-wording.ts'
 import { printProblem } from '../output/messages.ts'
-import { isForPerson, isOwnCommand, revealTerminal } from './audience.ts'
+import { isForPerson, isOwnCommand, revealTerminal, standsInForKafka } from './audience.ts'
 import { commandName, type Machine } from './machine.ts'
 import type { Tool } from './tool.ts'
 
@@ -35,9 +38,21 @@ function printError(thrown: unknown, tool: Tool, machine: Machine): number {
   const error = toToolError(isFinal(thrown) ? thrown : (tool.failure?.(thrown, machine) ?? thrown))
   // Some of Kafka's tools print an error and exit with 0, so a script can only tell by the text.
   const reader = error instanceof ToolError && error.code === 0 ? machine : revealTerminal(machine)
-  return isForPerson(reader)
-    ? printForPerson(error, tool, reader)
-    : printForScript(error, tool, machine)
+  if (!isForPerson(reader)) return printForScript(error, tool, machine)
+  const code = printForPerson(error, tool, reader)
+  const reason = standsInForKafka(machine) ? explainTimeout(error) : null
+  if (reason !== null) printProblem(reader, commandName(tool.declaration.name, reader), reason)
+  return code
+}
+
+/** A client that imitates Kafka's doesn't say why it couldn't connect. */
+function explainTimeout(error: unknown): string | null {
+  if (!(error instanceof Error)) return null
+  if (!(error instanceof KafkaError && error.error === 'REQUEST_TIMED_OUT'))
+    return explainTimeout(error.cause)
+  return error.cause instanceof HungUp
+    ? 'the broker closed the connection; if it requires TLS or SASL, set security.protocol'
+    : reasonOf(error)
 }
 
 /** Errors from the layers below have no Java counterpart, so scripts get their message too. */

@@ -1,5 +1,6 @@
 /** What a terminal changes under Kafka's script names, and what it changes under ours. */
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
+import { holdPort } from '../../support/ports.ts'
 import { atTerminal, hasTerminals } from '../../support/terminal.ts'
 import { newSession, type Session } from '../session.ts'
 
@@ -128,6 +129,17 @@ describe.skipIf(!hasTerminals)('at a terminal', () => {
       keys,
     )
     expect(text).toBe('>one\n>')
+  })
+
+  test("a tool that times out as Kafka's does says why", async () => {
+    const { port, release } = await holdPort()
+    onTestFinished(async () => void (await release()))
+    await run(`printf '%s=3000\\n' default.api.timeout.ms request.timeout.ms > brief.properties`)
+    const { text, code } = await type(
+      `shims/kafka-topics.sh --bootstrap-server 127.0.0.1:${port} --list --command-config brief.properties`,
+    )
+    expect(code).toBe(1)
+    expect(text).toMatch(/Timed out waiting.*nothing is listening on/s)
   })
 
   test('the offer to start ends by itself when a broker appears', async () => {
