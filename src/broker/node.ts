@@ -360,6 +360,7 @@ export class BrokerNode implements Broker {
     const authorizing = this.authorizer?.settings
     const standing = this.#leaderWatch?.standing
     const waiting = this.#waitNotice?.text
+    const tokenWarnings = this.#listeners.listTokenWarnings()
     return {
       id: this.id,
       roles: this.settings.get('process.roles'),
@@ -368,6 +369,7 @@ export class BrokerNode implements Broker {
       address: usual === undefined ? '' : hostAndPort(usual),
       addresses: Object.fromEntries(tcp.map((each) => [each.name, hostAndPort(each)])),
       authenticating: this.#listeners.authenticating(),
+      ...(tokenWarnings.length > 0 && { tokenWarnings }),
       ...(controller && { controllerAddress: hostAndPort(controller) }),
       remote: { reloads: this.#reloads, fault: this.#reloadFault ?? this.#listeners.remoteFault() },
       ...(authorizing && {

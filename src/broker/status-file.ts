@@ -20,6 +20,8 @@ export interface BrokerProcess {
   readonly authenticating?: {
     readonly [listener: string]: { readonly protocol: string; readonly mechanisms: string[] }
   }
+  /** Which tokens are accepted where a listener expects no issuer or no audience. */
+  readonly tokenWarnings?: readonly string[]
   /** host:port of the controller's TCP listener. Absent if there is none. */
   readonly controllerAddress?: string
   /**

@@ -30,3 +30,8 @@ export function allowsAnonymous(listeners: readonly ClientListener[], host: stri
   const isOpen = ({ authentication }: ClientListener) => authentication === null
   return listeners.every(isOpen) || (isLoopback(host) && listeners.some(isOpen))
 }
+
+/** Brokers usually share their settings, so each warning is listed once. */
+export const collectTokenWarnings = (brokers: readonly BrokerProcess[]): string[] => [
+  ...new Set(brokers.flatMap(({ tokenWarnings = [] }) => tokenWarnings)),
+]

@@ -9,7 +9,8 @@ import type { Validated, ValidateToken } from './sasl/oauthbearer.ts'
 
 export interface SignedTokenOptions {
   readonly issuer: string | null
-  readonly audiences: readonly string[]
+  /** Null turns the check off. With an empty list, a token must not name an audience. */
+  readonly audiences: readonly string[] | null
   readonly nameClaim: string
   readonly scopeClaim: string
   readonly skewMs: number
@@ -127,7 +128,8 @@ function validated(claims: Claims, options: SignedTokenOptions): Validated {
   if (expiresAt < Math.max(issuedAt, notBefore ?? 0))
     return invalid('the token expires before it becomes valid')
   if (issuer !== null && claims.iss !== issuer) return invalid('its issuer is not the expected one')
-  if (!isForUs(claims.aud, options.audiences)) return invalid('its audience is not an expected one')
+  if (options.audiences !== null && !isForUs(claims.aud, options.audiences))
+    return invalid('its audience is not an expected one')
   const scope = claims[scopeClaim]
   const scopes = isText(scope) ? [scope] : Array.isArray(scope) ? scope : []
   const named = new Set(scopes.map((each) => isText(each) && trimmed(each)).filter(Boolean))

@@ -9,7 +9,7 @@ import { afterAll, afterEach, expect, test } from 'vitest'
 import { type Clock, systemClock } from '../../src/host/clock.ts'
 import { heartbeat } from '../../src/protocol/apis/heartbeat.ts'
 import { oauthBearer } from '../../src/security/sasl/oauthbearer.ts'
-import { expectations, keySetOf, ofSecondKey, tokenCases } from '../support/tokens.ts'
+import { expectations, keySetOf, ofSecondKey, optOuts, tokenCases } from '../support/tokens.ts'
 import { beat, logIn, type SecuredServer, securedServer } from './support/secured-server.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'jackdaw-keys-'))
@@ -24,7 +24,11 @@ const file = join(folder, 'keys.json')
 
 async function serve(
   url = pathToFileURL(file).href,
-  { clock = systemClock, expectsNone = false }: { clock?: Clock; expectsNone?: boolean } = {},
+  {
+    clock = systemClock,
+    expectsNone = false,
+    optsOut = false,
+  }: { clock?: Clock; expectsNone?: boolean; optsOut?: boolean } = {},
 ): Promise<SecuredServer> {
   const handlerClass =
     'org.apache.kafka.common.security.oauthbearer.OAuthBearerValidatorCallbackHandler'
@@ -35,6 +39,7 @@ async function serve(
       'listener.name.secure.oauthbearer.sasl.server.callback.handler.class': handlerClass,
       'sasl.oauthbearer.jwks.endpoint.url': url,
       ...(expectsNone ? {} : expectations),
+      ...(optsOut && optOuts),
     },
   })
   servers.push(served)

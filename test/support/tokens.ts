@@ -49,6 +49,8 @@ export interface TokenCase {
   readonly keys?: readonly object[]
   /** The broker expects neither an issuer nor an audience. */
   readonly expectsNone?: boolean
+  /** The broker has the settings of `optOuts`. */
+  readonly optsOut?: boolean
 }
 
 const withoutKid = { header: { kid: undefined } }
@@ -58,6 +60,11 @@ const text = JSON.stringify(usual)
 export const expectations = {
   'sasl.oauthbearer.expected.issuer': usual.iss,
   'sasl.oauthbearer.expected.audience': 'other,kafka',
+}
+
+export const optOuts = {
+  'sasl.oauthbearer.allow.unverified.issuer': 'true',
+  'sasl.oauthbearer.allow.unverified.audience': 'true',
 }
 
 export const tokenCases: readonly TokenCase[] = [
@@ -181,6 +188,27 @@ export const tokenCases: readonly TokenCase[] = [
     token: token({ aud: [] }),
     user: null,
     logged: 'its audience',
+  },
+  ...['billing', ['a', 'b'], [], undefined, 7].map((aud) => ({
+    what: `the unverified audience ${JSON.stringify(aud)}`,
+    expectsNone: true,
+    optsOut: true,
+    token: token({ aud, iss: 'anyone' }),
+    user: 'alice',
+  })),
+  {
+    what: 'another audience than the expected one, despite the opt-out',
+    optsOut: true,
+    token: token({ aud: 'billing' }),
+    user: null,
+    logged: 'its audience',
+  },
+  {
+    what: 'another issuer than the expected one, despite the opt-out',
+    optsOut: true,
+    token: token({ iss: 'anyone' }),
+    user: null,
+    logged: 'its issuer',
   },
   { what: 'no audience', expectsNone: true, token: token({ aud: undefined }), user: 'alice' },
 ]

@@ -325,6 +325,10 @@ export class Listeners {
     })
   }
 
+  listTokenWarnings(): string[] {
+    return this.#listeners.flatMap(({ security }) => security?.tokenWarnings ?? [])
+  }
+
   /** How the listeners for clients authenticate them. Anonymous listeners are omitted. */
   authenticating(): NonNullable<BrokerProcess['authenticating']> {
     return Object.fromEntries(

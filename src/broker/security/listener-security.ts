@@ -52,6 +52,8 @@ export interface ListenerSecurityOptions {
 }
 
 export class ListenerSecurity {
+  /** Which tokens the listener accepts, if it expects no issuer or no audience. */
+  readonly tokenWarnings: string[] = []
   readonly #options: ListenerSecurityOptions
   readonly #tls: TlsServer | null
   /** The certificates in use. */
@@ -202,6 +204,11 @@ export class ListenerSecurity {
   #readMechanisms(): ReadonlyMap<string, Mechanism> {
     const { broker, host, listener } = this.#options
     return mechanismsOf({
+      warnAboutTokens: (text) => {
+        const warning = `listener ${listener} ${text}`
+        broker.logger.warn({ listener }, warning)
+        this.tokenWarnings.push(warning)
+      },
       ...host,
       logger: broker.logger,
       listener,

@@ -32,6 +32,8 @@ export interface MechanismOptions {
   readonly random: Random
   readonly logger: Logger
   readonly listener: string
+  /** Takes the rest of a sentence that begins with the listener. */
+  readonly warnAboutTokens: (text: string) => void
   readonly readFile: (path: string) => Uint8Array
   /** Waits a while for the users and delegation tokens. False: some may still be missing. */
   readonly hasAllUsers: () => Promise<boolean>
@@ -166,7 +168,7 @@ const signedHandler =
 
 function signed(
   configs: ListenerConfigs,
-  { clock, logger, listener, readFile }: MechanismOptions,
+  { clock, logger, listener, readFile, warnAboutTokens }: MechanismOptions,
 ): ValidateToken {
   const url = configs.get('sasl.oauthbearer.jwks.endpoint.url')
   if (url === null) {
@@ -176,16 +178,19 @@ function signed(
     throw invalid('sasl.oauthbearer.jwks.endpoint.url does not begin with file:, http: or https:')
   }
   const issuer = configs.get('sasl.oauthbearer.expected.issuer')
-  const audiences = configs.get('sasl.oauthbearer.expected.audience')
-  const isUnverified =
-    (issuer === null && !configs.get('sasl.oauthbearer.allow.unverified.issuer')) ||
-    (audiences.length === 0 && !configs.get('sasl.oauthbearer.allow.unverified.audience'))
-  if (isUnverified) {
-    logger.warn(
-      { listener },
-      'tokens for other services are accepted, too: set sasl.oauthbearer.expected.issuer and sasl.oauthbearer.expected.audience',
+  const expected = configs.get('sasl.oauthbearer.expected.audience')
+  const skipsAudience =
+    expected.length === 0 && configs.get('sasl.oauthbearer.allow.unverified.audience')
+  const audiences = skipsAudience ? null : expected
+  const skipsIssuer = configs.get('sasl.oauthbearer.allow.unverified.issuer')
+  // A user who has opted out needs no advice.
+  const issuerAdvice = skipsIssuer ? '' : '; set sasl.oauthbearer.expected.issuer'
+  if (issuer === null) warnAboutTokens(`accepts signed tokens from any issuer${issuerAdvice}`)
+  if (skipsAudience) warnAboutTokens('accepts signed tokens for any audience')
+  else if (expected.length === 0)
+    warnAboutTokens(
+      'only accepts tokens without an audience; set sasl.oauthbearer.expected.audience',
     )
-  }
   const refreshMs = Number(configs.get('sasl.oauthbearer.jwks.endpoint.refresh.ms'))
   const onFailure = (error: Error) =>
     logger.warn({ listener, error }, 'cannot read the key set again; its known keys stay valid')

@@ -1,5 +1,6 @@
 import { replacesListeners } from '../../cluster/addresses.ts'
 import { ClusterError, settledStatusOf } from '../../cluster/brokers.ts'
+import { collectTokenWarnings } from '../../cluster/client-listeners.ts'
 import { securityPath } from '../../cluster/home.ts'
 import { listRestartAdvice } from '../../cluster/other-builds.ts'
 import { isPort, portMax, portNote } from '../../cluster/ports.ts'
@@ -92,6 +93,7 @@ export async function start(
   if (brokerProcesses.some(({ pid }) => pid === schemas?.pid))
     announce(context, `The schema registry is on ${schemas!.url}.`)
   if (before.size > 0) for (const advice of listRestartAdvice(host, home)) warn(advice)
+  for (const warning of collectTokenWarnings(brokerProcesses)) warn(warning)
   const planned = schemas === null ? plannedRegistryUrl(host, home) : null
   if (planned !== null) {
     warn(

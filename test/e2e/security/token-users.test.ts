@@ -7,7 +7,13 @@ import { afterAll, expect, test } from 'vitest'
 import { apache } from '../../support/apache-tools.ts'
 import { runChecked } from '../../support/processes.ts'
 import { projectRoot } from '../../support/project.ts'
-import { expectations, keySetOf, tokenCases, unsecuredCases } from '../../support/tokens.ts'
+import {
+  expectations,
+  keySetOf,
+  optOuts,
+  tokenCases,
+  unsecuredCases,
+} from '../../support/tokens.ts'
 
 const has = apache()
 const folder = mkdtempSync(join(tmpdir(), 'jackdaw-token-users-'))
@@ -20,14 +26,15 @@ afterAll(() => rmSync(folder, { recursive: true }))
 test.skipIf(!has.ok)(
   'Apache Kafka logs each token in as the expected user',
   async () => {
-    // Kafka 4.4 requires an expected issuer and audience.
-    const comparable = tokenCases.filter(({ expectsNone }) => !expectsNone)
+    // Kafka 4.4 requires an expected issuer and audience, or the opt-outs.
+    const comparable = tokenCases.filter(({ expectsNone, optsOut }) => !expectsNone || optsOut)
     const signed = comparable.map((each, index) => {
       const keys = join(folder, `${index}.json`)
       writeFileSync(keys, keySetOf(each))
       const configs = {
         'sasl.oauthbearer.jwks.endpoint.url': pathToFileURL(keys).href,
-        ...expectations,
+        ...(!each.expectsNone && expectations),
+        ...(each.optsOut && optOuts),
       }
       return { ...each, options: Object.entries(configs) }
     })

@@ -31,6 +31,7 @@ import { describeCauses } from './causes.ts'
 import { examine } from './examine.ts'
 import { examineCluster } from './examine-cluster.ts'
 import type { Access } from './examine-login.ts'
+import { listTokenWarnings } from './examine-tokens.ts'
 
 /** Checks an address or the local cluster step by step. Exits with 0 if a client can use it. */
 export async function doctor(
@@ -94,6 +95,7 @@ export async function doctor(
         yield { verdict: 'good', isWarning: true, text }
       }
     }
+    yield* listTokenWarnings(findHome(home, machine.env), named)
     if (!settings?.get('schema.registry.url')) return
     const { examineRegistry } = await import('./examine-registry.ts')
     const options = { ...(cluster && { cluster }), ...(commandConfig && { commandConfig }) }
