@@ -46,6 +46,8 @@ type GivenSettings = {
   warn: (message: string, cause?: unknown, address?: Address) => void
   /** Looks at the processes of a local cluster. Null unless they prove that it has no majority. */
   findLostMajority?: (() => Promise<QuorumOutage | null>) | undefined
+  /** Null unless the addresses lead to the local cluster. */
+  findLocalCluster?: (() => Promise<{ readonly hasAuthorizer: boolean } | null>) | undefined
   authenticate?: ConnectionOptions['authenticate']
 }
 

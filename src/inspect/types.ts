@@ -34,6 +34,10 @@ export interface ClusterView {
   readonly groups: readonly GroupView[]
   /** Whether groups may be missing, because their coordinator didn't list them. */
   readonly hasUnlistedGroups?: boolean
+  /** Whether a broker that may still answer hasn't listed its groups yet. */
+  readonly isLoadingGroups?: boolean
+  /** Whether the brokers may leave out topics and groups that the user may not describe. */
+  readonly mayHide?: boolean
   /** A sentence for each problem. Empty if there is none. */
   readonly problems: readonly string[]
   /** The changes since the console was opened. The newest comes first. */
@@ -74,7 +78,8 @@ export interface TopicView {
   readonly name: string
   readonly isInternal: boolean
   readonly partitions: number
-  readonly replicationFactor: number
+  /** Null if the cluster doesn't report replicas, as on Azure Event Hubs. */
+  readonly replicationFactor: number | null
   /** The number of offsets between the start and the end of all partitions. */
   readonly records: bigint | null
   /** The size of all replicas on disk. */
@@ -139,6 +144,10 @@ export interface GroupView {
   /** Set if a partition counts from the start of its log, so that the true figure may be lower. */
   readonly isLagUpperBound?: boolean
   readonly isTimeLagUpperBound?: boolean
+  /** Set while the group's offsets and members are unknown. */
+  readonly isUnmeasured?: true | undefined
+  /** Set if the group may have offsets in topics that the user may not describe. */
+  readonly mayHide?: true | undefined
   /** Set if an open transaction holds back some of the lag. */
   readonly isHeld?: boolean
   /** A sentence about each gap in the figures, and about skipped records that they don't count. */

@@ -31,6 +31,8 @@ export interface ProxyOptions {
    */
   readonly loadingIndex?: number
   readonly hiddenApi?: string
+  /** Changes the responses of these APIs in place. */
+  readonly edits?: Readonly<Record<string, (response: never) => void>>
   /** The request with this number reaches its broker, but then its connection is cut. */
   readonly cutAt?: number
   /** From its first request on, this broker stands still for a while. */
@@ -161,7 +163,8 @@ export async function startBrokerProxy(addresses: readonly string[], options: Pr
   function rewrite(frame: Buffer, { api, version, throttleMs, isLoading }: Sent): Uint8Array {
     const isVersions = api.name === 'ApiVersions'
     const isChanged = isVersions ? hiddenApi !== undefined : apisWithPorts.includes(api.name)
-    if (!isChanged && throttleMs === 0 && !isLoading) return frame
+    const edit = options.edits?.[api.name]
+    if (!isChanged && edit === undefined && throttleMs === 0 && !isLoading) return frame
     const reader = new Reader(frame)
     const header = decodeFrom(reader, responseHeader, responseHeaderVersion(api, version))
     // biome-ignore lint/suspicious/noExplicitAny: the response of any of these APIs
@@ -179,6 +182,7 @@ export async function startBrokerProxy(addresses: readonly string[], options: Pr
     for (const node of [response, ...(response.brokers ?? response.coordinators ?? [])]) {
       if (proxyPorts.has(node.port)) node.port = proxyPorts.get(node.port)
     }
+    edit?.(response as never)
     const writer = new Writer()
     encodeInto(writer, responseHeader, responseHeaderVersion(api, version), header)
     encodeInto(writer, api.response, version, response as never)

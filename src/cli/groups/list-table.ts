@@ -3,7 +3,8 @@ import { compareNames } from '../../base/compare-names.ts'
 import { exactText, plural } from '../../base/format.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { formatCommand } from '../../inspect/connect-options.ts'
-import { classifyBacklog, describePossibleGaps, mayHideOffsets } from '../../inspect/lag/backlog.ts'
+import { mayHideNames } from '../../inspect/hidden.ts'
+import { classifyBacklog, describePossibleGaps } from '../../inspect/lag/backlog.ts'
 import { type Figure, getKnown } from '../../inspect/lag/figure.ts'
 import { type GroupOverview, readOverview } from '../../inspect/lag/overview.ts'
 import { sumUnread } from '../../inspect/lag/tracker.ts'
@@ -53,7 +54,7 @@ export async function formatGroupList(
     commitsOffsets: type !== 'Share' && !otherProtocols?.has(group),
   }))
   const overview = await readOverview(cluster, names, timeoutMs)
-  const mayHide = mayHideOffsets(cluster)
+  const mayHide = mayHideNames(cluster)
   const groups = shown.map((group) => summarize(group, overview.get(group.group)!, mayHide))
   const samples = [...overview.values()].map(({ sampled }) => sampled)
   const backlog = new Tally(

@@ -1,11 +1,14 @@
 import { widestOf } from '../../base/widest.ts'
 import { illegalArgument } from '../../compat/exceptions.ts'
 import { javaSplit, left } from '../../compat/java/text.ts'
+import { hiddenHedge, mayHideNames } from '../../inspect/hidden.ts'
 import { isLeftoverGroup } from '../../inspect/tool-groups.ts'
 import { chosenForm, isScreen } from '../output/form.ts'
 import { jsonLine } from '../output/json.ts'
 import { type Shown, show } from '../output/show.ts'
 import { type ListedGroup, listConsumerGroups, type Run } from './requests.ts'
+
+export const noVisibleGroups = `No matching groups, ${hiddenHedge}.\n`
 
 /** `--list`. */
 export async function list({ options, admin, machine }: Run): Promise<undefined> {
@@ -31,6 +34,8 @@ export async function list({ options, admin, machine }: Run): Promise<undefined>
     }
     machine.stdout.write(await formatGroupList(groups, how, { options, machine }))
   } else if (groups.length > 0 && !isFiltered) machine.stdout.write(foldedList(groups))
+  else if (isScreen(form, machine) && mayHideNames(admin.cluster))
+    machine.stdout.write(noVisibleGroups)
   else await show(shownList(groups, columns), { form, machine })
 }
 

@@ -3,8 +3,7 @@ import {
   formatRemedies,
   type QuorumOutage,
 } from '../../client/quorum-outage.ts'
-import { normalizeAddress } from '../../cluster/addresses.ts'
-import { type BrokerStatus, brokerIds, statusOf } from '../../cluster/brokers.ts'
+import { type BrokerStatus, statusOf } from '../../cluster/brokers.ts'
 import { findHome } from '../../cluster/home.ts'
 import { isMajorityLost, listAbsent } from '../../cluster/majority.ts'
 import { clusterHost } from '../../cluster/system-host.ts'
@@ -46,22 +45,6 @@ export function judgeProcesses(
   if (!isMajorityLost(brokers)) return null
   const isDefault = findHome(undefined, machine.env).root === home.root
   return explainLostMajority(listAbsent(brokers), isDefault ? {} : { home: home.root })
-}
-
-/** The same for a client. With `addresses`, one of them must lead to a broker of this home. */
-export function findLostMajority(
-  machine: Machine,
-  root: string | undefined,
-  addresses: readonly string[] | null,
-): QuorumOutage | null {
-  const home = findHome(root, machine.env)
-  if (brokerIds(clusterHost, home).length < 2) return null
-  const brokers = statusOf(clusterHost, home)
-  const own = brokers
-    .flatMap(({ brokerProcess }) => Object.values(brokerProcess?.addresses ?? {}))
-    .map(normalizeAddress)
-  const isMeant = addresses?.some((address) => own.includes(normalizeAddress(address))) ?? true
-  return isMeant ? judgeProcesses({ machine, home }, brokers) : null
 }
 
 /** Stops or pauses brokers, and warns if that takes the majority from those that still run. */

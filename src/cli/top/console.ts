@@ -7,6 +7,7 @@ import { plural, timeText } from '../../base/format.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import type { Clock } from '../../host/clock.ts'
 import type { ConnectOptions } from '../../inspect/connect-options.ts'
+import { formatGroupCount } from '../../inspect/hidden.ts'
 import { formatOutage } from '../../inspect/judgment.ts'
 import type { ClusterView, LocalBrokers } from '../../inspect/types.ts'
 import type { Tone } from '../../inspect/watch/columns.ts'
@@ -326,7 +327,7 @@ export class TopConsole implements Console {
       const { topics, groups, brokers } = this.watch.view
       const counts = [
         topics.filter((each) => !each.isInternal).length,
-        groups.length,
+        formatGroupCount(groups.length, this.watch.view),
         brokers.length,
       ]
       let at = 0

@@ -2,7 +2,8 @@
 
 import { dayTime } from '../../base/clock-time.ts'
 import { readTimeline, type Timeline } from '../../inspect/groups/timeline.ts'
-import type { GroupPartitionView, MemberView } from '../../inspect/types.ts'
+import { explainNoPartitions } from '../../inspect/hidden.ts'
+import type { GroupPartitionView, GroupView, MemberView } from '../../inspect/types.ts'
 import {
   groupPartitionColumns,
   memberColumns,
@@ -111,6 +112,10 @@ abstract class GroupListView<Row> extends ListView<Row> {
     return { ...area, y: area.y + used, height: Math.max(2, area.height - used) }
   }
 
+  protected get group(): GroupView | undefined {
+    return this.console.watch.view.groups.find(({ id }) => id === this.title)
+  }
+
   protected override act(key: string): boolean {
     if (key !== 'r') return false
     this.console.showForm(resetForm(this.console, this.title))
@@ -136,6 +141,8 @@ class GroupPartitionsView extends GroupListView<GroupPartitionView> {
   }
 
   protected whenEmpty(): readonly string[] {
+    // The lines above the table have the reason.
+    if (explainNoPartitions(this.group) !== null) return []
     return [`Group ${this.title} has no committed offsets and no members.`]
   }
 }
@@ -150,7 +157,11 @@ class MembersView extends GroupListView<MemberView> {
   }
 
   protected whenEmpty(): readonly string[] {
-    return ['The group has no active members.']
+    return [
+      this.group?.isUnmeasured
+        ? "Its members aren't known yet."
+        : 'The group has no active members.',
+    ]
   }
 }
 

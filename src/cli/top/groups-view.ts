@@ -1,7 +1,9 @@
-import { plural } from '../../base/format.ts'
+import { capitalize, plural } from '../../base/format.ts'
+import { describeNone, explainGroupList } from '../../inspect/hidden.ts'
 import type { GroupView } from '../../inspect/types.ts'
 import { groupColumns } from '../../inspect/watch/columns.ts'
 import { removeGroup } from '../../operations/removal.ts'
+import type { Area, Grid } from './grid.ts'
 import { openGroup } from './group-tabs.ts'
 import { ListView } from './list-view.ts'
 import type { Console, KeyHelp, Tabs } from './view.ts'
@@ -30,6 +32,13 @@ export class GroupsView extends ListView<GroupView> {
     if (tabs !== undefined) this.tabs = tabs
   }
 
+  override draw(grid: Grid, area: Area): void {
+    const doubt = explainGroupList(this.console.watch.view)
+    if (doubt === null || this.rows().length === 0) return super.draw(grid, area)
+    super.draw(grid, { ...area, height: area.height - 1 })
+    grid.put(area.x, area.y + area.height - 1, doubt, { tone: 'warning' }, area.width)
+  }
+
   protected rows(): readonly GroupView[] {
     const { groups } = this.console.watch.view
     const topic = this.#topic
@@ -37,16 +46,21 @@ export class GroupsView extends ListView<GroupView> {
   }
 
   protected whenEmpty(): readonly string[] {
+    const { view } = this.console.watch
+    const doubt = explainGroupList(view)
+    if (doubt !== null) return [doubt]
+    if (view.groups.some(({ isUnmeasured }) => isUnmeasured))
+      return ["Some groups haven't been measured yet."]
     const topic = this.#topic ?? 'TOPIC'
     const lines = [
-      this.#topic === null
-        ? 'No consumer groups yet.'
+      this.#topic === null || view.mayHide
+        ? `${capitalize(describeNone('consumer groups', view.mayHide))}.`
         : `No consumer group has consumed ${this.#topic} yet.`,
       '',
     ]
     const lead = 'A group appears when a consumer with a group.id connects'
     // The command would use the local cluster, so it does not help here.
-    if (!this.console.watch.view.isLocal) return [...lines, `${lead}.`]
+    if (!view.isLocal) return [...lines, `${lead}.`]
     return [
       ...lines,
       `${lead}, for example:`,

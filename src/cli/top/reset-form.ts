@@ -1,6 +1,7 @@
 import { momentForms, parseMoment } from '../../base/moment.ts'
 import { keyOf } from '../../client/topic-partition.ts'
 import { refused } from '../../compat/tool-error.ts'
+import { describeNoOffsets, mayHideNames } from '../../inspect/hidden.ts'
 import {
   previewReset,
   type ResetPreview,
@@ -38,7 +39,9 @@ export function resetForm({ cluster, clock }: Console, group: string): FormOptio
       const total = rows.length === 0 ? [] : [`${group} would ${preview.effect}.`]
       // A small screen cuts the preview's end off.
       const all = [...refusal, ...preview.problems, ...total, ...rows]
-      return all.length === 0 ? ['The group has no committed offsets. Enter a topic.'] : all
+      return all.length === 0
+        ? [`The group ${describeNoOffsets(mayHideNames(cluster))}. Enter a topic.`]
+        : all
     },
     async submit(texts) {
       // Throws if the text is invalid.

@@ -1,4 +1,5 @@
-import { formatRecordsMax } from '../../base/format.ts'
+import { capitalize, formatRecordsMax } from '../../base/format.ts'
+import { describeNone } from '../../inspect/hidden.ts'
 import type { TopicView } from '../../inspect/types.ts'
 import { topicColumns } from '../../inspect/watch/columns.ts'
 import { removeTopic } from '../../operations/removal.ts'
@@ -48,12 +49,9 @@ export class TopicsView extends ListView<TopicView> {
   }
 
   protected whenEmpty(): readonly string[] {
-    if (this.console.cluster.settings.isReadOnly) return ['No topics yet.']
-    return [
-      'No topics yet.',
-      '',
-      'Press c to create one, or produce to a topic to create it automatically.',
-    ]
+    const none = `${capitalize(describeNone('topics', this.console.watch.view.mayHide))}.`
+    if (this.console.cluster.settings.isReadOnly) return [none]
+    return [none, '', 'Press c to create one, or produce to a topic to create it automatically.']
   }
 
   protected override act(key: string, topic: TopicView | null): boolean {

@@ -1,6 +1,5 @@
 /** Decides whether a group is behind, for the verdicts about groups. */
 import { capitalize } from '../../base/format.ts'
-import type { Cluster } from '../../client/cluster.ts'
 import { Unknown } from '../tally.ts'
 import { hasGaps, isUpperBound } from './compute.ts'
 import type { LagRow, SampledGroup } from './sampler.ts'
@@ -8,10 +7,6 @@ import { listPossibleGaps } from './topic-gaps.ts'
 
 /** A `doubtful` group's lag is only an upper bound, and an `idle` one has no partitions. */
 export type Backlog = 'behind' | 'doubtful' | 'caughtUp' | 'idle'
-
-/** Brokers leave out the offsets in topics that the user may not describe, except on a socket. */
-export const mayHideOffsets = ({ settings }: Cluster): boolean =>
-  !settings.bootstrap.every((address) => 'path' in address)
 
 export function classifyBacklog(
   { rows, error }: SampledGroup,

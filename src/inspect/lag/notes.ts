@@ -43,18 +43,18 @@ export function listHeld(rows: readonly LagRow[]): string[] {
 export const formatRowNote = (row: LagRow): string | null =>
   [explainRow(row) ?? [], listHeld([row])].flat().join('; ') || null
 
-/** Why the time lag is unknown in partitions whose lag is known. */
-export const listUnknownAges = (rows: readonly LagRow[]): string[] =>
-  formatByReason(
-    rows,
-    ({ error, timeLagMs, oldestAt }) => {
-      if (error !== null || timeLagMs !== null) return null
-      return oldestAt === null
-        ? "the oldest unread record has no timestamp, or couldn't be read"
-        : 'the oldest unread record has a timestamp in the future'
-    },
-    '-',
-  )
+/** Why the time lag is unknown. A reason for all partitions names none, so groups can share it. */
+export function listUnknownAges(rows: readonly LagRow[]): string[] {
+  const [only, ...others] = new Set(rows.filter(({ unread }) => unread).map(explainAge))
+  return only && others.length === 0 ? [only] : formatByReason(rows, explainAge, '-')
+}
+
+function explainAge({ error, timeLagMs, oldestAt }: LagRow): string | null {
+  if (error !== null || timeLagMs !== null) return null
+  return oldestAt === null
+    ? "the oldest unread record has no timestamp, or couldn't be read"
+    : 'the oldest unread record has a timestamp in the future'
+}
 
 const isPastEnd = ({ currentOffset, logEndOffset }: LagRow): boolean =>
   currentOffset !== null && logEndOffset !== null && currentOffset > logEndOffset

@@ -6,8 +6,8 @@ import type { Cluster } from '../../client/cluster.ts'
 import { done, type Result } from '../../client/result.ts'
 import { within } from '../../client/within.ts'
 import { isErrorIn, KafkaError } from '../../protocol/errors.ts'
+import { mayHideNames } from '../hidden.ts'
 import { Unknown } from '../tally.ts'
-import { mayHideOffsets } from './backlog.ts'
 import { LagSampler, readCommitted, type SampledGroup } from './sampler.ts'
 import { scout } from './scout.ts'
 import { readTopicGaps, type TopicGaps, unknownGaps } from './topic-gaps.ts'
@@ -65,7 +65,8 @@ class OverviewReader {
     const { clock } = cluster.settings.host
     const deadline = clock.monotonic() + scoutingMs
     const ids = [...this.#listed.keys()]
-    if (mayHideOffsets(cluster)) {
+    const local = await cluster.settings.findLocalCluster?.()
+    if (mayHideNames(cluster) && local?.hasAuthorizer !== false) {
       const hasTime = () => clock.monotonic() < deadline
       this.#hasStopped = await scout(ids, (batch) => this.#ask(batch), hasTime)
     } else await Promise.all([this.#ask(ids), this.#describe(ids.filter(this.#commits))])

@@ -6,7 +6,7 @@ import { KafkaError } from '../../protocol/errors.ts'
 import { Denials } from '../denials.ts'
 import { hasLostRecords, type LagOffsets } from './compute.ts'
 import type { LagSource } from './offsets.ts'
-import { readTopicConfigs } from './topic-gaps.ts'
+import { TopicConfigs } from './topic-configs.ts'
 
 export type Retention = {
   /** The age at which records are deleted. Null if age does not matter. */
@@ -25,15 +25,14 @@ export type Retention = {
 
 export const keepsAll: Retention = { retentionMs: null, retentionBytes: null, sizeBytes: null }
 
-const configs = ['retention.ms', 'retention.bytes', 'cleanup.policy']
-
 /** By the name of the partition. A partition that keeps all its records is left out. */
 export async function readRetentions(
   source: LagSource,
   partitions: readonly TopicPartition[],
   denials = new Denials(source.cluster.settings.host.clock),
+  configs = new TopicConfigs(source, denials),
 ): Promise<Map<string, Retention>> {
-  const limits = await readLimits(source, new Set(partitions.map(({ topic }) => topic)), denials)
+  const limits = await readLimits(configs, new Set(partitions.map(({ topic }) => topic)))
   const sized = partitions.filter(({ topic }) => limits.get(topic)?.retentionBytes != null)
   const needsSizes = sized.length > 0 && denials.find('sizes') === null
   const sizes = needsSizes ? await readSizes(source, sized, denials) : new Map<string, number>()
@@ -49,13 +48,10 @@ export async function readRetentions(
 type Limits = Pick<Retention, 'retentionMs' | 'retentionBytes'>
 
 async function readLimits(
-  { cluster, timeoutMs }: LagSource,
+  configs: TopicConfigs,
   topics: ReadonlySet<string>,
-  denials: Denials,
 ): Promise<Map<string, Limits>> {
-  const described = await denials.ask('configs', [...topics], (names) =>
-    readTopicConfigs({ cluster, timeoutMs }, names, configs),
-  )
+  const described = await configs.read([...topics])
   const found = new Map<string, Limits>()
   for (const [name, result] of described) {
     if (!result.ok) continue

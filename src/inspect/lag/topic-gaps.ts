@@ -1,11 +1,10 @@
 /** Whether a count of offsets may include some that have no record. */
 import { joinWords } from '../../base/format.ts'
-import { type ConfigEntry, describeConfigs } from '../../client/admin/configs.ts'
 import type { Cluster } from '../../client/cluster.ts'
-import type { Result } from '../../client/result.ts'
 import { errorName, KafkaError } from '../../protocol/errors.ts'
 import { Denials } from '../denials.ts'
-import type { LagSource } from './offsets.ts'
+import { mayHideNames } from '../hidden.ts'
+import { TopicConfigs } from './topic-configs.ts'
 
 export interface TopicGaps {
   /** Null if the topic's config was late or denied. */
@@ -28,34 +27,27 @@ export async function readTopicGaps(
   cluster: Cluster,
   names: readonly string[],
   denials = new Denials(cluster.settings.host.clock),
+  configs = new TopicConfigs({ cluster }, denials),
 ): Promise<Map<string, TopicGaps>> {
   if (names.length === 0) return new Map()
   const [mayHaveMarkers, policies] = await Promise.all([
     mayHaveHadTransactions(cluster, denials),
-    denials.ask('configs', names, (some) =>
-      readTopicConfigs({ cluster }, some, ['cleanup.policy']),
-    ),
+    configs.read(names),
   ])
   return new Map(
     names.map((name) => {
       const found = policies.get(name)
-      const policy = found?.ok ? found.value[0]?.value : null
+      const policy = found?.ok
+        ? found.value.find((entry) => entry.name === 'cleanup.policy')?.value
+        : null
       return [name, { isCompacted: policy?.includes('compact') ?? null, mayHaveMarkers }]
     }),
   )
 }
 
-export async function readTopicConfigs(
-  { cluster, timeoutMs }: LagSource,
-  topics: readonly string[],
-  names: readonly string[],
-): Promise<Map<string, Result<readonly ConfigEntry[]>>> {
-  const resources = topics.map((name) => ({ type: 'topic' as const, name }))
-  const configs = await describeConfigs(cluster, resources, { timeoutMs, names })
-  return new Map([...configs].map(([{ name }, result]) => [name, result]))
-}
-
 async function mayHaveHadTransactions(cluster: Cluster, denials: Denials): Promise<boolean> {
+  // Redpanda keeps its transactions elsewhere, and managed services hide their internal topics.
+  if (mayHideNames(cluster) && !(await cluster.settings.findLocalCluster?.())) return true
   if (denials.find('metadata', transactionsTopic) !== null) return true
   try {
     const error = errorName((await cluster.metadata([transactionsTopic])).topics[0]?.errorCode ?? 0)

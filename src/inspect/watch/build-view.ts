@@ -15,6 +15,7 @@ import { isInternalTopic, type TopicSamples } from './topic-samples.ts'
 interface Measurements {
   readonly name: string
   readonly isLocal: boolean
+  readonly mayHide: boolean
   readonly cache: Cluster['cache']
   readonly topics: ReadonlyMap<string, TopicSamples>
   readonly groups: ReadonlyMap<string, GroupSamples>
@@ -22,7 +23,7 @@ interface Measurements {
   readonly sizes: ReadonlyMap<number, ReadonlyMap<string, ReadonlyMap<number, bigint>>>
   readonly local: readonly LocalBroker[]
   readonly connections: Brokers
-  readonly listingErrors: ReadonlyMap<number, KafkaError>
+  readonly listingErrors: ReadonlyMap<number, KafkaError | null>
   /** Building a view records broker and controller changes here. */
   readonly events: Events
   /** Null until the quorum has been checked. */
@@ -49,7 +50,7 @@ export function buildView(measured: Measurements): ClusterView {
   const ids = [...cache.brokers.keys()]
   const refusals = ids.flatMap((id) => {
     const error = isDown(id) ? undefined : measured.listingErrors.get(id)
-    return error === undefined ? [] : `broker ${id} didn't list its groups: ${error.message}`
+    return error == null ? [] : `broker ${id} didn't list its groups: ${error.message}`
   })
   const late = ids.flatMap((id) =>
     findContact(id) instanceof Unknown ? `broker ${id} didn't answer a request` : [],
@@ -68,6 +69,8 @@ export function buildView(measured: Measurements): ClusterView {
     brokers,
     topics,
     groups: sortedViews<GroupView>(measured.groups.values(), ({ id }) => id),
+    mayHide: measured.mayHide,
+    isLoadingGroups: ids.some((id) => !isDown(id) && !measured.listingErrors.has(id)),
     hasUnlistedGroups: ids.some(isDown) || refusals.length > 0 || hasOfflineGroups,
     problems: problemsOf({
       brokers,

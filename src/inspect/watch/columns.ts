@@ -119,7 +119,8 @@ export const topicColumns: readonly Column<TopicView>[] = [
   }),
   number('SIZE', ({ bytes }) => bytes, {
     help: "The topic's size on disk, including all replicas.",
-    text: ({ bytes }) => bytesText(bytes),
+    text: ({ bytes }) => formatCell(bytes, false, bytesText),
+    piped: ({ bytes }) => bytesText(bytes),
     rank: 3,
   }),
   number('WRITTEN', ({ recordsPerSecond }) => recordsPerSecond, {
@@ -143,6 +144,7 @@ export const topicColumns: readonly Column<TopicView>[] = [
   }),
   number('REPLICAS', ({ replicationFactor }) => replicationFactor, {
     help: 'The replication factor: how many brokers store each partition.',
+    text: ({ replicationFactor }) => formatCell(replicationFactor, false, countText),
     rank: 7,
   }),
   topicStateColumn,
@@ -158,10 +160,10 @@ const trendTone = ({ trend }: Pick<GroupView, 'trend'>): Tone =>
 const lagTone = ({ lag }: Pick<GroupView, 'lag'>): Tone =>
   lag === null ? 'dim' : lag === 0n ? 'good' : 'warning'
 
-/** A group that has no partitions or wasn't measured yet has no figure, not an unknown one. */
+/** A group that is known to have no partitions has no figure, not an unknown one. */
 export function formatGroupLag(group: GroupSummary, format = countText): string {
   const { lag, isLagLowerBound, isLagUpperBound } = group
-  if (lag === null && !isLagLowerBound) return noValue
+  if (lag === null && !isLagLowerBound) return group.isUnmeasured || group.mayHide ? '?' : noValue
   return markUpperBound(formatCell(lag, isLagLowerBound, format), isLagUpperBound)
 }
 
@@ -182,6 +184,7 @@ export const groupSummaryColumns: Readonly<
   lag: number('LAG', ({ lag }) => lag, {
     help: "The number of offsets that the group has yet to consume. With +, some partitions couldn't be measured. With ≤, some have no committed offset.",
     text: (group) => formatGroupLag(group),
+    piped: (group) => formatGroupLag({ ...group, mayHide: undefined }),
     isUnknown: ({ isLagLowerBound = false }) => isLagLowerBound,
     tone: (group) => (group.notes?.length ? 'bad' : lagTone(group)),
     rank: 0,
@@ -195,7 +198,8 @@ export const groupSummaryColumns: Readonly<
   }),
   members: number('MEMBERS', ({ members }) => members, {
     help: 'The number of active members.',
-    text: ({ members }) => formatCell(members, false, countText),
+    text: ({ members, isUnmeasured, state }) =>
+      formatCell(isUnmeasured && state !== 'Empty' ? members || null : members, false, countText),
     tone: ({ members, lag }) => (members === 0 && lag !== 0n ? 'warning' : 'plain'),
     rank: 2,
   }),
@@ -310,10 +314,15 @@ export const partitionColumns: readonly Column<PartitionView>[] = [
     tone: ({ leader }) => (leader === null ? 'bad' : 'plain'),
     rank: 0,
   }),
-  text('IN SYNC', ({ isr, isUnconfirmed }) => (isUnconfirmed ? '?' : isr.join(' ')), {
-    help: 'The in-sync replicas (ISR), which are eligible to become leader.',
-    rank: 0,
-  }),
+  text(
+    'IN SYNC',
+    ({ isr, replicas, isUnconfirmed }) =>
+      isUnconfirmed || replicas.length === 0 ? '?' : isr.join(' '),
+    {
+      help: 'The in-sync replicas (ISR), which are eligible to become leader.',
+      rank: 0,
+    },
+  ),
   text('BEHIND', (row) => behindText(row), {
     help: 'The out-of-sync replicas, and how many records each is behind.',
     tone: (row) => (outOfSync(row).length > 0 ? 'warning' : 'dim'),

@@ -33,8 +33,10 @@ export class GroupSamples {
   #topics: readonly string[] = []
   #notes: readonly string[] = []
   #view: GroupView | null = null
+  readonly #mayHide: boolean
 
-  constructor(listing: GroupListing, coordinator: number) {
+  constructor(listing: GroupListing, coordinator: number, { mayHide = false } = {}) {
+    this.#mayHide = mayHide
     this.listing = listing
     this.coordinator = coordinator
   }
@@ -63,11 +65,18 @@ export class GroupSamples {
     return this.#measured?.rows ?? []
   }
 
+  get #isHidden(): boolean {
+    return this.#mayHide && this.rows.length === 0
+  }
+
   add(at: number, sampled: SampledGroup): void {
     if (sampled.description !== null) this.#describe(at, sampled.description)
     const measured = this.#tracker.add(at, sampled)
     this.#measured = measured
-    this.#lags.set(at, measured.lag.isLowerBound ? null : Number(measured.lag.value))
+    this.#lags.set(
+      at,
+      measured.lag.isLowerBound || this.#isHidden ? null : Number(measured.lag.value),
+    )
     const notes = [...listGaps(measured), ...listWarnings(measured.rows)]
     if (notes.join() !== this.#notes.join()) this.#notes = notes
     if (measured.error !== null) return
@@ -126,7 +135,9 @@ export class GroupSamples {
       ...summarizeLag(measured),
       ...(measured?.rows.some((row) => countHeld(row) > 0n) && { isHeld: true }),
       notes: this.#notes,
-      trend: measured?.trend ?? null,
+      isUnmeasured: measured?.error !== null || undefined,
+      mayHide: this.#mayHide || undefined,
+      trend: this.#isHidden ? null : (measured?.trend ?? null),
       drainedInMs: measured?.drainedInMs ?? null,
       lags: this.#lags.steps,
     }

@@ -93,7 +93,7 @@ export class TopicSamples {
       name,
       isInternal: isInternalTopic(this.metadata),
       partitions: partitions.length,
-      replicationFactor: partitions[0]?.replicas.length ?? 0,
+      replicationFactor: partitions[0]?.replicas.length || null,
       records: this.#records(),
       bytes: this.bytes,
       recordsPerSecond: this.written.perSecond,

@@ -14,6 +14,7 @@ import { debuggingConsumer } from '../../protocol/replica-ids.ts'
 import type { Connection } from '../../wire/connection.ts'
 import { checkQuorum, quorumTimeoutsMs } from '../check-quorum.ts'
 import { Denials } from '../denials.ts'
+import { mayHideNames } from '../hidden.ts'
 import type { Judgment } from '../judgment.ts'
 import { LagSampler } from '../lag/sampler.ts'
 import { isToolGroup } from '../tool-groups.ts'
@@ -67,8 +68,8 @@ export class Watch {
   readonly #sizes = new Map<number, ReadonlyMap<string, ReadonlyMap<number, bigint>>>()
   /** The end offset of each replica of the topic in focus, by broker and partition. */
   readonly #replicaEnds = new Map<number, ReadonlyMap<number, bigint>>()
-  /** Why a broker's last listing of its groups failed. */
-  readonly #listingErrors = new Map<number, KafkaError>()
+  /** Why a broker's last listing of its groups failed, or null if it succeeded. */
+  readonly #listingErrors = new Map<number, KafkaError | null>()
   readonly #listeners = new Set<() => void>()
   readonly #denials: Denials
   readonly #sampler: LagSampler
@@ -322,7 +323,7 @@ export class Watch {
       if (error instanceof KafkaError) this.#listingErrors.set(id, error)
       throw error
     })
-    this.#listingErrors.delete(id)
+    this.#listingErrors.set(id, null)
     const listed = all.filter((listing) => !isToolGroup(listing))
     const ids = new Set(listed.map(({ groupId }) => groupId))
     for (const listing of listed) {
@@ -330,7 +331,10 @@ export class Watch {
       const known = this.#groups.get(listing.groupId)
       // A deleted group may have left its name to a share group, or the other way round.
       if (known === undefined || known.isShareGroup !== isShareGroup(listing)) {
-        this.#groups.set(listing.groupId, new GroupSamples(listing, id))
+        this.#groups.set(
+          listing.groupId,
+          new GroupSamples(listing, id, { mayHide: mayHideNames(this.#cluster) }),
+        )
       } else {
         known.listing = listing
         known.coordinator = id
@@ -475,6 +479,7 @@ export class Watch {
     return buildView({
       name: this.#options.name,
       isLocal: this.#options.local !== null,
+      mayHide: mayHideNames(this.#cluster),
       cache: this.#cluster.cache,
       topics: this.#topics,
       groups: this.#groups,

@@ -17,6 +17,7 @@ import { isErrorIn } from '../../protocol/errors.ts'
 import { topicNameFault } from '../../protocol/names.ts'
 import { readExpiry } from '../expiry.ts'
 import { readDeadLetterTopic } from '../groups/dead-letters.ts'
+import { readCommitted } from '../lag/sampler.ts'
 import { checkBrokers, checkListeners } from './check-listeners.ts'
 import { Clients } from './clients.ts'
 import {
@@ -253,7 +254,7 @@ async function askByName(cluster: Cluster, name: string, gaps: Gaps): Promise<Gr
     describeAnyGroups(cluster, [name]),
   ])
   const group = groups.get(name)!
-  if (group.ok && group.value.state !== 'Dead') {
+  if (group.ok && (group.value.state !== 'Dead' || (await hasOffsets(cluster, name)))) {
     const { protocolType, state, type } = group.value
     return [{ groupId: name, protocolType, state, type }]
   }
@@ -262,6 +263,12 @@ async function askByName(cluster: Cluster, name: string, gaps: Gaps): Promise<Gr
       gaps.add({ subject: 'name', name }, result.error)
   }
   return []
+}
+
+/** Azure Event Hubs neither lists nor describes a group without members, but keeps its offsets. */
+async function hasOffsets(cluster: Cluster, group: string): Promise<boolean> {
+  const offsets = (await readCommitted({ cluster }, [group])).get(group)!
+  return offsets.ok && offsets.value.length > 0
 }
 
 /** A group without offsets or an assignment has no topics, but its members have asked for some. */

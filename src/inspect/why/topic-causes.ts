@@ -70,7 +70,9 @@ export function findReplicaCauses({ brokers, timelines, topics }: Facts): Findin
     findings.push({ kind: 'no-leader', stage: 'no-leader', ...describe(leaderless, what) })
   }
   const belowMin = partitions.filter(
-    ({ leader, isr, inSyncMin }) => leader !== null && isr.length < inSyncMin,
+    // Azure Event Hubs names a leader, but no replicas.
+    ({ leader, isr, replicas, inSyncMin }) =>
+      leader !== null && replicas.length > 0 && isr.length < inSyncMin,
   )
   // Brokers cap min.insync.replicas at the replication factor.
   const few = belowMin.filter(({ isr, replicas }) => isr.length < replicas.length)

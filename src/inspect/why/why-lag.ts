@@ -1,7 +1,8 @@
 /** Explains in plain sentences why a group lags, for people who do not know Kafka. */
-import { plural, rateText, timeText } from '../../base/format.ts'
+import { joinWords, plural, rateText, timeText } from '../../base/format.ts'
 import type { Churn } from '../groups/churn.ts'
 import { type Deliveries, type InFlight, offsetsText, workerText } from '../groups/deliveries.ts'
+import { explainNoPartitions } from '../hidden.ts'
 import type { GroupDetail, GroupPartitionView, GroupView } from '../types.ts'
 
 /** Records that were read within this time may not be committed yet. */
@@ -47,6 +48,13 @@ export function lagReasons(group: GroupView, detail: GroupDetail, subject = 'It'
     ({ kind }) => !isHeld || (kind !== 'stuck' && kind !== 'unknown'),
   )
   return isHeld ? [...ofRecords, ...ofPace] : [...ofPace, ...ofRecords]
+}
+
+/** Without members, nothing reveals a group's offsets in topics that the user may not describe. */
+export function describeCaughtUp(topics: readonly string[], mayHaveOthers: boolean): string {
+  if (!mayHaveOthers) return 'is caught up'
+  const names = [...new Set(topics)].sort()
+  return `is caught up on ${names.length > namesMax ? plural(names.length, 'topic') : joinWords(names)}`
 }
 
 export const describeNotReady = (subject: string): string =>
@@ -103,10 +111,14 @@ function paceReasons(group: GroupView, detail: GroupDetail, subject: string): La
   const isShared = group.type === 'share'
   const only = (kind: LagReason['kind'], text: string) => [{ kind, text }]
   if (partitions.length === 0 && members.length === 0) {
-    return only('nothing-read', "It hasn't consumed anything yet.")
+    return only('nothing-read', explainNoPartitions(group) ?? "It hasn't consumed anything yet.")
   }
   if (lag === null) return only('unknown', "Its lag isn't known yet.")
-  if (lag === 0n) return only('no-lag', 'It is caught up.')
+  if (lag === 0n)
+    return only(
+      'no-lag',
+      `It ${describeCaughtUp(group.topics, group.mayHide === true && members.length === 0)}.`,
+    )
   const reasons: LagReason[] = []
   const add = (kind: LagReason['kind'], text: string) => void reasons.push({ kind, text })
   const written = sumOf(partitions, (each) => each.written)

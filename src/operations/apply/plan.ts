@@ -6,7 +6,7 @@ import type { Fault, WantedTopic } from './topic-file.ts'
 
 export interface TopicNow {
   readonly partitions: number
-  /** Null if the partitions have different numbers of replicas. */
+  /** Null if the partitions have different numbers of replicas, or the cluster reports none. */
   readonly replicas: number | null
   /** The effective values, including defaults. */
   readonly configs: ReadonlyMap<string, ConfigNow>

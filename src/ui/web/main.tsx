@@ -15,6 +15,7 @@ import { call, messageOf } from './server.ts'
 import { saveSession } from './session.ts'
 import { access, cluster, followCluster, groups, mayChange, topics, trouble } from './state.ts'
 import './style.css'
+import { formatGroupCount } from '../../inspect/hidden.ts'
 import { formatOutage } from '../../inspect/judgment.ts'
 import { startTheme, switchTheme, theme } from './theme.ts'
 import { ClusterPage } from './views/cluster.tsx'
@@ -147,10 +148,18 @@ function Navigation({ open }: { open: string }) {
       <Link path="" open={open}>
         Cluster
       </Link>
-      <Link path="topics" open={open} amount={partitions.length}>
+      <Link path="topics" open={open} amount={countText(partitions.length)}>
         Topics
       </Link>
-      <Link path="groups" open={open} amount={groups.value.length}>
+      <Link
+        path="groups"
+        open={open}
+        amount={formatGroupCount(
+          groups.value.length,
+          cluster.value ?? { isLoadingGroups: true },
+          countText,
+        )}
+      >
         Groups
       </Link>
       <Link path="schemas" open={open}>
@@ -210,7 +219,7 @@ function Link({
 }: {
   path: string
   open: string
-  amount?: number
+  amount?: string
   children: ComponentChildren
 }) {
   return (
@@ -219,7 +228,7 @@ function Link({
       aria-current={open === target ? 'page' : undefined}
     >
       {children}
-      {amount !== undefined && <span class="amount">{countText(amount)}</span>}
+      {amount !== undefined && <span class="amount">{amount}</span>}
     </a>
   )
 }

@@ -211,3 +211,15 @@ describe('keys', () => {
     expect(focused.at(-1)!.topics).toHaveLength(20)
   })
 })
+
+test("an alarm that doesn't fit beside the cluster's name is shown whole", () => {
+  const problem = '6 of 128 partitions and 17 of 50 internal partitions are offline'
+  const { lines } = begin({ change: () => ({ problems: [problem] }) })
+  expect(lines().join('\n')).toContain(problem)
+})
+
+test("a list of groups that is still loading isn't called empty", () => {
+  const { lines, press } = begin({ change: () => ({ groups: [], isLoadingGroups: true }) })
+  press('2')
+  expect(lines().join('\n')).toMatch(/Groups \?.*still loading/s)
+})

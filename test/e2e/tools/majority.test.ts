@@ -76,13 +76,19 @@ describe.skipIf(!hasTerminals)('the metadata quorum (needs `script` of util-linu
     await run(session, 'jackdaw kill 2 3 --hard')
     // A leader takes a few seconds to resign.
     await session.until('cat "$JACKDAW_HOME"/run/*1.json', (text) => text.includes('"standing"'))
-    const exitCodes = { doctor: 1, why: 1, 'topics list': 0, 'topics describe orders': 0 }
+    const exitCodes = { doctor: 1, why: 1, 'topics list': 0 }
     const checks = Object.entries(exitCodes).map(async ([command, exitCode]) => {
       const { text, code } = await atTerminal(session, `jackdaw ${command} ${target}`)
       expect(text.replace(/\s+/g, ' ')).toContain('may have lost its majority')
       expect(code, text).toBe(exitCode)
     })
     await Promise.all(checks)
+    const { text } = await atTerminal(session, `jackdaw topics describe orders ${target}`, [], {
+      spinner: 'always',
+    })
+    expect(text).toMatch(/^jackdaw topics: /m)
+    expect(text).not.toContain('waiting for the cluster')
+    expect(text).toContain('may have lost its majority')
   })
 
   test('keeps its majority without the second of two brokers, and counts added voters', async () => {

@@ -43,6 +43,15 @@ describe.skipIf(!hasBrowser)(`states in a browser${missingBrowser}`, { timeout: 
     await page.waitForURL(/topics\/payments/)
   })
 
+  test('the Produce form of a topic begins at its value', async () => {
+    await open('/topics/v2')
+    await page
+      .getByRole('button', { name: /^Produce/ })
+      .first()
+      .click()
+    await page.getByLabel('Value', { exact: true }).and(page.locator(':focus')).waitFor()
+  })
+
   test('acls warns about an IPv6 host that no client would match', async () => {
     const { stderr } = await session.sh(
       'jackdaw acls --add --deny-principal User:x --deny-host ::1 --operation Read --topic other',
@@ -97,5 +106,12 @@ describe.skipIf(!hasBrowser)(`states in a browser${missingBrowser}`, { timeout: 
     await page.locator('.leaderless').getByRole('link', { name: 'jobs' }).waitFor()
     await open('/groups/workers')
     await lag.getByText('?', { exact: true }).waitFor()
+  })
+
+  test('every page names a lost majority and its remedy', async () => {
+    await run('jackdaw kill 2 3 --hard')
+    await open('/groups')
+    await page.getByRole('alert').getByText('majority. Run "jackdaw start 2 3".').waitFor()
+    await page.getByText("Some groups couldn't be listed.").waitFor()
   })
 })

@@ -5,12 +5,17 @@ import { KafkaError } from '../../../src/protocol/errors.ts'
 
 type Answer = 'offsets' | 'blank' | 'denied'
 
-async function play(count: number, answer: (index: number) => Answer, hasTime = true) {
+async function play(
+  count: number,
+  answer: (index: number) => Answer,
+  hasTime = true,
+  name: (index: number) => string = String,
+) {
   const batches: Answer[][] = []
-  const ids = Array.from({ length: count }, (_, index) => String(index))
+  const ids = Array.from({ length: count }, (_, index) => name(index))
   const denial = failed(new KafkaError('GROUP_AUTHORIZATION_FAILED'))
   const ask = async (batch: readonly string[]) => {
-    const answers = batch.map((id) => answer(Number(id)))
+    const answers = batch.map((id) => answer(ids.indexOf(id)))
     batches.push(answers)
     return new Map(
       batch.map((id, at) => [
@@ -62,3 +67,15 @@ test('small batches end when the time is up, which is not a stop for denials', a
   const answer = (index: number) => (index === 0 ? 'denied' : 'offsets')
   expect(await play(100, answer, false)).toMatchObject({ hasStopped: false, batches: 1 })
 })
+
+test.each([40, 500])(
+  "%i listeners without offsets don't cost other groups their lag",
+  async (count) => {
+    const others = ['billing', 'mail', 'search', 'shipping', 'stock', 'tax']
+    const name = (index: number) => others[index - count] ?? `anonymous.${index.toString(16)}`
+    const answer = (index: number) => (index < count ? 'blank' : 'offsets')
+    const { measured, misses } = await play(count + others.length, answer, true, name)
+    expect(measured).toBe(others.length)
+    expect(misses).toBeLessThanOrEqual(40)
+  },
+)

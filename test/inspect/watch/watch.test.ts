@@ -1,8 +1,11 @@
 import { afterEach, expect, test } from 'vitest'
 import { Cluster } from '../../../src/client/cluster.ts'
+import { pause } from '../../../src/host/clock.ts'
 import type { LocalBroker, LocalBrokers } from '../../../src/inspect/types.ts'
 import { Watch } from '../../../src/inspect/watch/watch.ts'
+import { describeLogDirs } from '../../../src/protocol/apis/describe-log-dirs.ts'
 import { describeQuorum } from '../../../src/protocol/apis/describe-quorum.ts'
+import { listGroups } from '../../../src/protocol/apis/list-groups.ts'
 import { code } from '../../../src/protocol/errors.ts'
 import { pass } from '../../client/support/time.ts'
 import { type ScriptedView, scriptedView } from '../scripted-view.ts'
@@ -202,4 +205,32 @@ test('a partition that answers later does not make the lag grow', async () => {
     await pass(scripted.cluster.clock, 1000)
   }
   expect(groupOf(watched, 'billing')).toMatchObject({ trend: 'draining' })
+})
+
+test('late sizes are unknown, and neither hold up the other figures nor raise an alarm', async () => {
+  const scripted = await scriptedView(1)
+  const { clock, brokers } = scripted.cluster
+  scripted.cluster.addTopic('orders', [1])
+  brokers.get(1)!.edit(describeLogDirs, () => pause(clock, 15_000))
+  const watched = watch(scripted)
+  for (let records = 1n; records < 10n; records++) {
+    scripted.ends.set('orders', [records])
+    await pass(clock, 4000)
+    expect(watched.view.problems).toEqual([])
+    expect(topicOf(watched, 'orders')).toMatchObject({ records, bytes: null })
+  }
+})
+
+test("groups are loading until they're listed, and a lag that may be hidden isn't drawn as 0", async () => {
+  const scripted = await scriptedView(1)
+  const { clock, brokers } = scripted.cluster
+  scripted.committed.set('payroll', new Map())
+  brokers.get(1)!.edit(listGroups, () => pause(clock, 800))
+  const watched = watch(scripted)
+  await pass(clock, 500)
+  expect(watched.view).toMatchObject({ groups: [], isLoadingGroups: true })
+  await pass(clock, 15_000)
+  expect(watched.view.isLoadingGroups).toBe(false)
+  expect(groupOf(watched, 'payroll')).toMatchObject({ lag: null, trend: null })
+  expect(groupOf(watched, 'payroll').lags).not.toContain(0)
 })

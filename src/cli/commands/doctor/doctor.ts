@@ -12,7 +12,7 @@ import { clusterHost } from '../../../cluster/system-host.ts'
 import type { Address } from '../../../host/net.ts'
 import type { ConnectOptions } from '../../../inspect/connect-options.ts'
 import { parseAddresses } from '../../connect/addresses.ts'
-import { watchLocalMajority } from '../../connect/local-majority.ts'
+import { offerLocalEvidence } from '../../connect/local-evidence.ts'
 import { rejectOtherCredentials } from '../../connect/other-cluster.ts'
 import { type Finding, routeAdvice } from '../../connect/reachability.ts'
 import { findBootstrapServers, readProperties } from '../../connect/settings/file.ts'
@@ -73,9 +73,7 @@ export async function doctor(
         userTimeoutMs: 0,
         retries: 5,
         isReadOnly: true,
-        findLostMajority: route
-          ? undefined
-          : watchLocalMajority(machine, home, { ...reached, isLocal }),
+        ...(!route && offerLocalEvidence(machine, home, { ...reached, isLocal })),
       })
       const examined = new Set(addresses.map(addressText))
       const outage = yield* examineCluster(client, {

@@ -7,7 +7,7 @@ import { warnOnce } from '../../output/log.ts'
 import { isForPerson } from '../../run/audience.ts'
 import type { Machine } from '../../run/machine.ts'
 import type { Contact } from '../contact.ts'
-import { watchLocalMajority } from '../local-majority.ts'
+import { offerLocalEvidence } from '../local-evidence.ts'
 import type { Server } from '../server.ts'
 import type { ClientConfigs, CommonConfigs } from './client-configs.ts'
 import type { Protection } from './security/protection.ts'
@@ -47,12 +47,11 @@ export async function clusterOptions(
       }),
     ...(await loadProtection(configs, { contact, ...context }, route)),
     ...(machine &&
-      !route && {
-        findLostMajority: watchLocalMajority(machine, context.home, {
-          bootstrap,
-          isLocal: context.server?.kind === 'local',
-        }),
-      }),
+      !route &&
+      offerLocalEvidence(machine, context.home, {
+        bootstrap,
+        isLocal: context.server?.kind === 'local',
+      })),
     readOnlyProfile: given?.readOnlyProfile,
     bootstrap,
     ...contact,

@@ -1,4 +1,3 @@
-import { describeMissingName } from '../../../base/missing-name.ts'
 import { describeTopics } from '../../../client/admin/describe-topics.ts'
 import { listOffsets, type OffsetSpec } from '../../../client/admin/offsets.ts'
 import type { Cluster } from '../../../client/cluster.ts'
@@ -8,7 +7,7 @@ import { exceptionOf, javaError, javaText, textOf } from '../../../compat/except
 import { ToolError } from '../../../compat/tool-error.ts'
 import { describeError } from '../../../protocol/describe-error.ts'
 import type { KafkaError } from '../../../protocol/errors.ts'
-import { listCandidates } from '../../connect/topic-candidates.ts'
+import { explainUnlisted, listCandidates } from '../../connect/topic-candidates.ts'
 import { ensureAddresses, requireOptions } from '../../options/checks.ts'
 import { isScreen } from '../../output/form.ts'
 import { type Gaps, toMissing } from '../../output/gaps.ts'
@@ -134,7 +133,7 @@ async function findPartitions(
       'Could not match any topic-partitions with the specified filters',
       {
         sentence: isName
-          ? describeMissingName('topic', pattern, known)
+          ? await explainUnlisted(cluster, pattern, known)
           : 'no partition matches the filters',
       },
     )

@@ -5,8 +5,9 @@ import { exceptionOf, executionError, illegalArgument } from '../../../compat/ex
 import { groupsInOrder } from '../../../compat/java/group-order.ts'
 import { left } from '../../../compat/java/text.ts'
 import { type ToolError, usageError } from '../../../compat/tool-error.ts'
+import { mayHideNames } from '../../../inspect/hidden.ts'
 import { runReport } from '../../connect/report.ts'
-import { groupStates, parseNames } from '../../groups/list.ts'
+import { groupStates, noVisibleGroups, parseNames } from '../../groups/list.ts'
 import { refuseTogether } from '../../options/checks.ts'
 import type { Options } from '../../options/options.ts'
 import { isScreen } from '../../output/form.ts'
@@ -52,6 +53,8 @@ async function list(
 ): Promise<void> {
   const found = await listMatching(cluster, filter, gaps)
   const isComplete = gaps.missing.length === 0
+  if (found.length === 0 && isComplete && isScreen(form, machine) && mayHideNames(cluster))
+    return machine.stdout.write(noVisibleGroups)
   if ((found.length === 0 && isComplete) || !isScreen(form, machine))
     return show(shown(found, showsState), { form, machine })
   const [{ formatGroupList }, { listed }] = await Promise.all([

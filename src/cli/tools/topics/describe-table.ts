@@ -93,7 +93,7 @@ function toSheet(topic: Topic, report: Report, amounts: Measurement | null): She
   const records = amounts === null ? '?' : formatRecords(amounts, name)
   const details = [
     formatPartitionCount(topic),
-    plural(replicationFactor, 'replica'),
+    replicationFactor > 0 && plural(replicationFactor, 'replica'),
     records !== '?' && `${records} ${/^≤?1$/.test(records) ? 'record' : 'records'}`,
     amounts !== null && describeRetention(topic),
   ]
@@ -129,7 +129,7 @@ const listSettings = ({ configs }: TopicView): TopicView['configs'] =>
 const placeColumns: readonly SheetColumn<PartitionView>[] = [
   ['PARTITION', 'right', ({ partition }) => partition],
   ['LEADER', 'right', ({ leader }) => leader ?? toned('none', 'bad')],
-  ['REPLICAS', 'left', ({ replicas }) => replicas.join(',')],
+  ['REPLICAS', 'left', ({ replicas }) => replicas.join(',') || '?'],
 ]
 
 function listRareColumns(
@@ -205,7 +205,7 @@ export function formatPipedDescriptions(
       {
         title: {
           name,
-          details: `${count}, replication factor ${replicationFactor}, id ${topicId}`,
+          details: `${count}, replication factor ${replicationFactor || '?'}, id ${topicId}`,
         },
         preface: listSettings(topic).map((config) => `  ${config.name} = ${config.value}`),
         notes:

@@ -11,6 +11,9 @@ import { type Cell, toned } from '../../output/sheet.ts'
 
 /** The figures are an extra, so they must not delay the answer for long. */
 const timeoutMs = 1000
+/** Connecting to the other brokers, with TLS and a login, doesn't count towards that time. */
+const handshakeRoundTrips = 7
+const handshakeMsMax = 2000
 
 const markMeanings = {
   '≤': 'counts offsets, which may include compacted records and transaction markers',
@@ -19,7 +22,11 @@ const markMeanings = {
 }
 
 export const readAmounts = (cluster: Cluster, names: readonly string[]): Promise<Measurement> =>
-  measureTopics(cluster, names, timeoutMs)
+  measureTopics(
+    cluster,
+    names,
+    timeoutMs + Math.min(handshakeMsMax, handshakeRoundTrips * cluster.longestRoundTripMs),
+  )
 
 /** Without a partition, the topic's total. */
 export function formatRecords({ topics }: Measurement, name: string, partition?: number): string {
@@ -29,8 +36,17 @@ export function formatRecords({ topics }: Measurement, name: string, partition?:
   return markUpperBound(formatCell(count, false, exactText), isUpperBound)
 }
 
-/** The legend of these topics' figures, and what their counts may include without a mark. */
-export function explainFigures(amounts: Measurement, names: readonly string[]): Cell[] {
+/**
+ * The legend of these topics' figures, and what their counts may include without a mark. Internal
+ * topics are compacted on every cluster, so a `≤` is only explained for those in `own`.
+ */
+export function explainFigures(
+  amounts: Measurement,
+  names: readonly string[],
+  own = names,
+): Cell[] {
+  const { '≤': _, ...ofGaps } = markMeanings
+  const hasBound = own.some((name) => formatRecords(amounts, name).includes('≤'))
   const figures = names.flatMap((name) => [formatRecords(amounts, name), formatSize(amounts, name)])
   const possible = listPossibleGaps(
     names.flatMap((name) => {
@@ -40,7 +56,7 @@ export function explainFigures(amounts: Measurement, names: readonly string[]): 
     }),
   )
   return [
-    ...explainMarks(figures, markMeanings),
+    ...explainMarks(figures, hasBound ? markMeanings : ofGaps),
     ...(possible === null ? [] : [toned(`Counts may include ${possible}.`, 'dim')]),
   ]
 }

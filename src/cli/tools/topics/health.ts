@@ -93,6 +93,8 @@ export async function judgeHealth(
   const troubled = holders.filter((id) => findTrouble(id) !== null)
   if (tally.isAll('healthy') && troubled.length === 0) {
     const subject = partitions.length === 1 ? 'The partition has' : 'Every partition has'
+    if (partitions.some(({ replicas }) => replicas.length === 0))
+      return [...lead, `${subject} a leader. The cluster doesn't report replicas.`].join(' ')
     return toned([...lead, `${subject} a leader and is in sync.`].join(' '), 'good')
   }
   const sentences = [

@@ -50,14 +50,14 @@ export async function formatTopicList(names: readonly string[], run: Run): Promi
     [
       ['TOPIC', 'left', (topic) => toned(topic.name, isMinorTopic(topic) ? 'dim' : 'plain')],
       ['PARTITIONS', 'count', (topic) => topic.partitions.length || '?'],
-      ['REPLICAS', 'count', (topic) => topic.partitions[0]?.replicas.length ?? '?'],
+      ['REPLICAS', 'count', (topic) => topic.partitions[0]?.replicas.length || '?'],
       ['RECORDS', 'right', ({ records }) => records],
       ['SIZE', 'right', ({ size }) => size],
       topics.some((topic) => topicStateColumn.value(topic) !== 0) && shareColumn(topicStateColumn),
     ],
     {
       expendable: ['REPLICAS', 'SIZE', 'PARTITIONS'],
-      notes: explainFigures(amounts, names),
+      notes: explainFigures(amounts, names, own),
       verdict: await judgeHealth(partitions, { lead, signs, isComplete }, run),
     },
   )

@@ -1,3 +1,4 @@
+import { describeNone, hiddenHedge, mayHideNames } from '../../../inspect/hidden.ts'
 import { warnOfQuorum } from '../../connect/report.ts'
 import { type Form, isScreen } from '../../output/form.ts'
 import { jsonLine } from '../../output/json.ts'
@@ -16,7 +17,10 @@ export async function list(run: Run<TopicsOption>): Promise<void> {
     const { formatTopicList } = await import('./list-table.ts')
     return machine.stdout.write(await formatTopicList(found, run))
   }
-  const none = options.has('topic') ? 'No matching topics.' : 'There are no topics yet.'
+  const mayHide = isScreen(form, machine) && mayHideNames(cluster)
+  const none = options.has('topic')
+    ? `No matching topics${mayHide ? `, ${hiddenHedge}` : ''}.`
+    : `There are ${describeNone('topics', mayHide)}.`
   await showNames(found, { form, machine, none })
   const hint = found.length === 0 ? explainWildcard(options.text('topic') ?? '') : null
   if (hint !== null && isForPerson(machine)) printProblem(machine, run.presentation.name, hint)

@@ -1,9 +1,8 @@
-import { describeMissingName } from '../../../base/missing-name.ts'
 import { listNamedOrAll } from '../../../client/admin/topics.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import { illegalArgument } from '../../../compat/exceptions.ts'
 import { ToolError } from '../../../compat/tool-error.ts'
-import { listCandidates } from '../../connect/topic-candidates.ts'
+import { explainUnlisted, listCandidates } from '../../connect/topic-candidates.ts'
 import type { Options } from '../../options/options.ts'
 import { topicPattern } from '../../options/topic-pattern.ts'
 import { confirm } from '../../output/confirm.ts'
@@ -37,7 +36,7 @@ export async function findTopicsOrFail(
     error === 'UNKNOWN_TOPIC_OR_PARTITION' ? [] : name,
   )
   const sentence = /^[\w.-]+$/.test(pattern)
-    ? describeMissingName('topic', pattern, known)
+    ? await explainUnlisted(cluster, pattern, known)
     : [`no topic matches "${pattern}"`, explainWildcard(pattern) ?? []].flat().join('; ')
   throw illegalArgument(`Topic '${pattern}' does not exist as expected`, sentence)
 }

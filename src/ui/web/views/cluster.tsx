@@ -1,8 +1,9 @@
 /** The cluster as a drawing: the brokers, and the partitions that each of them leads or follows. */
 import { useSignal } from '@preact/signals'
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
-import { bytesText, countText, plural, rateText } from '../../../base/format.ts'
+import { bytesText, capitalize, countText, plural, rateText } from '../../../base/format.ts'
 import { groupBy } from '../../../base/group-by.ts'
+import { describeNone, explainGroupList } from '../../../inspect/hidden.ts'
 import type { BrokerView } from '../../../inspect/types.ts'
 import { formatGroupBehind, formatGroupLag } from '../../../inspect/watch/columns.ts'
 import { isOutage } from '../../../inspect/watch/problems.ts'
@@ -153,10 +154,12 @@ function Lagging() {
     focus.value = { groups: ids }
   }, [ids.join('\n')])
   if (lagging.length === 0) {
+    const doubt = explainGroupList(cluster.value!)
+    if (doubt !== null) return <p class="quiet">{doubt}</p>
     return (
       <p class="quiet">
         {groups.value.length === 0
-          ? 'No consumer groups yet.'
+          ? `${capitalize(describeNone('consumer groups', cluster.value!.mayHide))}.`
           : groups.value.some(({ lag }) => lag === null)
             ? 'No group is known to lag.'
             : 'All groups are caught up.'}

@@ -3,11 +3,13 @@ import { useSignal } from '@preact/signals'
 import { useEffect } from 'preact/hooks'
 import { exactText } from '../../../base/format.ts'
 import type { Timeline } from '../../../inspect/groups/timeline.ts'
+import { explainGroupList, explainNoPartitions } from '../../../inspect/hidden.ts'
 import type { GroupDetail, GroupPartitionView, GroupView } from '../../../inspect/types.ts'
 import {
   formatGroupBehind,
   formatGroupLag,
   groupPartitionColumns,
+  groupSummaryColumns,
   memberColumns,
   sharePartitionColumns,
 } from '../../../inspect/watch/columns.ts'
@@ -47,7 +49,7 @@ export function GroupPage() {
     return (
       <>
         <Header title={plain(id)} parent={parent} />
-        <Empty title="Group not found.">
+        <Empty title={explainGroupList(cluster.value!) ?? 'Group not found.'}>
           <a href={addressOf(['groups'])}>Show all groups</a>
         </Empty>
       </>
@@ -93,7 +95,7 @@ export function GroupPage() {
           ['Lag', formatGroupLag(group, exactText)],
           ['Behind', formatGroupBehind(group)],
           ['Trend', trend ?? '-'],
-          ['Members', members],
+          ['Members', groupSummaryColumns.members.text(group)],
           ['Type', type || '-'],
           ['State', state],
           ['Assignor', detail?.assignor || '-'],
@@ -128,7 +130,9 @@ export function GroupPage() {
           )
         }
         rowsMax={12}
-        empty={<p class="quiet">The group has no committed offsets.</p>}
+        empty={
+          <p class="quiet">{explainNoPartitions(group) ?? 'The group has no committed offsets.'}</p>
+        }
       />
       <h2>Members</h2>
       <Table
@@ -137,7 +141,13 @@ export function GroupPage() {
         rows={detail?.members ?? []}
         keyOf={(member) => member.id}
         rowsMax={8}
-        empty={<p class="quiet">The group has no active members. Its offsets are retained.</p>}
+        empty={
+          <p class="quiet">
+            {group.isUnmeasured || detail === null
+              ? "Its members aren't known yet."
+              : 'The group has no active members. Its offsets are retained.'}
+          </p>
+        }
       />
       <Rebalances group={id} state={state} members={members} />
       {isDeleting.value && (

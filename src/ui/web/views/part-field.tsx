@@ -30,6 +30,8 @@ interface PartFieldOptions {
   readonly label: string
   readonly without: string
   readonly rows: number
+  /** Whether it has the focus when its dialog opens. */
+  readonly isFirst?: boolean
   readonly written: Written | null
   readonly schema: PartSchema | null
   readonly original: Original | null
@@ -70,6 +72,7 @@ export function PartField(options: PartFieldOptions) {
       <Field label={written?.isHex ? `${label} (hex)` : label}>
         <textarea
           ref={box}
+          autofocus={options.isFirst}
           rows={isEncoded ? Math.min(14, Math.max(rows, written.text.split('\n').length)) : rows}
           spellcheck={false}
           placeholder={written === null ? without : undefined}

@@ -1,11 +1,12 @@
 import { useSignal } from '@preact/signals'
-import { countText, plural } from '../../../base/format.ts'
+import { capitalize, countText, plural } from '../../../base/format.ts'
+import { describeNone } from '../../../inspect/hidden.ts'
 import type { TopicView } from '../../../inspect/types.ts'
 import { topicColumns } from '../../../inspect/watch/columns.ts'
 import { addressOf, changeQuery, go, query } from '../address.ts'
 import { Empty, Example, FilterField, Header, NameLink } from '../parts/parts.tsx'
 import { SortedTable } from '../parts/table.tsx'
-import { focus, mayChange, topics } from '../state.ts'
+import { cluster, focus, mayChange, topics } from '../state.ts'
 import { CreateTopic } from './create-topic.tsx'
 
 const cells = { TOPIC: ({ name }: TopicView) => <NameLink path="topics" name={name} /> }
@@ -79,7 +80,7 @@ export function InternalTopics() {
 
 export function NoTopic() {
   return (
-    <Empty title="No topics yet.">
+    <Empty title={`${capitalize(describeNone('topics', cluster.value?.mayHide))}.`}>
       <p>
         <a href={addressOf(['topics'])}>Create one here.</a>
       </p>

@@ -3,6 +3,7 @@ import { durationText } from '../../../../base/duration.ts'
 import { exactText, plural } from '../../../../base/format.ts'
 import { comparePartitions } from '../../../../client/topic-partition.ts'
 import { countsText } from '../../../../inspect/groups/deliveries.ts'
+import { describeNoOffsets } from '../../../../inspect/hidden.ts'
 import { classifyBacklog, describePossibleGaps } from '../../../../inspect/lag/backlog.ts'
 import { hasGaps, isCountBound, isUpperBound } from '../../../../inspect/lag/compute.ts'
 import {
@@ -22,6 +23,7 @@ import {
 import type { LagRow } from '../../../../inspect/lag/sampler.ts'
 import type { GroupLag } from '../../../../inspect/lag/tracker.ts'
 import { Unknown } from '../../../../inspect/tally.ts'
+import { describeCaughtUp } from '../../../../inspect/why/why-lag.ts'
 import {
   listMemberLags,
   type MemberLag,
@@ -134,10 +136,13 @@ export function judgeGroup(measured: GroupLag, view: { readonly mayHide: boolean
   const backlog = classifyBacklog(measured, view)
   const behind = formatBehind(timeLagMs)
   const describeLag = () => {
-    if (backlog === 'caughtUp') return `${group} is caught up.`
+    if (backlog === 'caughtUp') {
+      const topics = measured.rows.map(({ topic }) => topic)
+      return `${group} ${describeCaughtUp(topics, view.mayHide && state === 'Empty')}.`
+    }
     if (backlog === 'idle') return `${group} has no committed offsets or assigned partitions.`
     if (backlog instanceof Unknown && backlog.reason === 'hidden')
-      return `${group} has no offsets, or you may not see them.`
+      return `${group} ${describeNoOffsets(true)}.`
     if (getKnown(lag) === null) return `The lag of ${group} is unknown.`
     return `${group} has a lag of ${formatRecords(lag)}${behind === null ? '' : `, and is ${behind}`}.`
   }

@@ -4,7 +4,7 @@ import { terminalText } from '../../../../base/terminal-text.ts'
 import { describeGroups } from '../../../../client/admin/describe-groups.ts'
 import { refused } from '../../../../compat/tool-error.ts'
 import { countsText } from '../../../../inspect/groups/deliveries.ts'
-import { mayHideOffsets } from '../../../../inspect/lag/backlog.ts'
+import { mayHideNames } from '../../../../inspect/hidden.ts'
 import { formatLag } from '../../../../inspect/lag/figure.ts'
 import { formatRowNote, listHeld, listNotes } from '../../../../inspect/lag/notes.ts'
 import { failureOf } from '../../../../inspect/lag/offsets.ts'
@@ -67,7 +67,7 @@ export async function showLag(run: Run, how: Show): Promise<number> {
 /** A terminal gets a row for each group, or the partitions of the groups that were named. */
 export function formatLagScreen(groups: readonly GroupLag[], scope: LagScope, run: Run): string {
   const { admin, options, machine } = run
-  const mayHide = mayHideOffsets(admin.cluster)
+  const mayHide = mayHideNames(admin.cluster)
   const isBrief = options.has('any-type') && !options.has('verbose')
   const isOverview = isBrief && (options.has('all-groups') || scope.isTopicName)
   return isOverview || (isGate(run) && groups.length > 1)
@@ -105,7 +105,9 @@ async function checkScope(
 ): Promise<void> {
   for (const text of scope.topics) await findExistingTopic(admin.cluster, text.split(':')[0]!)
   if (groups.length + scope.unlisted.length === 0)
-    machine.stderr.write(`${formatNoGroups(scope)}\n`)
+    machine.stderr.write(
+      `${formatNoGroups(scope)}${mayHideNames(admin.cluster) ? ', or you may not see it' : ''}\n`,
+    )
   for (const { group, state, rows, error } of groups) {
     if (rows.length > 0 || state === 'Dead' || error !== null) continue
     throw refused(formatNoPartitions(group, scope))

@@ -1,12 +1,20 @@
-import { mayHideOffsets } from '../../../../inspect/lag/backlog.ts'
+import { compareNames } from '../../../../base/compare-names.ts'
+import { groupBy } from '../../../../base/group-by.ts'
+import { comparePartitions } from '../../../../client/topic-partition.ts'
+import { mayHideNames } from '../../../../inspect/hidden.ts'
 import { LagSampler } from '../../../../inspect/lag/sampler.ts'
 import { type GroupLag, GroupTracker } from '../../../../inspect/lag/tracker.ts'
 import { KafkaError } from '../../../../protocol/errors.ts'
-import { listMemberLags, toFigureCell } from '../../../groups/describe/member-lags.ts'
+import {
+  listMemberLags,
+  type MemberLag,
+  toFigureCell,
+} from '../../../groups/describe/member-lags.ts'
 import { membersTable } from '../../../groups/describe/members.ts'
 import type { GroupView } from '../../../groups/describe/view.ts'
 import type { Run } from '../../../groups/requests.ts'
-import { formatNotes } from '../../../output/table.ts'
+import { type Sheet, sheetOf } from '../../../output/sheet.ts'
+import { formatNotes, formatTable } from '../../../output/table.ts'
 import type { LagScope } from '../lag/scope.ts'
 import { explainGaps, judgeGroup } from './group-screen.ts'
 
@@ -17,7 +25,7 @@ export async function showMemberLags(
 ): Promise<void> {
   const { options, machine } = run
   const measured = await measure(groups, scope, run)
-  const mayHide = mayHideOffsets(run.admin.cluster)
+  const mayHide = mayHideNames(run.admin.cluster)
   const blocks = groups.map(async (view) => {
     const group = measured.get(view.group)
     const lags = group === undefined ? [] : listMemberLags(group)
@@ -33,12 +41,39 @@ export async function showMemberLags(
     })
     const verdict =
       group === undefined ? `The lag of ${view.group} is unknown.` : judgeGroup(group, { mayHide })
+    // With --verbose, the first table has the partitions.
+    const assignments = options.has('verbose')
+      ? ''
+      : formatTable(toAssignmentSheet(view, lags), machine)
     return (
       (view.members.length === 0 ? '' : table) +
+      (assignments && `\n${assignments}`) +
       formatNotes([...explainGaps(group ? [group] : []), verdict], machine)
     )
   })
   machine.stdout.write((await Promise.all(blocks)).join('\n'))
+}
+
+/** A row for each member and topic. Whole member IDs would leave no room for the partitions. */
+function toAssignmentSheet({ members }: GroupView, lags: readonly MemberLag[]): Sheet {
+  const names = new Map(lags.map(({ memberId, name }) => [memberId, name]))
+  const rows = members.flatMap(({ consumerId, assignment }) =>
+    [...groupBy(assignment.toSorted(comparePartitions), ({ topic }) => topic)].map(
+      ([topic, own]) => ({
+        name: names.get(consumerId) ?? consumerId,
+        topic,
+        partitions: own.map(({ partition }) => partition),
+      }),
+    ),
+  )
+  return sheetOf(
+    rows.sort((a, b) => compareNames(a.name, b.name)),
+    [
+      ['CONSUMER', 'left', ({ name }) => name],
+      ['TOPIC', 'left', ({ topic }) => topic],
+      ['ASSIGNED', 'prose', ({ partitions }) => partitions.join(' ')],
+    ],
+  )
 }
 
 /** The members are the answer, so a lag that can't be measured doesn't fail the command. */

@@ -1,6 +1,7 @@
 /** `jackdaw lag` and `jackdaw lag TOPIC` at a terminal: one row for each group, the worst first. */
 import { compareNames } from '../../../../base/compare-names.ts'
 import { formatCommand } from '../../../../inspect/connect-options.ts'
+import { describeNone } from '../../../../inspect/hidden.ts'
 import { classifyBacklog } from '../../../../inspect/lag/backlog.ts'
 import { formatGroupNotes } from '../../../../inspect/lag/notes.ts'
 import { summarizeLag } from '../../../../inspect/lag/summary.ts'
@@ -25,7 +26,9 @@ export function formatLagOverview(
   const isComplete = scope.unlisted.length === 0
   // Standard error says that a topic has no groups, or why none could be listed.
   if (measured.length === 0)
-    return isComplete && scope.topics.length === 0 ? 'There are no groups yet.\n' : ''
+    return isComplete && scope.topics.length === 0
+      ? `There are ${describeNone('groups', call.mayHide)}.\n`
+      : ''
   const groups = measured.map((group) => summarize(group, call.mayHide)).sort(compareWorst)
   const backlog = new Tally(
     measured.map((group) => classifyBacklog(group, call)),

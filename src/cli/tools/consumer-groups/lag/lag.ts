@@ -101,7 +101,8 @@ function createMeasure(request: Run): Measure {
     const { groupIds, isTopicName, topics } = scope
     if (isTopicName && topics.length > 0 && groupIds.length > 0 && !hasReportedTopic) {
       hasReportedTopic = true
-      machine.stderr.write(`no group is named ${topics[0]}; measuring the groups of that topic\n`)
+      const reason = scope.isDenied ? 'you may not describe a group named' : 'no group is named'
+      machine.stderr.write(`${reason} ${topics[0]}; measuring the groups of that topic\n`)
     }
     // If no group could be read, only metrics have something to say: they count those groups.
     const { error = null } = sample.groups[0] ?? {}

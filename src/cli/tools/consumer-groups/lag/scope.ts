@@ -20,6 +20,8 @@ export type LagScope = {
   readonly includes: (at: TopicPartition) => boolean
   /** The name was given as a group, but only a topic has it. */
   readonly isTopicName: boolean
+  /** A group may have that name too, but the user may not describe it. */
+  readonly isDenied?: boolean
   /** Why some groups couldn't be listed. */
   readonly unlisted: readonly Missing[]
   /** Why the list of all groups couldn't be confirmed. */
@@ -46,9 +48,15 @@ export async function sampleScope(
   const groupIds = options.all('group')
   const includes = buildFilter(topics)
   const sample = await sampler.sample(groupIds, { includes })
+  const { state, error } = sample.groups[0] ?? {}
+  // A user with rights on a topic usually has none on a group of that name.
+  const isDenied = error?.error === 'GROUP_AUTHORIZATION_FAILED' && !isGate(run)
   const isTopicName =
-    mayBeTopic(run) && sample.groups[0]!.state === 'Dead' && (await isTopic(admin, groupIds[0]!))
-  if (isTopicName && !isGate(run)) return sampleAll(run, sampler, { topics: groupIds, isTopicName })
+    mayBeTopic(run) && (state === 'Dead' || isDenied) && (await isTopic(admin, groupIds[0]!))
+  if (isTopicName && !isGate(run)) {
+    const ofTopic = await sampleAll(run, sampler, { topics: groupIds, isTopicName })
+    return { ...ofTopic, scope: { ...ofTopic.scope, isDenied } }
+  }
   return { sample, scope: { groupIds, topics, includes, isTopicName, unlisted: [] } }
 }
 
@@ -133,7 +141,8 @@ const mayBeTopic = ({ options }: Run): boolean =>
 
 async function isMissingGroup(admin: Admin, name: string): Promise<boolean> {
   const group = (await describeAnyGroups(admin.cluster, [name], admin)).get(name)!
-  return group.ok ? group.value.state === 'Dead' : group.error.error === 'GROUP_ID_NOT_FOUND'
+  if (group.ok) return group.value.state === 'Dead'
+  return ['GROUP_ID_NOT_FOUND', 'GROUP_AUTHORIZATION_FAILED'].includes(group.error.error)
 }
 
 async function isTopic(admin: Admin, name: string): Promise<boolean> {

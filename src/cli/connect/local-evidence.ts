@@ -5,21 +5,18 @@ import { isKafkaScript } from '../run/audience.ts'
 import type { Machine } from '../run/machine.ts'
 
 /** Lets a client look at the local processes, if these addresses may lead to them. */
-export function watchLocalMajority(
+export function offerLocalEvidence(
   machine: Machine,
   home: string | undefined,
   { bootstrap, isLocal }: { readonly bootstrap: readonly Address[]; readonly isLocal: boolean },
-): ClientSettings['findLostMajority'] {
+): Pick<ClientSettings, 'findLostMajority' | 'findLocalCluster'> {
   const addresses = bootstrap.map(addressText)
   const isLoopback = addresses.some((text) => /^(localhost:|127\.|\[::1\])/i.test(text))
-  if (isKafkaScript(machine) || !(isLocal || isLoopback)) return undefined
-  return async () => {
-    const { findLostMajority } = await import('../local/absent-brokers.ts')
-    try {
-      return findLostMajority(machine, home, isLocal ? null : addresses)
-    } catch {
-      // A home that is unusable, or is being deleted, proves nothing and must not fail the client.
-      return null
-    }
+  if (isKafkaScript(machine) || !(isLocal || isLoopback)) return {}
+  const client = { machine, root: home, addresses: isLocal ? null : addresses }
+  const load = () => import('../local/client-evidence.ts')
+  return {
+    findLostMajority: async () => (await load()).findLostMajority(client),
+    findLocalCluster: async () => (await load()).findLocalCluster(client),
   }
 }
