@@ -8,6 +8,8 @@ export type Expectation = {
   stdout: string[]
   stderr: string[]
   code: number
+  /** Whether only the exit code is compared. */
+  allowsAnyOutput?: boolean
   /** The answer that differs on purpose if this part is Jackdaw's. */
   jackdaw?: Expectation & { part: 'tools' | 'broker' }
 }

@@ -257,6 +257,7 @@ function differing(
   expected: Expectation,
   finished: Finished,
 ): string | null {
+  if (expected.allowsAnyOutput && finished.code === expected.code && !finished.timedOut) return null
   const { unordered, timeoutSeconds } = step.modifiers
   const stderr = withoutClientWarnings(latin(finished.stderr))
   const stdout = withoutProgress(latin(finished.stdout))

@@ -1,7 +1,7 @@
 /** Runs transcripts as tests, one for each scenario. Scenarios share clusters. */
 
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { replay } from './replay-transcript.ts'
+import { replay, type Tools } from './replay-transcript.ts'
 import { type OwnedCluster, report, type Scenario, type Stage, stageKey } from './scenarios.ts'
 import type { Verdict } from './session-results.ts'
 import { asAnsweredBy, clustersOf, isPlayable, isToDiffer, toolsOf } from './tools-and-brokers.ts'
@@ -13,6 +13,7 @@ import { asAnsweredBy, clustersOf, isPlayable, isToDiffer, toolsOf } from './too
 export function testScenarios(
   scenarios: readonly Scenario[],
   note: (name: string, verdict: Verdict) => void = () => {},
+  tools?: Tools,
 ): void {
   const playable = scenarios.filter(
     (scenario) => isPlayable(scenario, 'jackdaw', 'jackdaw') && !isToDiffer(scenario, 'jackdaw'),
@@ -22,7 +23,7 @@ export function testScenarios(
     note(scenario.name, isToDiffer(scenario, 'jackdaw') ? 'differs' : '–')
   }
   const check = async (scenario: Scenario, cluster: OwnedCluster) => {
-    const said = await differences(scenario, cluster)
+    const said = await differences(scenario, cluster, tools ?? jackdawTools())
     note(scenario.name, said === '' ? 'pass' : 'FAIL')
     // The difference is also the message, so that the summary of a run shows it.
     expect(said, said).toBe('')
@@ -78,9 +79,13 @@ function inLanes(
   }
 }
 
-async function differences(scenario: Scenario, cluster: OwnedCluster): Promise<string> {
+async function differences(
+  scenario: Scenario,
+  cluster: OwnedCluster,
+  tools: Tools,
+): Promise<string> {
   const { transcript } = asAnsweredBy({ tools: 'jackdaw', broker: 'jackdaw' }, scenario)
-  return report(scenario.name, await replay(transcript, jackdawTools(), cluster))
+  return report(scenario.name, await replay(transcript, tools, cluster))
 }
 
 function jackdawTools() {
