@@ -1,6 +1,5 @@
 /** Changes a cluster according to a plan. */
 
-import { listPartitionReassignments, movePartitions } from '../../client/admin/cluster.ts'
 import { incrementalAlterConfigs } from '../../client/admin/configs.ts'
 import { describeTopics } from '../../client/admin/describe-topics.ts'
 import { splitIfTooLarge } from '../../client/admin/split-batches.ts'
@@ -16,6 +15,7 @@ import { orThrow, type Result } from '../../client/result.ts'
 import { writeRecords } from '../../client/write-records.ts'
 import { ClusterError } from '../../cluster/brokers.ts'
 import { pollUntil } from '../../host/clock.ts'
+import { executeMoves } from '../moves.ts'
 import { planReplicationFactor } from '../replicas.ts'
 import { configChanges, morePartitions, newTopic } from './check.ts'
 import type { Change } from './plan.ts'
@@ -31,7 +31,6 @@ export interface CarryOut {
 const pollMs = 20
 const metadataTimeoutMs = 30_000
 const deletionTimeoutMs = 30_000
-const copiesTimeoutMs = 300_000
 
 export async function execute(
   cluster: Cluster,
@@ -157,18 +156,7 @@ export async function setReplicationFactors(
   const moves = described.flatMap((topic) =>
     planReplicationFactor(topic, wanted.get(topic.name)!, brokers),
   )
-  for (const [{ topic }, result] of await movePartitions(cluster, moves)) {
-    ensureAll(new Map([[topic, result]]))
-  }
-  const { clock } = cluster.settings.host
-  const isDone = async () =>
-    !(await listPartitionReassignments(cluster)).some(({ topic }) => wanted.has(topic))
-  if (!(await pollUntil(clock, isDone, { timeoutMs: copiesTimeoutMs, intervalMs: pollMs }))) {
-    throw new ClusterError(
-      `replica reassignment did not finish within ${copiesTimeoutMs / 1000} s, and continues ` +
-        'in the background',
-    )
-  }
+  await executeMoves(cluster, moves, { isAwaited: ({ topic }) => wanted.has(topic) })
   await waitForTopics(cluster, names, brokers, ({ name, partitions }) =>
     partitions.every(({ replicaNodes }) => replicaNodes.length === wanted.get(name ?? '')),
   )

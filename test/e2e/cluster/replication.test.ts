@@ -129,10 +129,10 @@ test('a broker can be added and removed, and status shows all of them', async ()
 
   const second = await sh('jackdaw broker add')
   expect(second.stdout).toMatch(/^broker 2 runs on /)
-  expect(second.stderr).toContain('--topics-to-move-json-file FILE --broker-list 1,2\n')
+  expect(second.stderr).toContain('\n  jackdaw broker balance\n')
   const third = await sh('jackdaw broker add')
   expect(third.stdout).toMatch(/^broker 3 runs on /)
-  const [, copy] = /^__consumer_offsets can now have 3 replicas: (.*)$/m.exec(third.stderr)!
+  const [, copy] = /^__consumer_offsets can now have 3 replicas.*\n(.*)$/m.exec(third.stderr)!
   expect((await sh(copy!)).code).toBe(0)
   const copied = 'topics --describe --topic __consumer_offsets'
   await until(copied, (stdout) => stdout.includes('ReplicationFactor: 3') && allInSync(stdout))

@@ -2,29 +2,27 @@ import { join } from 'node:path'
 import { plural } from '../../../base/format.ts'
 import { brokerIds } from '../../../cluster/brokers.ts'
 import { assertNotMoving } from '../../../cluster/graduation.ts'
-import { findHome } from '../../../cluster/home.ts'
-import { formatCommand } from '../../../inspect/connect-options.ts'
 import * as operations from '../../../operations/brokers.ts'
 import type { Move } from '../../../operations/replicas.ts'
 import { brokersNamed } from '../../local/ids.ts'
 import { announceBrokers, describeStart, introduction } from '../../local/introduction.ts'
+import { formatLocalCommand } from '../../local/local-command.ts'
 import { warnAboutData } from '../../output/data-warning.ts'
 import { announce, announceLine } from '../../output/messages.ts'
 import type { Context } from '../../run/context.ts'
 
 export async function addBroker(context: Context): Promise<void> {
   const { stderr } = context.machine
-  const { id, brokers, suggestedMoves } = await operations.addBroker(context, {
+  const { id, suggestedMoves } = await operations.addBroker(context, {
     onStarted: (broker) =>
       announce(context, describeStart([broker], new Set()), `${introduction(broker, false)}\n`),
     onVotersChanged: (voters) => announceLine(context, describeVoters(voters)),
   })
-  stderr.write(
-    `new topics and partitions can use broker ${id} immediately; existing partitions stay ` +
-      'where they are until you reassign them. To generate a plan, run:\n' +
-      `${formatReassignment(context, ['--generate', '--topics-to-move-json-file', 'FILE', '--broker-list', brokers.join(',')])}\n`,
-  )
   stderr.write(writePlan(context, suggestedMoves))
+  stderr.write(
+    `New topics and partitions can use broker ${id}. To give it existing ones, run:\n` +
+      `  ${formatLocalCommand(context, ['broker', 'balance'])}\n`,
+  )
 }
 
 export async function removeBroker(context: Context, named: string): Promise<void> {
@@ -55,18 +53,13 @@ function writePlan(context: Context, moves: readonly Move[]): string {
   host.disk.replaceFile(path, Buffer.from(`${JSON.stringify({ version: 1, partitions: moves })}\n`))
   const names = [...new Set(moves.map(({ topic }) => topic))].join(' and ')
   const copies = Math.max(...moves.map(({ replicas }) => replicas.length))
-  const command = formatReassignment(context, ['--execute', '--reassignment-json-file', path])
-  return `${names} can now have ${copies} replicas: ${command}
-`
-}
-
-function formatReassignment({ home, machine }: Context, words: readonly string[]): string {
-  const isDefault = findHome(undefined, machine.env).root === home.root
-  return formatCommand(
-    ['reassign-partitions', ...words],
-    isDefault ? {} : { home: home.root },
-    machine.commands.of,
-  )
+  const command = formatLocalCommand(context, [
+    'reassign-partitions',
+    '--execute',
+    '--reassignment-json-file',
+    path,
+  ])
+  return `${names} can now have ${copies} replicas. To add them, run:\n  ${command}\n`
 }
 
 const describeVoters = (voters: readonly number[]): string =>

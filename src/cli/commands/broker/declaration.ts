@@ -1,10 +1,26 @@
 import { defineCommand } from '../../options/command.ts'
 import { localOptions, overrideOption } from '../../options/shared-options.ts'
 
+const balanceCommand = defineCommand({
+  name: 'balance',
+  summary: 'Spread replicas and leaders evenly over the brokers',
+  details: [
+    'This keeps every replication factor, and first waits for any running reassignments. For another cluster than the local one, use "jackdaw reassign-partitions".',
+  ],
+  options: [{ flags: '--dry-run', description: 'Show the result without changing anything' }],
+  shared: localOptions,
+  examples: [
+    { does: 'Put a new broker to work', command: 'jackdaw broker balance' },
+    { does: 'Preview the result', command: 'jackdaw broker balance --dry-run' },
+  ],
+  run: async (context, values) =>
+    (await import('./balance.ts')).balanceBrokers(context, values.dryRun === true),
+})
+
 export const brokerCommand = defineCommand({
   name: 'broker',
   group: 'Cluster',
-  summary: 'Run one broker in the foreground, or add or remove one',
+  summary: 'Run a broker in the foreground, or manage the local ones',
   options: [
     {
       flags: '--config <file>',
@@ -19,6 +35,7 @@ export const brokerCommand = defineCommand({
     },
   ],
   shared: localOptions,
+  subcommands: [balanceCommand],
   main: {
     '--config': "Config file, like Kafka's server.properties",
     '--override': 'Override a broker config until it stops',
