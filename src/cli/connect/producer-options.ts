@@ -124,13 +124,18 @@ export function producerOptions(
     deliveryTimeoutMs: configs.get('delivery.timeout.ms'),
     maxBlockMs: Number(configs.get('max.block.ms')),
     compression,
-    ignoreKeys: configs.get('partitioner.ignore.keys'),
     isAdaptive: configs.get('partitioner.adaptive.partitioning.enable'),
-    roundRobin: configs.get('partitioner.class') === roundRobin,
-    partitioner: findPartitioner(configs.properties),
+    ...readPartitioning(configs),
     ...(level === undefined ? {} : { compressionLevel: level }),
   }
 }
+
+/** The settings that decide the partition of a key. */
+export const readPartitioning = (configs: ProducerConfigs): ProducerOptions => ({
+  ignoreKeys: configs.get('partitioner.ignore.keys'),
+  roundRobin: configs.get('partitioner.class') === roundRobin,
+  partitioner: findPartitioner(configs.properties),
+})
 
 function levelOf(configs: ProducerConfigs, compression: string): number | undefined {
   for (const codec of ['gzip', 'zstd'] as const) {

@@ -78,8 +78,13 @@ const topicVerbs: { readonly [verb: string]: Verb } = {
     flag: '--describe',
     summary: 'Show the partitions, records, configs and health of topics',
     operands: '[topic|pattern]',
-    examples: [['Show partitions, records and configs', 'orders'], ['Describe all topics']],
+    examples: [
+      ['Show partitions, records and configs', 'orders'],
+      ['Describe all topics'],
+      ['Find the partition of a key', 'orders --key user-7'],
+    ],
     main: {
+      '--key': 'Name the partition and leader of this key',
       '--under-replicated-partitions': 'Only partitions with out-of-sync replicas',
       '--unavailable-partitions': 'Only partitions without a leader',
       '--topics-with-overrides': 'Only topics that override a config',

@@ -14,10 +14,13 @@ const fnv1a: Hash = (key, count) =>
 
 const noKey = new Uint8Array(0)
 
+export const librdkafkaDefault: KeyPartitioner = (key, count) =>
+  key?.length ? consistent(key, count) : null
+
 const partitioners = new Map<string, KeyPartitioner>([
   ['random', () => null],
   ['consistent', (key, count) => consistent(key ?? noKey, count)],
-  ['consistent_random', (key, count) => (key?.length ? consistent(key, count) : null)],
+  ['consistent_random', librdkafkaDefault],
   ['murmur2', (key, count) => murmur2(key ?? noKey, count)],
   ['murmur2_random', (key, count) => key && murmur2(key, count)],
   ['fnv1a', (key, count) => fnv1a(key ?? noKey, count)],

@@ -43,6 +43,7 @@ export function validateOptions(
     refuseTogether(options, 'replica-assignment', ['partitions', 'replication-factor'])
   }
   refuseMisplaced(options, topicsDeclaration.options, action)
+  if (options.has('key')) requireOptions(options, 'topic')
 }
 
 const configChangeRefusal =

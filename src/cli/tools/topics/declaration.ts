@@ -141,6 +141,23 @@ export const topicsDeclaration = {
     ...helpAndVersion,
     outputOptionFor('list', 'describe'),
     {
+      name: 'key',
+      description:
+        'Name the partition to which "jackdaw produce" would write this key, and its leader. The key is UTF-8 text.',
+      actions: ['describe'],
+      isRefusedElsewhere: true,
+      conflicts: [
+        'topic-id',
+        'under-replicated-partitions',
+        'under-min-isr-partitions',
+        'at-min-isr-partitions',
+        'unavailable-partitions',
+        'topics-with-overrides',
+      ],
+      argument: { type: 'String', name: 'key' },
+      ours: true,
+    },
+    {
       name: 'yes',
       description:
         'Skip the confirmation when --alter or --delete matches topics by regular expression, or affects an internal topic.',

@@ -25,6 +25,8 @@ import {
 } from './topic-view.ts'
 
 export async function describe(run: Run<TopicsOption>): Promise<void> {
+  const key = run.options.text('key')
+  if (key !== undefined) return (await import('./describe-key.ts')).describeKey(run, key)
   const { options, cluster, machine, form, gaps } = run
   await cluster.outages.beginReport()
   const views = await chooseTopics(options, cluster, { gaps, isScreen: isScreen(form, machine) })

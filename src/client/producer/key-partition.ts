@@ -1,0 +1,20 @@
+import { partitionForKey } from '../../base/murmur2.ts'
+import type { ProducerSettings } from './settings.ts'
+
+/**
+ * The partition of the key at `source[keyStart, keyEnd)`, or null if the key doesn't decide it.
+ * A start of −1 is a record without a key.
+ */
+export function findKeyPartition(
+  settings: Partial<Pick<ProducerSettings, 'partitioner' | 'ignoreKeys' | 'roundRobin'>>,
+  partitionCount: number,
+  source: Uint8Array,
+  keyStart = 0,
+  keyEnd: number = source.length,
+): number | null {
+  const { partitioner, ignoreKeys, roundRobin } = settings
+  if (ignoreKeys || roundRobin) return null
+  if (partitioner)
+    return partitioner(keyStart < 0 ? null : source.subarray(keyStart, keyEnd), partitionCount)
+  return keyStart < 0 ? null : partitionForKey(source, partitionCount, keyStart, keyEnd)
+}
