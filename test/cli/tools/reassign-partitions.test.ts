@@ -201,3 +201,14 @@ test('--verify of a completed plan keeps the throttles while another plan is in 
   expect(machine.out()).toContain('Reassignment of partition a-0 is completed.')
   expect(machine.out()).not.toContain('Clearing')
 })
+
+test('the whole output of --generate as a plan says which line to keep', () => {
+  const text =
+    'Current partition replica assignment\n{}\n\nProposed partition reassignment configuration\n{}\n'
+  expect(() => parseTargets(text)).toThrow(
+    expect.objectContaining({
+      hint: expect.stringContaining('last line'),
+      exception: expect.objectContaining({ text: expect.stringContaining("token 'Current'") }),
+    }),
+  )
+})

@@ -63,6 +63,12 @@ function ensureDirs({ topic, partition, replicas }: Target, dirs: readonly strin
  */
 function ensureVersion(text: string, fault: string | null) {
   const read = tryJson(text)
+  if (!read.ok && fault === null && text.includes('Proposed partition reassignment')) {
+    throw javaError(operation, read.fault, {
+      sentence: 'this is the whole output of --generate, not a plan',
+      hint: 'Keep only its last line, which has the proposed reassignment.',
+    })
+  }
   if (!read.ok) {
     throw notJson(operation, text === '' ? read.fault : (fault ?? read.fault), read)
   }
