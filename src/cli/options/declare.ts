@@ -77,6 +77,8 @@ export type ToolDeclaration = {
   /** Only for tools with commands, which are parsed as by argparse4j. */
   readonly commands?: readonly CommandDeclaration[]
   readonly alternatives?: readonly Alternatives[]
+  /** The options of `jackdaw TOOL -h`, each with one short line. Without it, `-h` is `--help`. */
+  readonly main?: { readonly [option: string]: string }
   readonly examples: readonly Example[]
 }
 

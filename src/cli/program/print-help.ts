@@ -7,6 +7,7 @@ import { describeCommand } from './command-help.ts'
 import { printHelp } from './format-help.ts'
 import type { ToolHelpRequest } from './route.ts'
 import { describeShortForm } from './short-form-help.ts'
+import { listActions } from './short-forms.ts'
 import { describeTool } from './tool-help.ts'
 
 export async function printCommandHelp(
@@ -25,5 +26,6 @@ export async function printToolHelp(
     action === undefined
       ? await describeTool(await loadDeclaration(tool))
       : await describeShortForm(tool, action, called)
-  printHelp(help, isBrief, output)
+  const hasBrief = help.main.length > 0 || listActions(tool).length > 0
+  printHelp(help, isBrief && hasBrief, output)
 }

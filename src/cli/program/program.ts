@@ -13,7 +13,7 @@ import { findTool } from '../tools.ts'
 import { findOwnCommand, findToolCommands } from './commands.ts'
 import { parseCommand, selectSubcommand } from './parse-command.ts'
 import { reportError } from './report-error.ts'
-import { findAction, listActions, resolveToolAlias } from './short-forms.ts'
+import { findAction, resolveToolAlias } from './short-forms.ts'
 
 /** Returns the exit code. */
 export async function runProgram(machine: Machine): Promise<number> {
@@ -61,8 +61,7 @@ async function dispatch(machine: Machine): Promise<number> {
   else if (asksForToolHelp([tool, ...words.slice(1)])) {
     const { printToolHelp } = await import('./print-help.ts')
     const action = findAction(tool, words[1] ?? '') && words[1]
-    const isBrief = name === '-h' && listActions(tool).length > 0
-    await printToolHelp({ tool, action, isBrief }, stdout)
+    await printToolHelp({ tool, action, isBrief: name === '-h' }, stdout)
   } else return dispatch({ ...machine, argv: [...words, name === '-h' ? name : '--help'] })
   return 0
 }

@@ -84,8 +84,9 @@ export async function findRoute(machine: Machine): Promise<Route> {
     if (short !== null) return routeTo(short.command ?? command, short)
     // A script that `jackdaw shims --short` wrote stands in for Kafka's, unless a person runs it.
     const isOwnName = called.startsWith('jackdaw ') || isForPerson(machine)
-    if (isOwnName && listActions(name).length > 0 && onlyAsksForHelp(declaration, words))
-      return toHelp(undefined)
+    const hasOwnHelp =
+      listActions(name).length > 0 || (declaration.main !== undefined && words.includes('-h'))
+    if (isOwnName && hasOwnHelp && onlyAsksForHelp(declaration, words)) return toHelp(undefined)
     return {
       kind: 'tool',
       tool,

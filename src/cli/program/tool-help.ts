@@ -1,10 +1,10 @@
 /** Describes a Kafka tool in the layout of Jackdaw's own commands, for `jackdaw help TOOL`. */
-import type { Declarations, ToolDeclaration } from '../options/declare.ts'
+import type { Declarations, OptionDeclaration, ToolDeclaration } from '../options/declare.ts'
 import { nameExamples } from '../options/examples.ts'
 import type { CommandHelp } from './command-help.ts'
 import { findToolCommands } from './commands.ts'
 import type { Row } from './layout.ts'
-import { describeCurrent, describeToolOption, type Section } from './option-help.ts'
+import { describeCurrent, describeToolOption, listMainRows, type Section } from './option-help.ts'
 import { connectionOptions, describeShortForm } from './short-form-help.ts'
 import { listActions } from './short-forms.ts'
 import { toolGroups } from './tool-summaries.ts'
@@ -28,11 +28,17 @@ export async function describeTool(tool: ToolDeclaration): Promise<CommandHelp> 
       ...verbs.map(({ example }) => example),
       ...nameExamples(tool, (called) => `jackdaw ${called}`),
     ],
-    main: [],
+    main: tool.main === undefined ? [] : listMainRows(indexRows(tool.options), tool),
     sections: sections.filter(({ rows }) => rows.length > 0),
     lists: [],
   }
 }
+
+const indexRows = (options: Declarations): Map<string, Row> =>
+  new Map(options.map((option) => [`--${option.name}`, describeWithAlias(option)]))
+
+const describeWithAlias = (option: OptionDeclaration): Row =>
+  describeToolOption(option, option.name === 'bootstrap-server' ? ['-b'] : [])
 
 function listSections({ options, commands = [] }: ToolDeclaration): Section[] {
   const current = options.filter(({ deprecated }) => deprecated === undefined)
@@ -67,11 +73,7 @@ async function listSectionsByVerb({ name, options }: ToolDeclaration): Promise<S
     ...sections,
     {
       heading: 'Connection',
-      rows: rest
-        .filter(({ name }) => isConnection(`--${name}`))
-        .map((option) =>
-          describeToolOption(option, option.name === 'bootstrap-server' ? ['-b'] : []),
-        ),
+      rows: rest.filter(({ name }) => isConnection(`--${name}`)).map(describeWithAlias),
     },
     {
       heading: "Instead of a command, as in Kafka's tool",

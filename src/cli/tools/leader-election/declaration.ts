@@ -40,10 +40,21 @@ export const leaderElectionDeclaration = {
     },
     ...usualOptions,
   ],
+  main: {
+    '--election-type': 'preferred, or unclean (can lose records)',
+    '--all-topic-partitions': 'Hold elections for all partitions',
+    '--topic': 'Only this topic, with --partition',
+    '--partition': 'Only this partition, with --topic',
+    '--path-to-json-file': 'Only the partitions in this file',
+  },
   examples: [
     {
       does: 'Return leadership to brokers that were down',
       command: 'leader-election --election-type preferred --all-topic-partitions',
+    },
+    {
+      does: 'Let the first replica of one partition lead it',
+      command: 'leader-election --election-type preferred --topic orders --partition 0',
     },
   ],
 } as const satisfies ToolDeclaration

@@ -105,6 +105,17 @@ export const reassignPartitionsDeclaration = {
     },
     ...usualOptions,
   ],
+  main: {
+    '--generate': 'Propose a plan, on the last line',
+    '--topics-to-move-json-file': '{"topics": [{"topic": "orders"}]}',
+    '--broker-list': 'Brokers for --generate, such as 1,2,3',
+    '--execute': 'Start the moves of a plan',
+    '--verify': 'Show their progress, and end throttles',
+    '--cancel': 'Cancel them',
+    '--reassignment-json-file': 'The plan',
+    '--throttle': 'Limit the moves, in bytes per second',
+    '--list': 'List the moves in progress',
+  },
   examples: [
     {
       does: 'Generate a plan',
