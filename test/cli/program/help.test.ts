@@ -34,6 +34,18 @@ async function readHelp(line: string, given = {}) {
 
 const measureWidth = (text: string) => Math.max(...text.split('\n').map((line) => line.length))
 
+test.each(['dump-log', 'leader-election', 'reassign-partitions'])(
+  "jackdaw %s -h fits one screen, and --help stays Kafka's",
+  async (tool) => {
+    const help = (await readHelp(`${tool} -h`))!
+    expect(measureWidth(help), help).toBeLessThanOrEqual(80)
+    expect(help.trimEnd().split('\n').length, help).toBeLessThan(24)
+    expect(help).toMatch(new RegExp(`\n  jackdaw ${tool} --.*\n  --`, 's'))
+    expect(await readHelp(`-h ${tool}`)).toBe(help)
+    expect(await readHelp(`${tool} --help`)).toBeNull()
+  },
+)
+
 describe.each([...own, ...toolsWithVerbs, ...shortForms])('jackdaw %s', (path) => {
   test('-h fits 80 × 24 with the next prompt, and ends by naming --help', async () => {
     const help = (await readHelp(`${path} -h`))!

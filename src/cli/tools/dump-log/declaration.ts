@@ -11,9 +11,21 @@ export const dumpLogDeclaration = {
   options: [
     {
       name: 'files',
-      description: 'Comma-separated files to dump: segments, indexes, snapshots or checkpoints.',
+      description:
+        'Comma-separated files to dump: segments, indexes, snapshots or checkpoints. Required without --topic.',
       argument: { type: 'String', name: 'file1, file2, ...', isList: true, completes: 'file' },
-      required: true,
+    },
+    {
+      name: 'topic',
+      description: 'Dump the segments of this topic of the local cluster, instead of --files.',
+      argument: { type: 'String', name: 'topic', completes: 'topic' },
+      ours: true,
+    },
+    {
+      name: 'partition',
+      description: 'With --topic, dump only this partition.',
+      argument: { type: 'Integer', name: 'partition' },
+      ours: true,
     },
     {
       name: 'print-data-log',
@@ -78,17 +90,31 @@ export const dumpLogDeclaration = {
     },
     ...helpAndVersion,
     ...outputOption,
+    {
+      name: 'home',
+      description: 'Directory of the local cluster, for --topic (or set JACKDAW_HOME).',
+      argument: { type: 'String', name: 'directory', completes: 'file' },
+      ours: true,
+    },
     { name: 'debug', description: 'Print stack traces for errors.', ours: true },
   ],
+  main: {
+    '--topic': 'Topic of the local cluster, running or stopped',
+    '--partition': 'Only this partition',
+    '--files': 'Segments, indexes or snapshots, instead of --topic',
+    '--print-data-log': 'Print each record, with its key and value',
+    '--offsets-decoder': 'Decode the records of __consumer_offsets',
+    '--output': "table, plain (Kafka's text) or json",
+  },
   examples: [
+    { does: 'Show the segments and their batches', command: 'dump-log --topic orders' },
     {
-      does: 'Print the records in a segment',
-      command: 'dump-log --files orders-0/00000000000000000000.log --print-data-log',
+      does: 'Print the records of a partition',
+      command: 'dump-log --topic orders --partition 0 --print-data-log',
     },
     {
-      does: 'Print a cluster’s metadata log as JSON',
-      command:
-        'dump-log --files __cluster_metadata-0/00000000000000000000.log --cluster-metadata-decoder --output json',
+      does: 'Print the metadata log as JSON',
+      command: 'dump-log --topic __cluster_metadata --cluster-metadata-decoder --output json',
     },
   ],
 } as const satisfies ToolDeclaration

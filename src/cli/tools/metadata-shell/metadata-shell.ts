@@ -6,6 +6,7 @@ import { DirectoryLocked, lockDirectory } from '../../../host/directory-lock.ts'
 import { systemDisk } from '../../../host/disk.ts'
 import { fileExists } from '../../../host/files.ts'
 import { describeError } from '../../../protocol/describe-error.ts'
+import { readMetadata } from '../../local/read-metadata.ts'
 import type { Options } from '../../options/options.ts'
 import { shows } from '../../output/display.ts'
 import { logEvent } from '../../output/log.ts'
@@ -20,7 +21,6 @@ import { runCommand, type Shell } from './commands.ts'
 import type { MetadataShellOption } from './declaration.ts'
 import { metadataShellDeclaration as declaration } from './declaration.ts'
 import { rootOf } from './nodes.ts'
-import { readMetadata } from './read-metadata.ts'
 
 export const tool = defineTool(declaration, {
   parser: (tool, machine) =>

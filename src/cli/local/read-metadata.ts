@@ -1,15 +1,15 @@
 /** Reads files of a metadata log into an image. */
 import { basename, join } from 'node:path'
-import { executionError, illegalArgument, noSuchFile } from '../../../compat/exceptions.ts'
-import { systemDisk } from '../../../host/disk.ts'
-import { BatchScan } from '../../../log/segments/batch-scan.ts'
-import { OpenFiles } from '../../../log/segments/open-files.ts'
-import { ImageLoader } from '../../../metadata/image-loader.ts'
-import { decodeRecord } from '../../../metadata/records.ts'
-import { type ControlType, controlTypeOf } from '../../../protocol/batch/control.ts'
-import { isIntact } from '../../../protocol/batch/integrity.ts'
-import * as layout from '../../../protocol/batch/layout.ts'
-import { records } from '../../../protocol/batch/reader.ts'
+import { executionError, illegalArgument, noSuchFile } from '../../compat/exceptions.ts'
+import { systemDisk } from '../../host/disk.ts'
+import { BatchScan } from '../../log/segments/batch-scan.ts'
+import { OpenFiles } from '../../log/segments/open-files.ts'
+import { ImageLoader } from '../../metadata/image-loader.ts'
+import { decodeRecord } from '../../metadata/records.ts'
+import { type ControlType, controlTypeOf } from '../../protocol/batch/control.ts'
+import { isIntact } from '../../protocol/batch/integrity.ts'
+import * as layout from '../../protocol/batch/layout.ts'
+import { records } from '../../protocol/batch/reader.ts'
 
 type OnControl = (type: ControlType | null, offset: bigint) => void
 
