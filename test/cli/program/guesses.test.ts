@@ -12,6 +12,21 @@ const machine = scriptedMachine()
 const suggest = async (line: string) => (await correct(line.split(' '), machine))?.command ?? null
 
 test.each([
+  // The words of an introduction to Kafka
+  ['rebalance', 'broker balance'],
+  ['broker rebalance --dry-run', 'broker balance --dry-run'],
+  ['elect', 'leader-election --election-type preferred --all-topic-partitions'],
+  ['elect orders 1', 'leader-election --election-type preferred --topic orders --partition 1'],
+  ['partition orders user-7', 'topics describe orders --key user-7'],
+  ['partition orders', 'topics describe orders'],
+  ['console-producer --topic t --linger-ms 5', 'console-producer --topic t --timeout 5'],
+  ['segments orders -p 1', 'dump-log --topic orders --partition 1'],
+  ['segments', 'dump-log --topic TOPIC'],
+  ['segments orders 1', 'dump-log --topic orders --partition 1'],
+  [
+    'produce t --linger-ms 50 --compression zstd',
+    'produce t --timeout 50 --compression-codec zstd',
+  ],
   // rpk and kcl
   ['topic add-partitions orders 6', 'topics alter orders --partitions 6'],
   ['topic add-partitions orders --num 3', 'topics alter orders --partitions TOTAL'],
@@ -203,4 +218,10 @@ test('no typo leads to a destructive command', async () => {
           expect(destructiveCommands, typo).not.toContain((await suggest(typo))?.split(' ')[1])
     }
   }
+})
+
+test.each(['dump', 'dump orders'])('jackdaw %s mentions dump-log', async (line) => {
+  expect(formatCorrection((await correct(line.split(' '), machine))!)).toContain(
+    'jackdaw dump-log --topic',
+  )
 })

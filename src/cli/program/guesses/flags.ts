@@ -117,6 +117,17 @@ const consume: readonly Flag[] = [
   ['-C|-u|--print-value|--print-values|--pretty-print', ''],
 ]
 
+const batching: readonly Flag[] = [
+  ['--compression|--compression-type|--compression.type|--codec TEXT', '--compression-codec TEXT'],
+  [
+    '--compression|--compress',
+    '--compression-codec gzip',
+    'The other codecs are snappy, lz4 and zstd.',
+  ],
+  ['--linger-ms|--linger.ms|--linger N', '--timeout N', 'That option sets linger.ms.'],
+  ['--linger-ms|--linger.ms|--linger', '--timeout N', 'That option sets linger.ms.'],
+]
+
 const produce: readonly Flag[] = [
   ['-l|--lines PATH', '< PATH [--input plain]'],
   ['-l|--lines', '< PATH [--input plain]'],
@@ -136,7 +147,7 @@ const produce: readonly Flag[] = [
   ['!-H|--header HEADER:VALUE', '--header HEADER=VALUE'],
   ['--headers HEADERS', '--header HEADERS'],
   ['--headers TEXT', null, 'Repeat --header NAME=VALUE for each header.'],
-  ['--compression|--codec TEXT', '--compression-codec TEXT'],
+  ...batching,
   ['--acks|--required-acks N', '--request-required-acks N'],
   ['--acks|--required-acks all|WaitForAll', '--request-required-acks all'],
   ['--retries N', '--message-send-max-retries N'],
@@ -248,6 +259,8 @@ export const flags: { readonly [command: string]: readonly Flag[] } = {
   'consume TOPIC --tail': [['!-n|--lines N', '--tail N']],
   consume,
   produce,
+  'console-producer': batching,
+  'dump-log': [['-p PARTITION', '--partition PARTITION']],
   find: [
     ['--grep|--text|--contains WORDS', 'WORDS'],
     [

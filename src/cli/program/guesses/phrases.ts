@@ -19,6 +19,7 @@ const nouns = [
   'user users',
   'profile profiles context contexts ctx',
   'retention',
+  'segment segments batches',
 ]
 const verbLists = [
   'list ls get show',
@@ -33,6 +34,8 @@ const verbLists = [
   'consume read cat sub subscribe listen dump print receive fetch consumer',
   'produce send write publish pub put push post emit producer',
   'seek reset commit move set',
+  'balance rebalance',
+  'elect election',
 ]
 
 export const synonyms: ReadonlyMap<string, readonly string[]> = new Map(
@@ -82,6 +85,7 @@ const copying =
   'Create the new topic with the partitions and configs that "jackdaw topics describe" shows, because a pipe ' +
   'only copies records. Then pipe "jackdaw consume OLD --to end" into "jackdaw produce NEW".'
 const perPartition = 'That prints the last records of each partition.'
+const onlyNew = 'Unless you name a start, such as --from-beginning, that only prints new records.'
 const remote = '+--cluster|-b|--bootstrap-server|--brokers'
 const before = '+--offset|-o|--before|--before-offset'
 
@@ -93,6 +97,15 @@ const topics: readonly Phrase[] = [
     'topics describe TOPIC',
   ],
   ['topic describe', 'topics describe TOPIC,...'],
+  [
+    'partition, topic partition, partition key, which partition',
+    'topics describe TOPIC --key TEXT',
+    'That names the partition of a key.',
+  ],
+  [
+    'segment, topic segment, segment list, segment describe, segment dump, dump log',
+    'dump-log --topic TOPIC [--partition PARTITION]',
+  ],
   ['topic list', 'topics list TOPIC'],
   ['count, size, topic count, topic size, count record', 'topics list', figures],
   [
@@ -179,12 +192,13 @@ const topics: readonly Phrase[] = [
 ]
 
 const records: readonly Phrase[] = [
-  ['-C, -C +-t', 'consume TOPIC --from-beginning --output plain'],
   [
-    'topic consume, +-G, +-t, consume',
+    'dump, topic dump',
     'consume TOPIC...',
-    'Unless you name a start, such as --from-beginning, that only prints new records.',
+    `${onlyNew} To look into the segments on disk, use "jackdaw dump-log --topic TOPIC".`,
   ],
+  ['-C, -C +-t', 'consume TOPIC --from-beginning --output plain'],
+  ['topic consume, +-G, +-t, consume', 'consume TOPIC...', onlyNew],
   [
     'record, record list, consume record, topic record, topic record list, get',
     'consume TOPIC --to end',
@@ -281,6 +295,30 @@ const cluster: readonly Phrase[] = [
   ],
   ['cluster id', 'cluster cluster-id'],
   ['broker create', 'broker add'],
+  [
+    `balance ${remote}, broker|cluster|partition|replica balance ${remote}`,
+    null,
+    '"jackdaw broker balance" only works with the local cluster. For another one, use "jackdaw reassign-partitions".',
+  ],
+  [
+    'balance, broker|cluster|partition|replica|topic balance',
+    'broker balance',
+    'That moves replicas and leaders between the local brokers. To preview it, add --dry-run.',
+  ],
+  [
+    'balance, topic balance, reassign, partition|replica reassign',
+    null,
+    '"jackdaw broker balance" spreads all topics over the local brokers, and "jackdaw reassign-partitions" moves the partitions that you choose.',
+  ],
+  [
+    'elect, elect leader|leaders, broker elect',
+    'leader-election --election-type preferred --all-topic-partitions',
+    'That lets the first replica of every partition lead it again.',
+  ],
+  [
+    'elect, elect leader|leaders, topic elect',
+    'leader-election --election-type preferred --topic TOPIC --partition PARTITION',
+  ],
   [
     'broker config, broker config describe, broker describe',
     'configs --describe --broker N=1 --all',
