@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /** Apache Kafka maps the tokens of our OAUTHBEARER tests to the same users. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
