@@ -12,7 +12,7 @@ import { type Note, pages } from './pages.ts'
 const hasTools = hasTerminals && which('bash') !== null && which('jq') !== null
 
 /** These commands omit a figure that misses its deadline, so they're drawn until they have it. */
-const hasLateFigures = /^jackdaw (groups|consumer-groups)\b/
+const hasLateFigures = /^jackdaw (groups|consumer-groups|topics --describe)\b/
 const settleMs = 60_000
 
 describe.skipIf(!hasTools)('the commands run (needs bash, jq and `script` of util-linux)', () => {
@@ -42,15 +42,17 @@ describe.skipIf(!hasTools)('the commands run (needs bash, jq and `script` of uti
       const note: Note = Object.entries(page.notes).find(([part]) => line.includes(part))?.[1] ?? {}
       if (note.skip !== undefined) continue
       const deadline = performance.now() + settleMs
+      const normalize = (text: string) =>
+        mask(note.varies === undefined ? text : text.replace(note.varies, ' …'), output!)
       const isUnsettled = (text: string) =>
-        output !== null && hasLateFigures.test(line) && mask(text, output) !== mask(output, output)
+        output !== null && hasLateFigures.test(line) && normalize(text) !== normalize(output)
       let screen = await runCommand(session, line, note)
       while (isUnsettled(screen.text) && performance.now() < deadline)
         screen = await runCommand(session, line, note)
       const { code, text } = screen
       expect.soft(code, `$ ${line}\n${text}`).toBe(note.code ?? 0)
       if (output === null || note.isLive) continue
-      expect.soft(mask(text, output), `$ ${line}`).toBe(mask(output, output))
+      expect.soft(normalize(text), `$ ${line}`).toBe(normalize(output))
     }
   })
 })
@@ -85,6 +87,9 @@ function mask(screen: string, shown: string): string {
     )
     .replace(/\d\d:\d\d:\d\d(\.\d{3})?/g, 'TIME')
     .replace(/[\da-f]{8}-[\da-f-]{27}/g, 'UUID')
+    .replace(/\bID [\w-]{22}/g, 'ID')
+    .replace(/127\.0\.0\.1:\d+/g, 'ADDRESS')
+    .replace(/^\/\S+(?=\/data\/\d)/gm, 'HOME')
   if (!masked.includes(' behind')) return masked
   // The width of an age moves the columns.
   return masked

@@ -12,6 +12,8 @@ export interface Note {
   readonly code?: number
   /** The page shows one moment of a changing screen, which isn't compared. */
   readonly isLive?: boolean
+  /** The parts of the output that differ between runs. */
+  readonly varies?: RegExp
   /** Why the command isn't run. */
   readonly skip?: string
 }
@@ -69,6 +71,17 @@ export const pages: readonly Page[] = [
       // Which partitions the consumer has read first differs between runs.
       '--reset-offsets': { given: commitOffsets(351, 249, 0) },
       'why orders': { code: 1 },
+    },
+  },
+  {
+    path: 'docs/tutorial.md',
+    notes: {
+      // The reader gives the brokers time to catch up.
+      'leader-election': { given: 'jackdaw broker balance' },
+      // The leaders of __consumer_offsets are placed at random, and a busy machine can move any.
+      'broker balance': { varies: /(?<=→ \d+) +\d+ → \d+(?= +\d+ → 3\d|$)|\d+ leaders?/gm },
+      // So is the leader of an added partition.
+      '--key anna': { varies: /broker \d/g },
     },
   },
   {
