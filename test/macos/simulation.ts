@@ -6,7 +6,7 @@ import { execFileSync } from 'node:child_process'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import type { Session } from '../e2e/session.ts'
-import { which } from '../support/project.ts'
+import { projectRoot, which } from '../support/project.ts'
 
 export const isSimulated = process.platform === 'linux'
 export const canRunAsMacOs = isSimulated ? which('cc') !== null : process.platform === 'darwin'
@@ -23,6 +23,9 @@ export function runAsMacOs({ folder, env }: Pick<Session, 'folder' | 'env'>): { 
     const source = join(import.meta.dirname, 'bsd-calls.c')
     execFileSync('cc', ['-shared', '-fPIC', '-o', library, source])
     env.LD_PRELOAD = library
+    // esbuild looks for its binary when it first runs, and would choose the one for macOS.
+    const binary = `node_modules/@esbuild/linux-${process.arch}/bin/esbuild`
+    env.ESBUILD_BINARY_PATH = join(projectRoot, binary)
     env.NODE_OPTIONS = `--require "${join(import.meta.dirname, 'as-darwin.cjs')}"`
   }
   return { sandbox: `PATH="${blocked}${delimiter}$PATH"` }
