@@ -34,7 +34,9 @@ function readChangelogEntry() {
   const entries = readFileSync(join(root, 'CHANGELOG.md'), 'utf8').split(/^## /m)
   const entry = entries.find((text) => text.startsWith(`${version}\n`))
   if (entry === undefined) throw new Error(`CHANGELOG.md has no entry "## ${version}". Add one.`)
-  return `${entry.slice(version.length).trim()}\n`
+  // The notes are shown outside the repository's tree, where a relative link leads nowhere.
+  const base = names.repository === null ? '' : `${names.repository}/blob/v${version}/`
+  return `${entry.slice(version.length).trim().replaceAll('](docs/', `](${base}docs/`)}\n`
 }
 
 /** A Maven repository with our group alone. Signatures have a date, so publishing adds them. */
