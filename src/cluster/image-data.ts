@@ -52,8 +52,9 @@ function readProperties(
   disk: Disk,
   { env, file, configs, overrides }: Settings,
 ): Promise<Properties> {
-  // The broker reports a missing file.
-  const hasFile = file !== undefined && disk.stat(file)?.isDirectory === false
+  // The broker reports a missing file. A pipe has no size, and can only be read once.
+  const stat = file === undefined ? null : disk.stat(file)
+  const hasFile = file !== undefined && stat?.isDirectory === false && stat.size > 0
   const properties = new Map(
     hasFile ? parseProperties(decodeProperties(disk.readFile(file), file)) : [],
   )
