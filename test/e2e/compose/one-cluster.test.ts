@@ -40,7 +40,7 @@ test.each([
     'a name that all three advertise, without log.dirs',
     {
       service: 'kafka',
-      environment: `${common} ${server('kafka')} KAFKA_LOG_DIRS=unset
+      environment: `${common} ${server('kafka')} JACKDAW_IMAGE_LOG_DIR=unset
         KAFKA_ADVERTISED_LISTENERS=PLAINTEXT://:9092,CONTROLLER://kafka:9093`,
     },
   ],
@@ -109,4 +109,11 @@ test('nodes with a secured inter-broker listener start no registry and no web UI
   const { stdout } = await project.exec(0, 'status', '--json')
   expect(JSON.parse(String(stdout)).schemaRegistryUrl).toBeNull()
   expect(String(nodes[0]!.stdout())).not.toContain('token=')
+})
+
+test("a lone node whose bootstrap server doesn't resolve offers --standalone", async () => {
+  const project = await create(
+    three({ environment: `${common} ${server('none.invalid')}` }).slice(0, 1),
+  )
+  await awaitText(project.up(0), /can't resolve none.invalid:9093.*--standalone/)
 })
