@@ -1,19 +1,29 @@
 /** What the reports of `topics`, `groups` and `lag` say about the cluster as a whole. */
 import type { Cluster } from '../../client/cluster.ts'
+import { within } from '../../client/within.ts'
 import { checkQuorum } from '../../inspect/check-quorum.ts'
 
-/** Names an outage of the metadata quorum on stderr. A script for Kafka gets no such warning. */
-export async function warnOfQuorum(cluster: Cluster, { mustAsk = false } = {}): Promise<void> {
-  if (cluster.settings.imitatesKafka) return
-  cluster.outages.warnOfQuorum((await checkQuorum(cluster, { mustAsk })).outage)
+/** By then, the client has noticed a silent broker, and may wait much longer for a failover. */
+const earlyCheckMs = 6000
+
+/** Names an outage of the metadata quorum on stderr, and returns whether there is one. */
+export async function warnOfQuorum(cluster: Cluster, { mustAsk = false } = {}): Promise<boolean> {
+  if (cluster.settings.imitatesKafka) return false
+  const { outage } = await checkQuorum(cluster, { mustAsk })
+  cluster.outages.warnOfQuorum(outage)
+  return outage !== null
 }
 
 /** Runs a report that shows what it can, and then names such an outage, also if it has failed. */
 export async function runReport<T>(cluster: Cluster, report: () => Promise<T>): Promise<T> {
   await cluster.outages.beginReport()
+  const running = report()
+  let hasWarned = false
   try {
-    return await report()
+    const { ended } = await within(cluster.settings.host.clock, earlyCheckMs, running)
+    hasWarned = !ended && (await warnOfQuorum(cluster))
+    return await running
   } finally {
-    await warnOfQuorum(cluster)
+    if (!hasWarned) await warnOfQuorum(cluster)
   }
 }

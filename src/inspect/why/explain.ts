@@ -61,14 +61,17 @@ export async function explain(
 }
 
 function showOutage({ text, commands }: QuorumOutage, options: ConnectOptions): ShownFinding {
-  const [command = formatCommand(['metadata-quorum', 'describe', '--status'], options), ...later] =
-    commands
+  const [command = formatCommand(['top'], options), ...later] = commands
   return {
     kind: 'no-majority',
     topic: null,
     group: null,
     text: `${capitalize(text)}.`,
-    evidence: [outageEffects, ...later.map((next) => `After the command below, run "${next}".`)],
+    evidence: [
+      outageEffects,
+      ...(commands.length === 0 ? ['Check that most of its controllers are running.'] : []),
+      ...later.map((next) => `After the command below, run "${next}".`),
+    ],
     candidates: [],
     command,
   }

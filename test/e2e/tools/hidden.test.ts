@@ -3,6 +3,7 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vit
 import { type ProxyOptions, startBrokerProxy } from '../../support/broker-proxy.ts'
 import { hasBrowser, missingBrowser, startBrowser, visit } from '../../support/browser.ts'
 import { runFullScreen } from '../../support/full-screen.ts'
+import { freePorts } from '../../support/ports.ts'
 import { end } from '../../support/processes.ts'
 import { atTerminal, hasTerminals } from '../../support/terminal.ts'
 import { newSession } from '../session.ts'
@@ -42,7 +43,11 @@ describe.skipIf(!hasTerminals)('missing evidence (needs `script` of util-linux)'
       consumer-groups --reset-offsets --group payroll --group both --topic salaries --to-earliest --execute &&
       jackdaw groups reset both --topic orders --to-latest --execute &&
       jackdaw groups reset billing --topic orders --to-earliest --execute &&
-      acls --add --allow-principal User:other --operation All --topic salaries --group orders`)
+      acls --add --allow-principal User:other --operation All --topic salaries --group orders &&
+      acls --add --allow-principal User:ANONYMOUS --operation Describe --topic audit --topic trail &&
+      for name in audit trail; do
+        jackdaw produce $name first && jackdaw groups reset $name --topic $name --to-earliest --execute
+      done`)
     expect(code, stderr).toBe(0)
     address = (await session.status()).brokers[0]!.address
   })
@@ -51,6 +56,7 @@ describe.skipIf(!hasTerminals)('missing evidence (needs `script` of util-linux)'
   test.for([
     ['lag orders', 'billing 30'],
     ['lag orders --max-lag 100', 'Not authorized to access group: orders'],
+    ['lag', 'groups audit, trail: the oldest unread record'],
     ['lag both', 'both is caught up on orders.'],
     ['topics describe salaries', 'you may not describe a topic named salaries'],
     ['topics describe nothing', 'there is no topic nothing'],
@@ -72,6 +78,18 @@ describe.skipIf(!hasTerminals)('missing evidence (needs `script` of util-linux)'
     const text = await show('topics list')
     expect(text).toContain('≤')
     expect(text).not.toContain('≤ counts')
+  })
+
+  test("doctor doesn't call it ok that no port of the local cluster responds", async () => {
+    const other = newSession()
+    onTestFinished(() => other.end())
+    const [port] = await freePorts(1)
+    await other.sh(
+      `jackdaw start --no-registry --override advertised.listeners=PLAINTEXT://127.0.0.1:${port}`,
+    )
+    const { text, code } = await atTerminal(other, 'jackdaw doctor')
+    expect(text).toMatch(/^ok +1 of 1 socket responds\nfailed/)
+    expect(code).toBe(1)
   })
 
   test('a dead group with offsets exists, and an empty list of replicas is unknown', async () => {

@@ -53,6 +53,10 @@ describe.skipIf(!hasTerminals)('the metadata quorum (needs `script` of util-linu
     expect(await top.until('EVENTS')).not.toContain('Press x to kill')
     top.type('q')
     await top.finished
+    const watch = runFullScreen(session, 'jackdaw lag --watch')
+    await watch.until('its majority. Run "jackdaw resume 2 3".')
+    watch.type('\x03')
+    await watch.finished
     const changes = ['produce orders second', 'topics create later -r 1'].map((line) =>
       session.start(`exec jackdaw ${line} 2>&1`),
     )

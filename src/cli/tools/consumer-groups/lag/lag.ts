@@ -30,6 +30,7 @@ import { shows } from '../../../output/display.ts'
 import { chosenForm, isScreen } from '../../../output/form.ts'
 import { describeMissing } from '../../../output/gaps.ts'
 import { jsonLine } from '../../../output/json.ts'
+import { getWidth, wrapProse } from '../../../output/prose.ts'
 import { inTurn, redrawn } from '../../../output/screen.ts'
 import { toned } from '../../../output/sheet.ts'
 import { formatNotes } from '../../../output/table.ts'
@@ -230,7 +231,10 @@ function shown(
   const what = {
     top,
     machine,
-    missing: [...(outage ? [formatOutage(outage)] : []), ...listGaps(measurement)],
+    missing: [
+      ...(outage ? wrapProse(formatOutage(outage), getWidth(machine.stdout)) : []),
+      ...listGaps(measurement),
+    ],
   }
   // The cursor needs the last line of the screen.
   return lagTextWithin(machine.stdout.rows() - 1, report.groups, what)
