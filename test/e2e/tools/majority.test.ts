@@ -53,9 +53,12 @@ describe.skipIf(!hasTerminals)('the metadata quorum (needs `script` of util-linu
     expect(await top.until('EVENTS')).not.toContain('Press x to kill')
     top.type('q')
     await top.finished
-    const watch = runFullScreen(session, 'jackdaw lag --watch')
-    await watch.until('its majority. Run "jackdaw resume 2 3".')
-    watch.type('\x03')
+    const watch = session.start(
+      `exec script -qefc 'stty cols 80 rows 24; jackdaw lag --watch' /dev/null`,
+      { keepStdinOpen: true },
+    )
+    await watch.outputs((text) => text.includes('majority. Run "jackdaw resume 2 3".'), patienceMs)
+    watch.child.stdin!.write('\x03')
     await watch.finished
     const changes = ['produce orders second', 'topics create later -r 1'].map((line) =>
       session.start(`exec jackdaw ${line} 2>&1`),

@@ -228,11 +228,12 @@ function shown(
   if (chosenForm(options, machine) === 'json') return jsonLine(lagJson(report, unlisted))
   const top = options.has('watch') ? positive(options, 'top') : Number.POSITIVE_INFINITY
   if (!isInPlace(options, machine)) return lagText(report.groups, { top, machine })
+  // A redraw erases the last column of a full line.
   const what = {
     top,
     machine,
     missing: [
-      ...(outage ? wrapProse(formatOutage(outage), getWidth(machine.stdout)) : []),
+      ...(outage ? wrapProse(formatOutage(outage), getWidth(machine.stdout) - 1) : []),
       ...listGaps(measurement),
     ],
   }
