@@ -13,8 +13,8 @@ export interface PrivateCluster {
 }
 
 export interface PortOptions {
-  readonly port?: string
-  readonly registryPort?: string
+  readonly port?: string | undefined
+  readonly registryPort?: string | undefined
 }
 
 export const parsePorts = ({

@@ -44,7 +44,16 @@ const exitCodes = { noCluster: 125, notExecutable: 126, notFound: 127, signal: 1
 export async function run(
   { machine, host, home }: Context,
   command: readonly string[],
-  { brokers, override = [], env: wanted = [], apply, secure, registry, ...ports }: RunOptions,
+  {
+    brokers,
+    override = [],
+    env: wanted = [],
+    apply,
+    secure,
+    registry,
+    port,
+    registryPort,
+  }: RunOptions,
 ): Promise<number> {
   const { stderr } = machine
   let more: readonly Variable[]
@@ -54,7 +63,10 @@ export async function run(
     const count = brokers === undefined ? undefined : newBrokerIds(brokers).length
     const options = { brokers: count, overrides: override, topicFile: apply, secure, registry }
     started = await postponeSignals((interrupted) =>
-      startAttachedCluster({ host, machine }, { ...options, ...parsePorts(ports), interrupted }),
+      startAttachedCluster(
+        { host, machine },
+        { ...options, ...parsePorts({ port, registryPort }), interrupted },
+      ),
     )
   } catch (error) {
     // Whatever the reason, exit code 1 would look like a failed test.
