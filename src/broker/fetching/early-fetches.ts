@@ -100,7 +100,7 @@ export class EarlyFetches {
           reader.wasAnsweredEarly = true
           end()
         } else if (reader.wasAnsweredEarly) {
-          // Any other connection could be the one without a group, and outlast the member's.
+          // Without an earlier response, this could be a reader that merely outlasts the member.
           cancel = clock.schedule(recheckMs, check)
         }
       }

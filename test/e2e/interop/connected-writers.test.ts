@@ -21,8 +21,17 @@ const changes = [
     `kill -STOP $writer && jackdaw reset --yes && ${startLine} && jackdaw topics create seed &&
       jackdaw produce seed v && jackdaw topics create t -p 1 && kill -CONT $writer`,
   ],
-  ['a final error', 'jackdaw rollback && jackdaw fail Produce INVALID_RECORD'],
+  ['a final error', 'jackdaw fail Produce INVALID_RECORD'],
 ] as const
+
+const fatalChanges: Record<string, (typeof changes)[number][0][]> = {
+  // It refuses to write to a topic whose ID has changed.
+  'franz-go': ['a recreated topic', 'a reset with another writer first'],
+  // It fails every later record with the same error, on Apache Kafka too.
+  'kafka-python': ['a final error'],
+  // It leaves a gap in its sequence, which a partition that knows it refuses.
+  aiokafka: ['a final error'],
+}
 
 /** The delay lets the writer send further batches before it learns of the error. */
 const failLine = 'jackdaw fail Produce NOT_ENOUGH_REPLICAS --topic t --delay 500ms'
@@ -77,14 +86,22 @@ describe.each(names)('%s', (name) => {
   // It sends no second batch while five records are in flight.
   const settings = name === 'confluent-kafka' ? ['batch.num.messages=2'] : []
 
-  // franz-go refuses to write to a topic whose ID has changed.
-  const survived = changes.filter(([, line]) => name !== 'franz-go' || !line.includes('create t'))
+  const survived = changes.filter(([change]) => !fatalChanges[name]?.includes(change))
 
   test.for(survived)('keeps writing after %s', options, async ([, line], context) => {
     const { sh, pid, awaitRecords } = await startWriter(context, name)
     await sh(`writer=${pid}; ${line}`)
     await awaitRecords()
   })
+
+  if (name !== 'kafka-python') {
+    test('keeps writing after a final error for its first batch', options, async (context) => {
+      const { readValues } = await startWriter(context, name, {
+        setUp: 'jackdaw fail Produce INVALID_RECORD',
+      })
+      expect((await readValues())[0]).toBeGreaterThan(0)
+    })
+  }
 
   test.for([
     ['new', failLine],
