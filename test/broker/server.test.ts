@@ -16,6 +16,7 @@ import {
   handler,
 } from '../../src/broker/handlers/handler.ts'
 import { Server, type ServerOptions } from '../../src/broker/network/server.ts'
+import { FirstBatches } from '../../src/broker/replication/first-batches.ts'
 import { ClientTimeline } from '../../src/broker/timeline/timeline.ts'
 import { type FaultOptions, faultOf } from '../../src/client/admin/faults.ts'
 import { type Clock, systemClock } from '../../src/host/clock.ts'
@@ -72,6 +73,7 @@ async function serve(
       clock: systemClock,
       logger,
       faults: new Faults(),
+      replicas: { firstBatches: new FirstBatches(systemClock) },
       responseBudget: new ResponseBudget(),
       timeline: new ClientTimeline({ now: () => 0 }),
       quotas: { isActive: false },
