@@ -7,8 +7,6 @@
 export const directoryIdsConfig = 'jackdaw.cluster.directory.ids'
 
 export interface Fingerprint {
-  /** The broker that was asked. */
-  readonly brokerId: number
-  /** Null from Apache Kafka and from earlier releases. */
-  readonly directoryIds: readonly string[] | null
+  /** Empty from Apache Kafka and from earlier releases. */
+  readonly directoryIds: readonly string[]
 }

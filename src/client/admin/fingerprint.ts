@@ -29,17 +29,12 @@ async function askFirstBroker(cluster: Cluster): Promise<Fingerprint | null> {
     timeoutMs,
   })
   const entry = orThrow(results.get(resource)!).find(({ name }) => name === directoryIdsConfig)
-  return {
-    brokerId,
-    directoryIds: entry === undefined ? null : (entry.value ?? '').split(',').filter(Boolean),
-  }
+  return { directoryIds: (entry?.value ?? '').split(',').filter(Boolean) }
 }
 
-/** Whether the fingerprints prove that there are two clusters. */
+/** Whether there are two clusters: both fingerprints name directories, and they share none. */
 export function proveDifference(one: Fingerprint | null, other: Fingerprint | null): boolean {
   if (one === null || other === null) return false
   const [ours, theirs] = [one.directoryIds, other.directoryIds]
-  // A cluster can mix kinds of brokers, but one broker gives every client the same answer.
-  if (ours === null || theirs === null) return ours !== theirs && one.brokerId === other.brokerId
   return ours.length > 0 && theirs.length > 0 && !ours.some((id) => theirs.includes(id))
 }

@@ -117,10 +117,8 @@ export class SchemaRegistry {
   /** Of the Kafka cluster that stores the schemas. Only Jackdaw's registry has this route. */
   async getClusterFingerprint(): Promise<Fingerprint | null> {
     const read: Read<Partial<Fingerprint>> = (json) => ({ ...(json as object) })
-    const { brokerId, directoryIds } = await this.#send('GET', fingerprintPath, read)
-    const isComplete =
-      typeof brokerId === 'number' && (directoryIds === null || Array.isArray(directoryIds))
-    return isComplete ? { brokerId, directoryIds } : null
+    const { directoryIds } = await this.#send('GET', fingerprintPath, read)
+    return Array.isArray(directoryIds) ? { directoryIds } : null
   }
 
   listSubjects(): Promise<string[]> {
