@@ -13,7 +13,7 @@ interface Row {
   lastOffset: bigint
   compression: string
   bytes: number
-  readonly kind: 'data' | 'marker' | 'damaged'
+  kind: 'data' | 'marker' | 'damaged'
 }
 
 export interface Segment {
@@ -52,8 +52,12 @@ function fold(into: Row, row: Row): void {
   into.batches++
   into.lastOffset = row.lastOffset
   into.records = into.records === null || row.records === null ? null : into.records + row.records
-  if (into.compression !== row.compression) into.compression = 'mixed'
   into.bytes += row.bytes
+  // Markers are never compressed, whatever the producer's codec.
+  if (row.kind === 'marker') return
+  const isUniform = into.kind === 'marker' || into.compression === row.compression
+  into.compression = isUniform ? row.compression : 'mixed'
+  into.kind = row.kind
 }
 
 export function tabulateSegments(segments: readonly Segment[]): Sheet {
