@@ -361,6 +361,7 @@ export class BrokerNode implements Broker {
     const standing = this.#leaderWatch?.standing
     const waiting = this.#waitNotice?.text
     const tokenWarnings = this.#listeners.listTokenWarnings()
+    const logDirs = this.logs.directoryPlaces().map(({ path }) => path)
     return {
       id: this.id,
       roles: this.settings.get('process.roles'),
@@ -378,7 +379,8 @@ export class BrokerNode implements Broker {
       ...(this.#quorum && { voters: this.#quorum.voterIds }),
       ...(standing && { standing }),
       ...(waiting && { waiting }),
-      dataDirectory: this.logs.directoryPlaces()[0]?.path ?? '',
+      dataDirectory: logDirs[0] ?? '',
+      logDirs,
     }
   }
 

@@ -38,6 +38,8 @@ export interface BrokerProcess {
   /** Whom a starting node waits for, if that takes a while and they aren't in its home. */
   readonly waiting?: string
   readonly dataDirectory: string
+  /** All of `log.dirs`, with any override. Absent in files of earlier releases. */
+  readonly logDirs?: readonly string[]
   /**
    * The directories that the broker can't outlive: the locked one with its metadata log, then that
    * of its cluster. Absent in files of earlier releases.

@@ -74,6 +74,13 @@ test('the table folds a long segment, but never a damaged batch', async () => {
   expect(damaged).toMatch(/at least 28 records in 29 batches.*\nThe checksum is wrong in 1 batch\./)
 })
 
+test('a running broker is read where an override has put its logs, as in a container', async () => {
+  await succeed(`jackdaw start --override log.dirs=$PWD/a,$PWD/b --override metadata.log.dir=$PWD/m &&
+    jackdaw topics create orders -p 2 && jackdaw produce orders x -p 0 && jackdaw produce orders y -p 1`)
+  const dumped = await succeed('dump-log --topic orders --print-data-log')
+  expect(dumped.match(/payload: .*/g)).toEqual(['payload: x', 'payload: y'])
+})
+
 test('a wrong name, partition or combination is an error that says so', async () => {
   const expectError = async (options: string, text: string) =>
     expect(await session.sh(`dump-log ${options}`)).toMatchObject({

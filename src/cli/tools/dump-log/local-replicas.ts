@@ -4,9 +4,10 @@ import { ascending } from '../../../base/bigint.ts'
 import { plural } from '../../../base/format.ts'
 import { describeMissingName } from '../../../base/missing-name.ts'
 import { parseProperties } from '../../../base/properties.ts'
-import { brokerIds } from '../../../cluster/brokers.ts'
+import { brokerIds, runningProcess } from '../../../cluster/brokers.ts'
 import { dataPath, type Home } from '../../../cluster/home.ts'
 import { propertiesTextOf } from '../../../cluster/properties.ts'
+import { clusterHost } from '../../../cluster/system-host.ts'
 import { ToolError } from '../../../compat/tool-error.ts'
 import { systemDisk as disk } from '../../../host/disk.ts'
 import { fileExists } from '../../../host/files.ts'
@@ -59,8 +60,14 @@ export function findLocalReplicas(
   return { replicas, missing }
 }
 
-/** The usual directory comes first: a copied cluster's settings name the original until it starts. */
+/** A running broker knows best, because overrides and variables aren't in its properties file. */
 function listLogDirs(home: Home, id: number): string[] {
+  const { logDirs, directories: [metadata] = [] } = runningProcess(clusterHost, home, id) ?? {}
+  return logDirs && metadata ? [...logDirs, metadata.path] : listConfiguredDirs(home, id)
+}
+
+/** The usual directory comes first: a copied cluster's settings name the original until it starts. */
+function listConfiguredDirs(home: Home, id: number): string[] {
   const settings = parseProperties(propertiesTextOf({ disk }, home, id))
   const named = ['log.dirs', 'log.dir', 'metadata.log.dir']
     .flatMap((name) => settings.get(name)?.split(',') ?? [])
