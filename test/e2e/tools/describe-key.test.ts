@@ -97,7 +97,9 @@ test.each([
   'partitioner.class=org.apache.kafka.clients.producer.RoundRobinPartitioner',
 ])('with %s, a key goes to any partition', async (setting) => {
   const line = `echo ${setting} > any && jackdaw topics describe orders --key a --command-config any`
-  expect(await succeed(line)).toMatch(/^Key "a" goes to any partition of orders\.\n/)
+  const { code, stdout, stderr } = await session.sh(line)
+  expect([code, stderr]).toEqual([0, ''])
+  expect(stdout).toMatch(/^Key "a" goes to any partition of orders\.\n/)
 })
 
 test('a second line appears only if librdkafka disagrees', async () => {

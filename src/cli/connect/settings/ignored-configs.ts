@@ -34,14 +34,18 @@ export const ignoredConfigs: { readonly [name: string]: string | null } = {
 
 /**
  * Warns of ignored configurations whose value would make a difference in Kafka's clients. A person
- * is also warned of unknown names, which are mostly typing errors.
+ * is also warned of unknown names, which are mostly typing errors. `usedSettings` are those that
+ * the command reads itself.
  */
 export async function warnOfIgnoredConfigs(
   configs: ClientConfigs<Configs>,
   logger: string,
   machine: Machine,
+  usedSettings: readonly string[] = [],
 ): Promise<void> {
-  const unknown = isForPerson(machine) ? configs.unknown() : []
+  const unknown = isForPerson(machine)
+    ? configs.unknown().filter((name) => !usedSettings.includes(name))
+    : []
   if (unknown.length > 0) {
     const known = await loadClientSettings()
     const foreign = unknown.filter((name) => known.includes(name))
