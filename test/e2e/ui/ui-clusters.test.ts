@@ -73,7 +73,7 @@ describe.skipIf(!hasBrowser)(`two clusters in a browser${missingBrowser}`, () =>
     await button('Unlock').click()
     await button('Delete …').click()
     await button('Delete topic').click()
-    await page.getByText('No topics yet.').waitFor()
+    await page.getByText('No topics, or you may not see them.').waitFor()
     expect(new URL(page.url()).pathname).toBe('/clusters/staging/topics')
     await page.getByLabel('Current cluster').selectOption('local cluster')
     await link('orders').waitFor()
