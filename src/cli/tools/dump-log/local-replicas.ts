@@ -95,7 +95,7 @@ function readNewestMetadata(directories: Directories): {
       const end = [image.offset, ...offsets].sort(ascending).at(-1)!
       return [{ image, end, replica: { name, broker, directory, mayBeBehind: false } }]
     } catch (error) {
-      problem = describeError(error)
+      problem = `the local cluster's topics can't be looked up: ${describeError(error)}`
       return []
     }
   })
