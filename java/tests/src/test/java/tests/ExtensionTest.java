@@ -9,18 +9,24 @@ import static tests.Runs.run;
 import jackdaw.Jackdaw;
 import jackdaw.JackdawTest;
 import jackdaw.RequestFault;
+import java.lang.invoke.MethodHandles;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CyclicBarrier;
+import javax.tools.ToolProvider;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -184,6 +190,47 @@ class ExtensionTest {
     assertThat(results.failures.get(0).getSuppressed()[0])
         .hasMessageStartingWith("jackdaw why orders:\n");
     assertThat(results.failures.get(1)).hasMessageContaining("num.partitions");
+  }
+
+  abstract static class OnChosenPorts {
+    @RepeatedTest(2)
+    void test(Jackdaw kafka) {
+      JackdawTest options = getClass().getAnnotation(JackdawTest.class);
+      assertThat(kafka.bootstrapServers()).endsWith(":" + options.port());
+      assertThat(kafka.schemaRegistryUrl()).endsWith(":" + options.registryPort());
+      expectOnly(kafka);
+    }
+  }
+
+  /** An annotation only takes constants, and the free ports aren't known until the test runs. */
+  private static Class<?> compileSample(Path directory, String name, String options)
+      throws Exception {
+    String source =
+        "package tests; @jackdaw.JackdawTest(%s) class %s extends ExtensionTest.OnChosenPorts {}";
+    Path file = directory.resolve(name + ".java");
+    Files.writeString(file, source.formatted(options, name));
+    var compiler = ToolProvider.getSystemJavaCompiler();
+    assertThat(compiler.run(null, null, null, "-proc:none", file.toString())).isZero();
+    byte[] compiled = Files.readAllBytes(directory.resolve(name + ".class"));
+    return MethodHandles.lookup().defineClass(compiled);
+  }
+
+  @Test
+  void classesWithDifferentOptionsTakeTurnsOnTheSamePorts(@TempDir Path directory)
+      throws Exception {
+    Class<?> first;
+    Class<?> second;
+    InetAddress loopback = InetAddress.getByName("127.0.0.1");
+    try (var broker = new ServerSocket(0, 1, loopback);
+        var registry = new ServerSocket(0, 1, loopback)) {
+      String options =
+          "topics = \"orders\", port = %s, registryPort = %s"
+              .formatted(broker.getLocalPort(), registry.getLocalPort());
+      first = compileSample(directory, "OnePartition", options);
+      second = compileSample(directory, "TwoPartitions", options + ", partitions = 2");
+    }
+    run(first, second).assertPassed(4);
+    assertThat(CLUSTERS).hasSize(2);
   }
 
   @JackdawTest(brokers = 3)
