@@ -18,6 +18,8 @@ PROGRAM = """
 import os, signal, sys, time
 import jackdaw_kafka
 
+# A background job of a shell starts with SIGINT ignored.
+signal.signal(signal.SIGINT, signal.default_int_handler)
 kafka = jackdaw_kafka.start_kafka()
 print(kafka.home, flush=True)
 {rest}
