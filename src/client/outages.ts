@@ -33,6 +33,8 @@ export class Outages {
   /** When each broker's coordinator first and last said that it isn't ready. */
   readonly #refusals = new Map<number, { since: number; lastAt: number }>()
   #isReport = false
+  #hasVerdict = false
+  #isQuorumSilent = false
   #lostMajority: QuorumOutage | null = null
   #warnedOfQuorum: string | null = null
   #checks = 0
@@ -49,8 +51,10 @@ export class Outages {
   /**
    * Declares that the client only shows what it finds. It then waits for no broker or leader
    * without a majority, and less long for a coordinator. A timeout of the user's keeps the waits.
+   * `hasVerdict` says that a screen with short deadlines will name a lost majority by itself.
    */
-  async beginReport(): Promise<void> {
+  async beginReport({ hasVerdict = false } = {}): Promise<void> {
+    this.#hasVerdict = hasVerdict
     this.#isReport = this.#settings.skipsOutages && this.#settings.userTimeoutMs === 0
     await this.checkMajority()
   }
@@ -83,7 +87,23 @@ export class Outages {
     this.#isLookDue ||= isWaiting || this.#lostMajority !== null
     if (++this.#checks % checksPerLook !== 0 || !this.#isLookDue) return
     this.#isLookDue = false
-    this.warnOfQuorum(await this.checkMajority())
+    const outage = await this.checkMajority()
+    if (!(this.#isReport && this.#hasVerdict)) this.warnOfQuorum(outage)
+  }
+
+  noteQuorum({ isSilent }: { readonly isSilent: boolean }): void {
+    this.#isQuorumSilent = isSilent
+  }
+
+  /**
+   * Whether a report should stop waiting for a failover, which needs the quorum. Silence alone isn't
+   * enough, because the request may have been forwarded to a frozen leader that is being replaced.
+   */
+  get isFailoverUnlikely(): boolean {
+    if (!this.#isReport || !this.#isQuorumSilent) return false
+    const ids = [...this.#cache.brokers.keys()]
+    const outCount = ids.filter((id) => !this.isResponsive(id)).length
+    return outCount > 1 && 2 * outCount >= ids.length
   }
 
   /** Producers and consumers schedule their own retries, which begin with new metadata. */
@@ -116,7 +136,8 @@ export class Outages {
     const lastAt = this.#now()
     const since = this.#findRefusal(id)?.since ?? lastAt
     this.#refusals.set(id, { since, lastAt })
-    if (!this.isWaitingFutile && !(this.#isReport && lastAt - since >= loadingMs)) return null
+    const isOverdue = this.#isReport && lastAt - since >= loadingMs
+    if (!isOverdue && !this.isWaitingFutile && !this.isFailoverUnlikely) return null
     const text = `broker ${id} hasn't been able to load its ${subjects}`
     return new Unavailable('unreachable', [id], text, { cause })
   }
@@ -220,7 +241,8 @@ export class Outages {
       return this.hasWaitedSince(this.#unlistedSince.get(id)!)
     }
     this.#unlistedSince.delete(id)
-    if (mayFailOver && this.#findLongestOutageMs() < this.#settings.failoverMs) return false
+    const awaitsSuccessor = mayFailOver && !this.isFailoverUnlikely
+    if (awaitsSuccessor && this.#findLongestOutageMs() < this.#settings.failoverMs) return false
     if (this.#connections.isAvoided(address)) return this.#jobs === 0
     const { failure } = this.#connections.findHealth(address)
     if (failure === null || !this.hasWaitedSince(failure.since)) return false

@@ -1,5 +1,6 @@
 /** A command's client tells slow brokers from dead ones. Time is simulated. */
 import { expect, onTestFinished, test } from 'vitest'
+import { runReport } from '../../src/cli/connect/report.ts'
 import { requestAtCoordinators } from '../../src/client/admin/at-coordinators.ts'
 import { listGroups } from '../../src/client/admin/list-groups.ts'
 import { listOffsets } from '../../src/client/admin/offsets.ts'
@@ -12,7 +13,8 @@ import { resultOf } from '../../src/client/result.ts'
 import type { ClientSettings } from '../../src/client/settings.ts'
 import { toGap } from '../../src/client/unavailable.ts'
 import { pause } from '../../src/host/clock.ts'
-import { checkQuorum } from '../../src/inspect/check-quorum.ts'
+import { checkQuorum, findOutageDuring } from '../../src/inspect/check-quorum.ts'
+import { explainLostMajority } from '../../src/inspect/judgment.ts'
 import { apiVersions } from '../../src/protocol/apis/api-versions.ts'
 import { describeGroups } from '../../src/protocol/apis/describe-groups.ts'
 import { describeQuorum } from '../../src/protocol/apis/describe-quorum.ts'
@@ -490,14 +492,8 @@ test('a client asks another broker when a coordinator that is cut off keeps nami
 
 type QuorumReply = (brokerId: number, elapsedMs: number) => ErrorName | 'held'
 
-test.each<[string, QuorumReply, unknown, boolean]>([
-  ['has a leader', () => 'NONE', 2, false],
-  ['is electing one', (_, ms) => (ms < 2000 ? 'NOT_LEADER_OR_FOLLOWER' : 'NONE'), 2, false],
-  ['is cut off from one broker', (id) => (id === 1 ? 'held' : 'NONE'), 2, false],
-  ['may not be asked', () => 'CLUSTER_AUTHORIZATION_FAILED', { reason: 'denied' }, false],
-  ['never answers', () => 'held', { reason: 'late' }, true],
-])('a check of a quorum that %s', async (_, reply, controllerId, isOutage) => {
-  const { scripted, cluster, clock } = await begin({ bootstrap: [{ host: 'b1', port: 9092 }] })
+function scriptQuorum(scripted: ScriptedCluster, reply: QuorumReply): void {
+  const { clock } = scripted
   const begunAt = clock.monotonic()
   const partition = {
     partitionIndex: 0,
@@ -522,7 +518,82 @@ test.each<[string, QuorumReply, unknown, boolean]>([
       }
     })
   }
+}
+
+test.each<[string, QuorumReply, unknown, boolean]>([
+  ['has a leader', () => 'NONE', 2, false],
+  ['is electing one', (_, ms) => (ms < 2000 ? 'NOT_LEADER_OR_FOLLOWER' : 'NONE'), 2, false],
+  ['is cut off from one broker', (id) => (id === 1 ? 'held' : 'NONE'), 2, false],
+  ['may not be asked', () => 'CLUSTER_AUTHORIZATION_FAILED', { reason: 'denied' }, false],
+  ['never answers', () => 'held', { reason: 'late' }, true],
+])('a check of a quorum that %s', async (_, reply, controllerId, isOutage) => {
+  const { scripted, cluster, clock } = await begin({ bootstrap: [{ host: 'b1', port: 9092 }] })
+  scriptQuorum(scripted, reply)
   const judgment = await play(clock, checkQuorum(cluster, { mustAsk: true }))
   expect(judgment.controllerId).toEqual(controllerId)
   expect(judgment.outage !== null).toBe(isOutage)
+})
+
+test.each([
+  ['a report gives up on two frozen brokers of three', true, [2, 3], silent],
+  ['a report waits for the successor of one frozen broker', true, [2], 1n],
+  ['a gate waits for the successor of two frozen brokers', false, [2, 3], 1n],
+])('while the quorum is silent, %s', async (_, isReport, frozen, expected) => {
+  const { scripted, cluster, clock, delay, readEnds } = await begin()
+  scripted.isReplicated = true
+  scriptQuorum(scripted, () => 'held')
+  for (const id of frozen) delay(id, [apiVersions], never)
+  clock.schedule(15_000, () => {
+    for (const id of frozen) {
+      scripted.fenced.add(id)
+      scripted.move('t', id - 1, 1)
+    }
+  })
+  if (isReport) await cluster.outages.beginReport()
+  const { outage } = await play(clock, checkQuorum(cluster, { mustAsk: true }))
+  expect(outage).not.toBeNull()
+  expect((await readEnds())[1]).toEqual(expected)
+})
+
+test.each([
+  ['warns of it', false, {}, 1],
+  ['leaves it to its verdict', true, {}, 0],
+  ['warns before its verdict if a timeout keeps it waiting', true, { userTimeoutMs: 60_000 }, 1],
+])('a slow report without a majority %s', async (_, hasVerdict, settings, warningCount) => {
+  const findLostMajority = async () => explainLostMajority([{ id: 2, state: 'paused' }], {})
+  const { cluster, clock, warnings, delay } = await begin({ ...settings, findLostMajority })
+  for (const id of [1, 2, 3]) delay(id, [metadata], 1200)
+  await cluster.outages.beginReport({ hasVerdict })
+  await play(clock, listTopics(cluster))
+  expect(warnings).toHaveLength(warningCount)
+})
+
+test('a waiting report names a silent quorum once it knows a broker to ask', async () => {
+  const { scripted, cluster, clock, warnings, delay } = await begin()
+  scriptQuorum(scripted, () => 'held')
+  delay(2, [apiVersions], never)
+  cluster.cache.updateBrokers([{ nodeId: 2, host: 'b2', port: 9092, rack: null }])
+  const report = runReport(cluster, async () => {
+    await Promise.allSettled([cluster.broker(2), pause(clock, 7000)])
+    await cluster.metadata([])
+    await pause(clock, 5000)
+    return warnings.join()
+  })
+  expect(await play(clock, report)).toContain("the metadata quorum doesn't answer")
+})
+
+test.each<[string, QuorumReply, boolean, number]>([
+  ['notices a leader that resigns', (_, ms) => (ms < 3000 ? 'NONE' : 'held'), true, 2],
+  ['raises no alarm if the leader stays', () => 'NONE', false, 2],
+  ['is only denied once', () => 'CLUSTER_AUTHORIZATION_FAILED', false, 1],
+])('a diagnosis that waits for frozen brokers %s', async (_, reply, isOutage, requestCount) => {
+  const { scripted, cluster, clock, delay, count } = await begin()
+  scripted.isReplicated = true
+  scriptQuorum(scripted, reply)
+  for (const id of [2, 3]) delay(id, [apiVersions], never)
+  const reading = listOffsets(cluster, all)
+  const finding = findOutageDuring(cluster, reading, { mustAsk: true })
+  const [outage] = await play(clock, Promise.all([finding, reading]))
+  expect(outage !== null).toBe(isOutage)
+  expect(count('DescribeQuorum')).toBe(requestCount)
 })

@@ -1,10 +1,6 @@
 /** What the reports of `topics`, `groups` and `lag` say about the cluster as a whole. */
 import type { Cluster } from '../../client/cluster.ts'
-import { within } from '../../client/within.ts'
-import { checkQuorum } from '../../inspect/check-quorum.ts'
-
-/** By then, the client has noticed a silent broker, and may wait much longer for a failover. */
-const earlyCheckMs = 6000
+import { checkQuorum, needsEarlyCheck } from '../../inspect/check-quorum.ts'
 
 /** Names an outage of the metadata quorum on stderr, and returns whether there is one. */
 export async function warnOfQuorum(cluster: Cluster, { mustAsk = false } = {}): Promise<boolean> {
@@ -20,8 +16,7 @@ export async function runReport<T>(cluster: Cluster, report: () => Promise<T>): 
   const running = report()
   let hasWarned = false
   try {
-    const { ended } = await within(cluster.settings.host.clock, earlyCheckMs, running)
-    hasWarned = !ended && (await warnOfQuorum(cluster))
+    hasWarned = (await needsEarlyCheck(cluster, running)) && (await warnOfQuorum(cluster))
     return await running
   } finally {
     if (!hasWarned) await warnOfQuorum(cluster)

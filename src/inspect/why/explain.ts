@@ -1,7 +1,7 @@
 import { capitalize } from '../../base/format.ts'
 import { Cluster } from '../../client/cluster.ts'
 import type { QuorumOutage } from '../../client/quorum-outage.ts'
-import { checkQuorum, quorumTimeoutsMs } from '../check-quorum.ts'
+import { findOutageDuring } from '../check-quorum.ts'
 import type { ConnectOptions } from '../connect-options.ts'
 import { formatCommand } from '../connect-options.ts'
 import { outageEffects } from '../judgment.ts'
@@ -24,12 +24,13 @@ export async function explain(
 ): Promise<Answer> {
   const { watchMs = defaultWatchMs, asksQuorum = false } = options
   await cluster.outages.beginReport()
-  const check = { mustAsk: asksQuorum, timeoutMs: quorumTimeoutsMs.diagnosis }
-  const [facts, judgment] = await Promise.all([
-    readFacts(cluster, asked, { watchMs: cluster.outages.isWaitingFutile ? 0 : watchMs }),
-    asksQuorum ? checkQuorum(cluster, check) : null,
+  const reading = readFacts(cluster, asked, {
+    watchMs: cluster.outages.isWaitingFutile ? 0 : watchMs,
+  })
+  const [facts, outage] = await Promise.all([
+    reading,
+    findOutageDuring(cluster, reading, { mustAsk: asksQuorum }),
   ])
-  const { outage } = judgment ?? (await checkQuorum(cluster, check))
   const topic = facts.topics.find(({ isInternal }) => !isInternal)?.name ?? null
   const { causes, notes, news, checked, gaps, limits } = diagnose(facts)
   const show = ({

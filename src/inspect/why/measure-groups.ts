@@ -73,7 +73,7 @@ export async function measureGroups(
       (group) =>
         (hasTimeline && !group.isShareGroup) || isKnown(group, trails.get(group.listing.groupId)!),
     )
-    if (isDone || clock.monotonic() >= deadline) break
+    if (isDone || clock.monotonic() >= deadline || cluster.outages.isFailoverUnlikely) break
     await pause(clock, lookMs)
   }
   const groups = [...samples].map(([id, group]): GroupFacts => {

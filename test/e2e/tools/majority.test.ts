@@ -60,6 +60,10 @@ describe.skipIf(!hasTerminals)('the metadata quorum (needs `script` of util-linu
     await watch.outputs((text) => text.includes('majority. Run "jackdaw resume 2 3".'), patienceMs)
     watch.child.stdin!.write('\x03')
     await watch.finished
+    for (const line of ['list', 'describe', 'describe orders --key k']) {
+      const { text } = await atTerminal(session, `jackdaw topics ${line}`)
+      expect.soft(text.match(/cluster\s+is\s+down/g), text).toHaveLength(1)
+    }
     const changes = ['produce orders second', 'topics create later -r 1'].map((line) =>
       session.start(`exec jackdaw ${line} 2>&1`),
     )

@@ -4,7 +4,7 @@ import { illegalArgument } from '../../../compat/exceptions.ts'
 import { parseUuid } from '../../../compat/java/uuid.ts'
 import { isDense } from '../../../inspect/lag/topic-gaps.ts'
 import type { Measurement } from '../../../inspect/watch/measure-topics.ts'
-import { warnOfQuorum } from '../../connect/report.ts'
+import { runReport, warnOfQuorum } from '../../connect/report.ts'
 import type { Options } from '../../options/options.ts'
 import { isScreen } from '../../output/form.ts'
 import { jsonLine } from '../../output/json.ts'
@@ -25,10 +25,13 @@ import {
 } from './topic-view.ts'
 
 export async function describe(run: Run<TopicsOption>): Promise<void> {
-  const key = run.options.text('key')
-  if (key !== undefined) return (await import('./describe-key.ts')).describeKey(run, key)
   const { options, cluster, machine, form, gaps } = run
-  await cluster.outages.beginReport()
+  const key = options.text('key')
+  if (key !== undefined) {
+    const { describeKey } = await import('./describe-key.ts')
+    return runReport(cluster, () => describeKey(run, key))
+  }
+  await cluster.outages.beginReport({ hasVerdict: isScreen(form, machine) })
   const views = await chooseTopics(options, cluster, { gaps, isScreen: isScreen(form, machine) })
   await print(views, run)
   // A screen has it in its verdict.

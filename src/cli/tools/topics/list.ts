@@ -11,7 +11,7 @@ import { explainWildcard, findTopics } from './selection.ts'
 
 export async function list(run: Run<TopicsOption>): Promise<void> {
   const { options, cluster, machine, form } = run
-  await cluster.outages.beginReport()
+  await cluster.outages.beginReport({ hasVerdict: isScreen(form, machine) })
   const found = await findTopics(options, cluster)
   if (found.length > 0 && isScreen(form, machine)) {
     const { formatTopicList } = await import('./list-table.ts')
