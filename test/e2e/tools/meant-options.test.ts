@@ -60,6 +60,7 @@ describe('--dry-run', () => {
     'metadata-quorum remove-controller': '-i 1 -d AAAAAAAAAAAAAAAAAAAAAQ --unregister',
     'groups delete': 'billing',
     'groups reset': 'billing --to-earliest',
+    'broker balance': '',
     apply: 'topics.yaml',
     copy: 'notes --as copied --yes --to-bootstrap-server ADDRESS',
     'schemas register': 'a.avsc --subject a-value',

@@ -125,7 +125,11 @@ const batching: readonly Flag[] = [
     'The other codecs are snappy, lz4 and zstd.',
   ],
   ['--linger-ms|--linger.ms|--linger N', '--timeout N', 'That option sets linger.ms.'],
-  ['--linger-ms|--linger.ms|--linger', '--timeout N', 'That option sets linger.ms.'],
+  [
+    '--linger-ms|--linger.ms|--linger',
+    null,
+    'To set linger.ms, pass the milliseconds to --timeout.',
+  ],
 ]
 
 const produce: readonly Flag[] = [
