@@ -1,5 +1,5 @@
 /** Decides whether a call retries, does without a broker or a leader, or fails, and says why. */
-import { type ErrorClass, isErrorIn, type KafkaError } from '../protocol/errors.ts'
+import { type ErrorClass, isErrorIn, KafkaError } from '../protocol/errors.ts'
 import { coordinatorPartition } from '../protocol/names.ts'
 import type { Connections, Purpose } from './connections.ts'
 import { silenceMs } from './health.ts'
@@ -74,6 +74,17 @@ export class Outages {
     if (lost === null && this.#lostMajority !== null) this.#warnedOfQuorum = null
     this.#lostMajority = lost
     return lost
+  }
+
+  /**
+   * Throws a retriable error while the majority is known to be lost. A controller that hasn't
+   * noticed yet would log a change and commit it later, and the retry would then be refused.
+   */
+  async requireMajority(): Promise<void> {
+    const outage = await this.checkMajority()
+    if (outage === null) return
+    this.warnOfQuorum(outage)
+    throw new KafkaError('NETWORK_EXCEPTION', 'the cluster has no controller')
   }
 
   /** Warns once for each outage. */

@@ -87,6 +87,7 @@ export async function createTopics(
   const byName = new Map(topics.map((each) => [each.name, each]))
   const call = { callName: 'createTopics', timeoutMs, retriable: ['controllerChange'] as const }
   return cluster.requestEach(call, byName.keys(), async (names, attempt) => {
+    await cluster.outages.requireMajority()
     const connection = await cluster.controller()
     attempt.begin()
     const response = await connection.call(createTopicsApi, {
@@ -134,6 +135,7 @@ export async function deleteTopics(
 ): Promise<Map<string, Result<null>>> {
   const call = { callName: 'deleteTopics', timeoutMs, retriable: ['controllerChange'] as const }
   return cluster.requestEach(call, names, async (left, attempt) => {
+    await cluster.outages.requireMajority()
     const connection = await cluster.controller()
     attempt.begin()
     const byNames = (connection.version(deleteTopicsApi) ?? 0) < 6
@@ -166,6 +168,7 @@ export async function createPartitions(
 ): Promise<Map<string, Result<null>>> {
   const call = { callName: 'createPartitions', timeoutMs, retriable: ['controllerChange'] as const }
   return cluster.requestEach(call, topics.keys(), async (names, attempt) => {
+    await cluster.outages.requireMajority()
     const connection = await cluster.controller()
     attempt.begin()
     const response = await connection.call(createPartitionsApi, {

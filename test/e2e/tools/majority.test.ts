@@ -77,6 +77,27 @@ describe.skipIf(!hasTerminals)('the metadata quorum (needs `script` of util-linu
     }
   })
 
+  test('a controller that has yet to notice the loss gets no change, which a retry would find done', async () => {
+    const session = await startCluster(3)
+    await run(session, 'jackdaw topics create doomed grown -r 1')
+    const { controllerId } = JSON.parse((await session.sh('jackdaw status --json')).stdout).health
+    const others = [1, 2, 3].filter((id) => id !== controllerId).join(' ')
+    await run(session, `jackdaw kill --hard ${others}`)
+    const changes = ['create later -r 1', 'delete doomed', 'alter grown -p 2'].map((line) =>
+      session.start(`exec jackdaw topics ${line} 2>&1`),
+    )
+    for (const change of changes)
+      await change.outputs(() => change.stdout().includes('lost its majority'), patienceMs)
+    const dump = 'dump-log --topic __cluster_metadata --cluster-metadata-decoder'
+    const records = await run(session, dump)
+    expect.soft(records.match(/"later"|REMOVE_TOPIC_RECORD|"partitionId":1\b/g)).toBeNull()
+    await run(session, `jackdaw start ${others}`)
+    for (const change of changes) {
+      const { code, stdout } = await change.finished
+      expect(code, stdout.toString()).toBe(0)
+    }
+  })
+
   test('of a distant cluster is only asked after a sign of trouble, and its silence is reported', async () => {
     const session = await startCluster(3)
     const proxy = await startProxy(session)
