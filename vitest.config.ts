@@ -11,7 +11,7 @@ class WaitingFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const sorted = await super.sort(files)
     const isWaiting = ({ moduleId }: TestSpecification) =>
-      /(transcripts\/(kafka|reference)|clients)\.test\.ts$/.test(moduleId)
+      /(transcripts\/(kafka|reference|at-terminal)|clients)\.test\.ts$/.test(moduleId)
     return [...sorted.filter(isWaiting), ...sorted.filter((file) => !isWaiting(file))]
   }
 }

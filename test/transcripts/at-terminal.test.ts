@@ -23,15 +23,6 @@ const toolNames = [
   'get-offsets',
 ]
 
-const quickSessions = [
-  'kafka-topics/create-name-warnings',
-  'kafka-topics/delete-config-ignored',
-  'kafka-console-producer/too-large-for-topic',
-  'kafka-console-consumer/partition-offset',
-  'kafka-consumer-groups/describe-unknown',
-  'kafka-get-offsets/max-timestamp',
-]
-
 const ownTimes = /--to-datetime (yesterday|20\d\d-01-01(T00:00:00)?) |--by-duration 1d /
 
 /** The commands that Kafka's tool refuses and ours accepts at a terminal, by session. */
@@ -81,13 +72,7 @@ describe.skipIf(process.platform !== 'linux' || which('python3') === null)('at a
   const patterns = toolNames.map((tool) => `kafka-${tool}/*`)
   const play = (scenarios: readonly Scenario[]) =>
     testScenarios(scenarios.map(adaptToTerminal), undefined, tools)
-  describe('a sample', () => play(scenariosIn(transcriptsFolder, quickSessions)))
-  describe('the reference', { tags: 'slow' }, () =>
-    play(
-      scenariosIn(transcriptsFolder, patterns).filter(({ name }) => !quickSessions.includes(name)),
-    ),
-  )
-  describe('further sessions', { tags: 'slow' }, () =>
-    play(scenariosIn(join(projectRoot, 'test', 'transcripts', 'kafka'), patterns)),
-  )
+  describe('the reference', () => play(scenariosIn(transcriptsFolder, patterns)))
+  describe('further sessions', () =>
+    play(scenariosIn(join(projectRoot, 'test', 'transcripts', 'kafka'), patterns)))
 })
