@@ -71,7 +71,11 @@ beforeAll(async () => {
     configs --alter --group workers --add-config share.delivery.count.limit=2,share.record.lock.duration.ms=3600000 &&
     share-groups --reset-offsets --group workers --topic jobs --to-earliest --execute`)
   address = (await session.status()).brokers.map((each) => each.address).join(',')
-  cluster = new Cluster({ bootstrap: parseBootstrap(address) })
+  cluster = new Cluster({
+    // As in the tools, which only count exactly on a cluster that they know to be the local one.
+    findLocalCluster: async () => ({ hasAuthorizer: false }),
+    bootstrap: parseBootstrap(address),
+  })
   anna = await worker('anna')
   expect((await anna.fetch({ ...one, maxRecords: 8 })).acquired).toEqual(['0-7 #1'])
   const types = [reject, reject, release, accept, reject, release]

@@ -17,6 +17,8 @@ beforeAll(async () => {
   session = newSession()
   await session.sh('jackdaw start --brokers 2')
   cluster = new Cluster({
+    // As in the tools, which only count exactly on a cluster that they know to be the local one.
+    findLocalCluster: async () => ({ hasAuthorizer: false }),
     bootstrap: parseBootstrap((await session.status()).brokers[0]!.address!),
   })
 })
