@@ -10,6 +10,7 @@ import { clusterHost } from '../../cluster/system-host.ts'
 import { explainLostMajority, listRemedies } from '../../inspect/judgment.ts'
 import type { Context } from '../run/context.ts'
 import type { Machine } from '../run/machine.ts'
+import { findHomeOption } from './local-command.ts'
 
 /** Such as `broker 3 is stopped; run "jackdaw start 3"`, by ID. */
 export function describeAbsentBrokers(
@@ -43,8 +44,7 @@ export function judgeProcesses(
   brokers: readonly BrokerStatus[],
 ): QuorumOutage | null {
   if (!isMajorityLost(brokers)) return null
-  const isDefault = findHome(undefined, machine.env).root === home.root
-  return explainLostMajority(listAbsent(brokers), isDefault ? {} : { home: home.root })
+  return explainLostMajority(listAbsent(brokers), findHomeOption({ home, machine }))
 }
 
 /** Stops or pauses brokers, and warns if that takes the majority from those that still run. */

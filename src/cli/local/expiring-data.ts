@@ -1,11 +1,12 @@
 import { terminalText } from '../../base/terminal-text.ts'
 import { Cluster } from '../../client/cluster.ts'
 import type { BrokerProcess } from '../../cluster/brokers.ts'
-import { findHome, type Home } from '../../cluster/home.ts'
+import type { Home } from '../../cluster/home.ts'
 import { formatCommand } from '../../inspect/connect-options.ts'
 import { describeDue, describeKept, readExpiry } from '../../inspect/expiry.ts'
 import { releaseArguments } from '../../protocol/configs/keep-before.ts'
 import type { Machine } from '../run/machine.ts'
+import { findHomeOption } from './local-command.ts'
 
 type Local = { readonly machine: Machine; readonly home: Home }
 
@@ -20,7 +21,7 @@ export async function describeExpiringData(
   const cluster = new Cluster({ bootstrap })
   try {
     const { due, kept } = await readExpiry(cluster, patienceMs)
-    const where = findHome(undefined, machine.env).root === home.root ? {} : { home: home.root }
+    const where = findHomeOption({ home, machine })
     const format = (words: readonly string[]) =>
       formatCommand(['configs', ...words], where, machine.commands.of)
     return {

@@ -4,12 +4,12 @@ import { groupBy } from '../../base/group-by.ts'
 import { plainWord } from '../../base/shell-word.ts'
 import { terminalText } from '../../base/terminal-text.ts'
 import { type BrokerProcess, type BrokerStatus, statusOf } from '../../cluster/brokers.ts'
-import { findHome } from '../../cluster/home.ts'
 import { listReports, type Report } from '../../cluster/incidents.ts'
 import { describeQuorumPlan, findQuorumPlan } from '../../cluster/quorum-recovery.ts'
 import type { Answers } from '../../inspect/health.ts'
 import type { Context } from '../run/context.ts'
 import { warnOfExpiringData } from './expiring-data.ts'
+import { findHomeOption } from './local-command.ts'
 
 type Local = Pick<Context, 'machine' | 'home'>
 
@@ -17,7 +17,7 @@ type Local = Pick<Context, 'machine' | 'home'>
 const shownMax = 5
 
 function formatCommand({ machine, home }: Local, words: string): string {
-  const isUsual = findHome(undefined, machine.env).root === home.root
+  const isUsual = findHomeOption({ home, machine }).home === undefined
   return `jackdaw ${words}${isUsual ? '' : ` --home ${plainWord(home.root)}`}`
 }
 

@@ -3,10 +3,10 @@ import { sep } from 'node:path'
 import { bytesText, capitalize, exactText, plural } from '../../../base/format.ts'
 import { terminalText } from '../../../base/terminal-text.ts'
 import type { QuorumOutage } from '../../../client/quorum-outage.ts'
-import { findHome } from '../../../cluster/home.ts'
 import type { BrokerHealth, Health } from '../../../inspect/health.ts'
 import { describeBrokerState, formatOutage } from '../../../inspect/judgment.ts'
 import { describeRemedies } from '../../local/absent-brokers.ts'
+import { findHomeOption } from '../../local/local-command.ts'
 import { shows } from '../../output/display.ts'
 import { type SheetColumn, sheetOf, toned } from '../../output/sheet.ts'
 import { formatTable } from '../../output/table.ts'
@@ -103,11 +103,10 @@ function describeHealth(
     return [...others.map((problem) => `${capitalize(problem)}.`), formatOutage(outage)].join(' ')
   }
   if (problems.length > 0 || partitions === null) {
-    const isDefault = findHome(undefined, machine.env).root === home.root
     const remedies = describeRemedies(
       new Set(brokers.map(({ id }) => id)),
       machine,
-      isDefault ? undefined : home.root,
+      findHomeOption({ home, machine }).home,
     )
     const state = verdict === 'down' && controllerId !== null ? 'partly down' : verdict
     const subject = verdict === 'unknown' ? "The cluster's health" : 'The cluster'
