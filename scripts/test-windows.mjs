@@ -45,9 +45,12 @@ try {
   rmSync(directory, { recursive: true, force: true, maxRetries: 10 })
 }
 
+function succeeds(file, ...args) {
+  return spawnSync(file, args, { stdio: 'ignore' }).status === 0
+}
+
 function installWine() {
   if (process.platform !== 'linux' || process.arch !== 'x64') return false
-  const succeeds = (file, ...args) => spawnSync(file, args, { stdio: 'ignore' }).status === 0
   const isInstalled = () => succeeds('wine', '--version') && succeeds(linker, '--version')
   if (isInstalled()) return true
   if (process.getuid() !== 0) return false
@@ -129,6 +132,14 @@ function giveUp(passedCount) {
   return isOptional && passedCount > 0 ? 0 : 1
 }
 
+/**
+ * Wine needs the address 0x7ffe0000. If Linux randomly puts the heap there, the process fails with
+ * "spawn UNKNOWN", so this turns randomization off. A container may not allow that.
+ */
+function wineCommand() {
+  return succeeds('setarch', '-R', 'true') ? 'setarch -R wine' : 'wine'
+}
+
 /** After a crash of the server, `output` has only what came before it. */
 async function runWine(args, options) {
   // Node.js can't write to a Linux pipe under Wine.
@@ -136,7 +147,7 @@ async function runWine(args, options) {
   const descriptor = openSync(outputFile, 'w')
   const stdio = ['ignore', descriptor, descriptor]
   // The server only reports its crash if core dumps are off (init_signals in server/signal.c).
-  const child = spawn('sh', ['-c', 'ulimit -c 0; exec wine "$@"', 'wine', ...args], {
+  const child = spawn('sh', ['-c', `ulimit -c 0; exec ${wineCommand()} "$@"`, 'wine', ...args], {
     ...options,
     stdio,
     timeout: timeoutMs,
