@@ -11,7 +11,6 @@ import { electLeaders } from '../../../src/client/admin/elect-leaders.ts'
 import { KafkaError } from '../../../src/protocol/errors.ts'
 import { offsetsTopic } from '../../../src/protocol/names.ts'
 import type { Trace } from '../trace.ts'
-import { ensure } from './history.ts'
 import { LedgerWorld } from './ledger-world.ts'
 import { faultOf } from './play.ts'
 import { chooseShape } from './shape.ts'
@@ -23,6 +22,8 @@ const handOverEveryMs = 250
 const limitEveryMs = 400
 const burstEveryMs = 100
 const burstMax = 40
+const answersMin = 100
+const extraMsMax = 30_000
 /** A batch with one record has about 75 bytes. */
 const batchBytes = ['100', '150', '300', '1000000']
 
@@ -36,6 +37,13 @@ class HandoverWorld extends LedgerWorld {
     this.#often(handOverEveryMs, () => this.#handOver())
     this.#often(limitEveryMs, () => this.#limitBatches())
     this.#often(burstEveryMs, () => this.#writeMany())
+  }
+
+  /** An outage can take up most of the usual time, and then the witness has checked too little. */
+  protected override async runFaults(): Promise<void> {
+    await super.runFaults()
+    const hasEnough = () => this.witness.answers >= answersMin
+    await this.until(extraMsMax, `${answersMin} questions are answered`, hasEnough)
   }
 
   protected override end(): void {
@@ -98,12 +106,6 @@ class HandoverWorld extends LedgerWorld {
   }
 }
 
-async function play(world: HandoverWorld): Promise<void> {
-  await world.play()
-  const { answers } = world.witness
-  ensure(answers > 100, `only ${answers} questions were answered`)
-}
-
 /** Returns null if all went well, otherwise the failure and its time. */
 export function playHandoversSeed(seed: number, trace?: Trace): Promise<string | null> {
   const slowMsMax = [0, 5, 20][seed % 3]!
@@ -114,5 +116,5 @@ export function playHandoversSeed(seed: number, trace?: Trace): Promise<string |
     shape: chooseShape(seed),
     producer: { batchSize: 300, batchSizeMax: 3000 },
   })
-  return faultOf(seed, world, play(world))
+  return faultOf(seed, world, world.play())
 }

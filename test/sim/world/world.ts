@@ -142,8 +142,7 @@ export class ClusterWorld {
     }
     writing()
     this.begin()
-    await this.run(this.#options.troubleMs)
-    await this.trouble.outlast()
+    await this.runFaults()
     this.end()
     const last = this.client.written.length
     const { written, acknowledged, abandoned } = this.client
@@ -166,6 +165,12 @@ export class ClusterWorld {
   protected begin(): void {
     this.trouble.begin()
     if (this.#options.isOperated === true) this.operator.begin()
+  }
+
+  /** Lets the time pass between `begin` and `end`. */
+  protected async runFaults(): Promise<void> {
+    await this.run(this.#options.troubleMs)
+    await this.trouble.outlast()
   }
 
   /** Ends what `begin` has started. */
