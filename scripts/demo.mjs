@@ -1,8 +1,9 @@
 // npm run demo: runs the README's example, then sends a large text file through the broker and
 // checks what comes back. It uses a temporary cluster directory, which is removed at the end.
-import { spawnSync } from 'node:child_process'
+import { spawn, spawnSync } from 'node:child_process'
+import { once } from 'node:events'
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { constants, tmpdir } from 'node:os'
 import { delimiter, dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import './ts.mjs'
@@ -24,17 +25,29 @@ const env = {
 if (isWindows) writeBatchFiles()
 cpSync(join(root, sessionFile), join(folder, sessionFile))
 
+// The brokers run in the background, so a signal must leave time to stop them.
+const interruption = new AbortController()
+for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP']) {
+  process.on(name, () => {
+    process.exitCode = 128 + constants.signals[name]
+    interruption.abort()
+  })
+}
+
 let failed = 0
 try {
   const readme = readFileSync(join(root, 'README.md'), 'utf8')
   const session = findCommands(readme).filter(({ output }) => output !== null)
-  for (const { line } of session) play(isWindows ? line.replace('/dev/null', 'nul') : line)
-  sendRealLines()
+  for (const { line } of session) await play(isWindows ? line.replace('/dev/null', 'nul') : line)
+  await sendRealLines()
+} catch (error) {
+  if (!interruption.signal.aborted) throw error
 } finally {
-  play('jackdaw stop')
+  // Ctrl-C doesn't reach a detached process.
+  await run('jackdaw stop', { detached: !isWindows })
   rmSync(folder, { recursive: true, force: true, maxRetries: 10 })
 }
-process.exitCode = failed === 0 ? 0 : 1
+process.exitCode ??= failed === 0 ? 0 : 1
 
 /** Provides the README's `jackdaw` and `cat` for cmd.exe. */
 function writeBatchFiles() {
@@ -45,23 +58,28 @@ function writeBatchFiles() {
   )
 }
 
-function play(command) {
+async function play(command) {
+  await run(command)
+  interruption.signal.throwIfAborted()
+}
+
+async function run(command, options) {
   console.log(`$ ${command}`)
-  if (!succeeds(command)) failed++
+  const child = spawn(command, { shell: true, env, cwd: folder, stdio: 'inherit', ...options })
+  const [code] = await once(child, 'exit')
+  if (code !== 0) failed++
   console.log('')
 }
 
-function succeeds(command) {
-  return spawnSync(command, { shell: true, env, cwd: folder, stdio: 'inherit' }).status === 0
-}
-
 /** Compares sorted lines, because a topic with several partitions doesn't keep their order. */
-function sendRealLines() {
+async function sendRealLines() {
   const count = writeLines(join(folder, 'lines.txt'))
   console.log(`Next, a round trip of ${count} lines from this project and its dependencies:\n`)
-  play('jackdaw topics --create --topic lines --partitions 3')
-  play('jackdaw console-producer --topic lines < lines.txt')
-  play(`jackdaw console-consumer --topic lines --from-beginning --max-messages ${count} > back.txt`)
+  await play('jackdaw topics --create --topic lines --partitions 3')
+  await play('jackdaw console-producer --topic lines < lines.txt')
+  await play(
+    `jackdaw console-consumer --topic lines --from-beginning --max-messages ${count} > back.txt`,
+  )
   const readSorted = (name) =>
     readFileSync(join(folder, name), 'latin1').split('\n').sort().join('\n')
   const isSame = readSorted('lines.txt') === readSorted('back.txt')
