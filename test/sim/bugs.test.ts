@@ -8,6 +8,8 @@ import { bugs } from './bugs.ts'
 import { hunt, planted } from './plant.ts'
 
 const seeds = 150
+/** These take milliseconds, and only a third of them change the voters. */
+const raftSeeds = 500
 const quick = [
   'half of the voters count as a majority',
   'a leader acknowledges a record before its followers have it',
@@ -31,7 +33,7 @@ test.each(bugs)('the code has the rule that this bug removes: $name', (bug) => {
 test.each(hunted)(
   'a simulation finds this bug: $name',
   async (bug) => {
-    expect(await hunt(bug, seeds)).not.toBeNull()
+    expect(await hunt(bug, bug.sim === 'raft' ? raftSeeds : seeds)).not.toBeNull()
   },
   300_000,
 )

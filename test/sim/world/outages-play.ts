@@ -7,6 +7,7 @@
 import { groupOffsets } from '../../../src/client/admin/group-offsets.ts'
 import { createTopics } from '../../../src/client/admin/topics.ts'
 import type { ConsumerOptions } from '../../../src/client/consumer/settings.ts'
+import { orThrow } from '../../../src/client/result.ts'
 import type { Trace } from '../trace.ts'
 import type { SimBroker } from './broker.ts'
 import { ensure } from './history.ts'
@@ -207,6 +208,37 @@ async function lostCommits(world: LedgerWorld, protocol: ConsumerOptions): Promi
   isOver = true
   ensure(committed.size > 0, 'nothing was committed')
   for (const each of readers) each.close()
+  await overtakeCommits(world)
+}
+
+/** A commit loses its connection, and a later one is sent during its back-off. The later must win. */
+async function overtakeCommits(world: LedgerWorld): Promise<void> {
+  const { client, net, random } = world
+  const groupId = 'overtaken'
+  const reader = new Poller(world, { groupId, enableAutoCommit: false })
+  reader.assign(topic)
+  const settle = async <T>(what: string, work: Promise<T>): Promise<T> => {
+    let isSettled = false
+    void Promise.allSettled([work]).then(() => {
+      isSettled = true
+    })
+    await world.until(soonMs, what, () => isSettled)
+    return work
+  }
+  await settle('the first commit ends', reader.commit(topic, 0n))
+  for (const offset of [2n, 4n, 6n]) {
+    const earlier = reader.commit(topic, offset - 1n)
+    // No message arrives this soon.
+    await world.run(0.1)
+    net.break(1)
+    await world.run(random.number() * 80)
+    await settle('both commits end', Promise.all([earlier, reader.commit(topic, offset)]))
+    const lookup = groupOffsets(client.admin, new Map([[groupId, null]]))
+    const groups = await settle('the offsets are fetched', lookup)
+    const committed = orThrow(orThrow(groups.get(groupId)!)[0]!.result).offset
+    ensure(committed === offset, `a repeated commit replaced ${offset} with ${committed}`)
+  }
+  reader.close()
 }
 
 /** Brokers fail for longer than their timeouts, while members commit automatically. */

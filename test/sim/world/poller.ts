@@ -60,6 +60,11 @@ export class Poller {
     void this.#run()
   }
 
+  /** Commits an offset for the partition of `assign`. */
+  commit(topic: string, offset: bigint): Promise<void> {
+    return this.#consumer.commit([{ topic, partition: 0, offset, leaderEpoch: null }])
+  }
+
   close(): void {
     this.#isOver = true
     this.#consumer.wakeup()
