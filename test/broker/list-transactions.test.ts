@@ -10,6 +10,7 @@ const known: [string, TransactionMetadata][] = (
   [
     ['payments', 'Ongoing', 1n],
     ['orders', 'Empty', 2n],
+    ['from-a-file\n', 'CompleteCommit', 3n],
   ] as const
 ).map(([id, state, producerId]) => [id, content(state, producerId)])
 
@@ -18,7 +19,17 @@ function content(state: State, producerId: bigint): TransactionMetadata {
 }
 
 test.each([
-  { filters: {}, listed: ['payments', 'orders'], why: 'no filter' },
+  { filters: {}, listed: ['payments', 'orders', 'from-a-file\n'], why: 'no filter' },
+  {
+    filters: { transactionalIdPattern: '' },
+    listed: ['payments', 'orders', 'from-a-file\n'],
+    why: 'an empty pattern',
+  },
+  {
+    filters: { transactionalIdPattern: '.*' },
+    listed: ['payments', 'orders'],
+    why: 'a dot, which matches no line break',
+  },
   { filters: { stateFilters: ['Ongoing'] }, listed: ['payments'], why: 'a state' },
   { filters: { stateFilters: ['Open'] }, listed: [], unknown: ['Open'], why: 'an unknown state' },
   {

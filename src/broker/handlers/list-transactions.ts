@@ -8,8 +8,8 @@ const isState = (name: string): boolean => (states as readonly string[]).include
 
 export default handler(listTransactions, async ({ transactions, clock }, request) => {
   const unknownStateFilters = [...new Set(request.stateFilters)].filter((each) => !isState(each))
-  const pattern = re2(request.transactionalIdPattern || '.*')
-  if ('fault' in pattern) {
+  const pattern = request.transactionalIdPattern ? re2(request.transactionalIdPattern) : null
+  if (pattern !== null && 'fault' in pattern) {
     const errorCode = code('INVALID_REGULAR_EXPRESSION')
     return { errorCode, unknownStateFilters: [], transactionStates: [] }
   }
@@ -19,7 +19,7 @@ export default handler(listTransactions, async ({ transactions, clock }, request
     states: request.stateFilters,
     producerIds: request.producerIdFilters,
     durationMs: request.durationFilter,
-    matches: (id: string) => pattern.matches(id),
+    matches: (id: string) => pattern?.matches(id) ?? true,
   }
   const now = clock.now()
   const listed = known.filter(([id, metadata]) => isListed(id, metadata, filters, now))
