@@ -16,7 +16,7 @@ import { gzip } from 'node:zlib'
 import { filesIn, publishedNames, run, version, withContents } from './package/contents.mjs'
 
 const { tarOf } = await import('./package/tar.ts')
-const { usualVolumes } = await import('../src/cluster/image-data.ts')
+const { usualVolumes } = await import('../src/cluster/image-volumes.ts')
 const { configFiles } = await import('../src/cli/commands/shims/kafka-home/config-files.ts')
 const { listServerScripts } = await import('../src/cli/commands/shims/kafka-home/write-home.ts')
 
@@ -44,7 +44,7 @@ const busyboxCommands =
 
 /** The user of apache/kafka has this id, too. */
 const user = 1000
-/** The default of apache/kafka, and then the other places where people mount the data. */
+/** The image's own directory, and then the other places where people mount the data. */
 const dataFolders = [
   'tmp/kraft-combined-logs',
   ...[...usualVolumes.keys()].map((path) => path.slice(1)).sort(),

@@ -4,18 +4,10 @@ import { decodeProperties, parseProperties } from '../base/properties.ts'
 import { lookUpVariables } from '../broker/configs/properties-file.ts'
 import { isFormatted } from '../broker/quorum/formatted.ts'
 import type { Disk } from '../host/disk.ts'
-import { canWrite, listMountPoints } from '../host/volumes.ts'
+import { canWrite, listMounts, resolveLinks } from '../host/volumes.ts'
+import { ClusterError } from './brokers.ts'
 import type { Environment } from './home.ts'
-
-/** The data directories of Apache's, Confluent's and Bitnami's images, by where people mount them. */
-export const usualVolumes: ReadonlyMap<string, string> = new Map([
-  ['/tmp/kafka-logs', '/tmp/kafka-logs'],
-  ['/var/lib/kafka/data', '/var/lib/kafka/data'],
-  ['/var/lib/kafka', '/var/lib/kafka/data'],
-  ['/bitnami/kafka/data', '/bitnami/kafka/data'],
-  ['/bitnami/kafka', '/bitnami/kafka/data'],
-  ['/bitnami', '/bitnami/kafka/data'],
-])
+import { describeMissedVolume, describeUnusedVolume, noMove } from './image-volumes.ts'
 
 interface Settings {
   readonly env: Environment
@@ -36,10 +28,26 @@ export async function placeImageData(
 ): Promise<readonly string[]> {
   const { env, configs, overrides } = settings
   const fallback = env.JACKDAW_IMAGE_LOG_DIR
+  if (!fallback) return configs
   const isForced =
     env.KAFKA_LOG_DIRS !== undefined || overrides.some((text) => text.startsWith('log.dirs='))
-  if (!fallback || isForced) return configs
-  const directories = chooseDirectories(disk, await readProperties(disk, settings), fallback, warn)
+  const properties = await readProperties(disk, settings)
+  const { named } = findNamedDirectories(properties)
+  const { directories, warning } = isForced
+    ? { directories: named, warning: null }
+    : chooseDirectories(disk, properties, fallback)
+  const used = [...directories, ...parsePaths(properties.get('metadata.log.dir'))]
+  const storage = {
+    mounts: listMounts(),
+    imageDirectory: fallback,
+    directories: [...new Set(used.map(resolveLinks))],
+    canWrite,
+  }
+  const isDefault = !isForced && named.length === 0
+  const message =
+    warning ?? (isDefault ? describeUnusedVolume(storage) : null) ?? describeMissedVolume(storage)
+  if (message !== null) warn(message)
+  if (isForced) return configs
   return [
     ...configs.filter((text) => !/^log\.dirs?=/.test(text)),
     `log.dirs=${directories.join(',')}`,
@@ -65,27 +73,28 @@ function readProperties(
   return lookUpVariables(properties, env)
 }
 
-function chooseDirectories(
-  disk: Disk,
-  properties: Properties,
-  fallback: string,
-  warn: Warn,
-): string[] {
+function findNamedDirectories(properties: Properties): { name: string; named: string[] } {
   const name = properties.get('log.dirs')?.trim() ? 'log.dirs' : 'log.dir'
-  const named = parsePaths(properties.get(name))
-  if (named.length === 0) {
-    warnAboutUnusedVolume(fallback, warn)
-    return [fallback]
-  }
-  const keepFallback = (reason: string): string[] => {
-    warn(
-      `ignoring ${name}=${named.join(',')} and storing the data in ${fallback}, because ${reason}`,
-    )
-    return [fallback]
-  }
+  return { name, named: parsePaths(properties.get(name)) }
+}
+
+interface Choice {
+  readonly directories: readonly string[]
+  /** Why these aren't the directories that the settings name. */
+  readonly warning: string | null
+}
+
+function chooseDirectories(disk: Disk, properties: Properties, fallback: string): Choice {
+  const { name, named } = findNamedDirectories(properties)
+  if (named.length === 0) return { directories: [fallback], warning: null }
+  const asNamed = { directories: named, warning: null }
+  const keepFallback = (reason: string): Choice => ({
+    directories: [fallback],
+    warning: `ignoring ${name}=${named.join(',')} and storing the data in ${fallback}, because ${reason}`,
+  })
   // The settings may name the image's directory beside others, and then both hold the cluster.
   const isNamed = [...named, ...parsePaths(properties.get('metadata.log.dir'))].includes(fallback)
-  if (isNamed && (named.join() === fallback || isFormatted(disk, named[0]!))) return named
+  if (isNamed && (named.join() === fallback || isFormatted(disk, named[0]!))) return asNamed
   if (isFormatted(disk, fallback)) {
     return keepFallback(
       `it already holds a cluster. To switch, set KAFKA_LOG_DIRS=${named.join(',')}. ${noMove}`,
@@ -93,24 +102,28 @@ function chooseDirectories(
   }
   // Any user can write to a new volume, but not to the files that another has left there.
   const unwritable = named.find((path) => !canWrite(path) || !canWrite(join(path, '.lock')))
-  if (unwritable === undefined) return named
+  if (unwritable === undefined) return asNamed
+  // Once the image's directory held a new cluster, every later start would prefer that one.
+  const filled = named.find((path) => showsCluster(disk, path))
+  if (filled !== undefined) {
+    throw new ClusterError(
+      `${filled} holds a cluster, but this user can't write to ${filled === unwritable ? 'it' : unwritable}\n` +
+        'Make the directory and its files writable, or run the container as their owner.',
+    )
+  }
   return keepFallback(
     `this user can't write to ${unwritable}. Make it writable, and set KAFKA_LOG_DIRS=${named.join(',')}. ${noMove}`,
   )
 }
 
-const noMove = "Existing data isn't moved."
+/** False for a directory that this user can't look into, such as /root/kafka. */
+function showsCluster(disk: Disk, directory: string): boolean {
+  try {
+    return isFormatted(disk, directory)
+  } catch {
+    return false
+  }
+}
 
 const parsePaths = (list = ''): string[] =>
   list.split(',').flatMap((path) => (path.trim() === '' ? [] : resolve(path.trim())))
-
-function warnAboutUnusedVolume(fallback: string, warn: Warn): void {
-  const mounted = listMountPoints()
-  const unused = [...usualVolumes].find(([mountPoint]) => mounted.includes(mountPoint))
-  if (unused === undefined) return
-  const [mountPoint, directory] = unused
-  const first = canWrite(directory) ? '' : 'make it writable for this user and '
-  warn(
-    `the data is stored in ${fallback}, not in the volume at ${mountPoint}. To use that volume, ${first}set KAFKA_LOG_DIRS=${directory}. ${noMove}`,
-  )
-}

@@ -1,14 +1,37 @@
 /** What a container has mounted, and where its user may write. */
 import fs from 'node:fs'
-import { dirname } from 'node:path'
+import { basename, dirname, join } from 'node:path'
 
-/** Empty on a system without /proc. See proc_pid_mountinfo(5). */
-export function listMountPoints(): string[] {
+export interface Mount {
+  readonly mountPoint: string
+  /** The directory that is mounted, as a path in its own file system. */
+  readonly root: string
+}
+
+/** Oldest first, and empty on a system without /proc. See proc_pid_mountinfo(5). */
+export function listMounts(): Mount[] {
   try {
-    const lines = fs.readFileSync('/proc/self/mountinfo', 'utf8').split('\n')
-    return lines.flatMap((line) => line.split(' ')[4] ?? [])
+    return parseMounts(fs.readFileSync('/proc/self/mountinfo', 'utf8'))
   } catch {
     return []
+  }
+}
+
+export const parseMounts = (mountInfo: string): Mount[] =>
+  mountInfo.split('\n').flatMap((line) => {
+    const [root, mountPoint] = line.split(' ').slice(3, 5).map(unescapeOctal)
+    return root === undefined || mountPoint === undefined ? [] : { mountPoint, root }
+  })
+
+const unescapeOctal = (field: string): string =>
+  field.replace(/\\([0-7]{3})/g, (_, digits) => String.fromCharCode(Number.parseInt(digits, 8)))
+
+/** Follows the symbolic links in an absolute path, as far as it exists. */
+export function resolveLinks(path: string): string {
+  try {
+    return fs.realpathSync(path)
+  } catch {
+    return dirname(path) === path ? path : join(resolveLinks(dirname(path)), basename(path))
   }
 }
 

@@ -1,4 +1,7 @@
 /** A container's records are in the directory that its settings name, and outlive the container. */
+import { mkdtempSync, rmSync, statSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { expect, type TestContext, test } from 'vitest'
 import { ComposeNetwork, composeObstacle, sh } from '../../support/compose-network.ts'
 import { awaitStart, createProject, kcat } from './project.ts'
@@ -79,4 +82,68 @@ test("a container with only CLUSTER_ID and an unwritable log.dirs uses the image
   const { log } = await runOnce('first', { keepsData: true })
   expect(log).toContain(`this user can't write to ${volume}/logs`)
   expect(await run(`cat '${project.data}/meta.properties'`)).toContain(`cluster.id=${id}`)
+})
+
+/** A directory on the root file system, which a container loses when it's replaced. */
+function makeUnmountedDirectory({ skip, onTestFinished }: TestContext): string {
+  const parent = [tmpdir(), '/var/tmp'].find((path) => statSync(path).dev === statSync('/').dev)
+  if (parent === undefined) return skip('it requires a temporary directory on the root file system')
+  const directory = mkdtempSync(join(parent, 'jackdaw-unmounted-'))
+  onTestFinished(() => rmSync(directory, { recursive: true, force: true }))
+  return directory
+}
+
+/** Mounts a volume as Docker does. Without a name, it's a file system of its own. */
+const mountVolume = (name: string | null, path: string) =>
+  name === null
+    ? `mkdir -p '${path}'; mount -t tmpfs none '${path}'`
+    : `mkdir -p '${path}' /mnt/volumes/${name}/_data; mount --bind /mnt/volumes/${name}/_data '${path}'`
+
+test.for([
+  {
+    volume: 'a named volume',
+    name: 'kafka-data',
+    said: "the data is stored in DIR, not in the volume at IMAGE. To use that volume, set KAFKA_LOG_DIRS=IMAGE. Existing data isn't moved.",
+  },
+  { volume: "Docker's anonymous volume", name: '5e'.repeat(32), said: null },
+  { volume: 'a volume without a visible name', name: null, said: 'the data is stored in DIR' },
+  { volume: 'a named volume that is in use', name: 'kafka-data', isUsed: true, said: null },
+])(
+  "with $volume in the image's directory, the log says: $said",
+  async ({ name, isUsed, said }, context) => {
+    const unmounted = makeUnmountedDirectory(context)
+    const { mountFile, runOnce, run, project } = await openContainer(context)
+    const directory = isUsed ? project.data : unmounted
+    await run(`umount ${volume}; ${mountVolume(name, project.data)}`)
+    await mountFile(`log.dirs=${directory}`)
+    const { log } = await runOnce('first', { keepsData: true })
+    const lines = log.replaceAll(project.data, 'IMAGE').replaceAll(unmounted, 'DIR')
+    expect(lines.match(/(?<=^jackdaw: ).*\bdata\b.*/gm)).toEqual(said && [said])
+    expect(await run(`ls '${directory}'`)).toContain('orders-0')
+  },
+)
+
+test('a forced directory on no mount gets the warning, and a link into the volume none', async (context) => {
+  const unmounted = makeUnmountedDirectory(context)
+  const { runOnce, run } = await openContainer(context)
+  const forced = await runOnce('first', { args: ['--override', `log.dirs=${unmounted}/logs`] })
+  expect(forced.log).toContain(`stored in ${unmounted}/logs, not in the volume at ${volume}.`)
+  await run(`ln -s ${volume} '${unmounted}/link'`)
+  const linked = await runOnce('first', { args: ['--override', `log.dirs=${unmounted}/link/new`] })
+  expect(linked.log).not.toContain('data is stored')
+})
+
+test("a container that can't write to its cluster fails, and opens it whole once it can", async (context) => {
+  const { runOnce, run, project } = await openContainer(context, `KAFKA_CFG_LOG_DIRS=${volume}`)
+  await runOnce('first')
+  await run(`mount -o remount,bind,ro ${volume}`)
+  const node = project.up(0)
+  await expect(awaitStart(node)).rejects.toThrow()
+  const { code, stderr } = await node.finished
+  expect(String(stderr)).toContain(`${volume} holds a cluster, but this user can't write to it`)
+  expect(code).toBe(1)
+  await run(`mount -o remount,bind,rw ${volume}`)
+  const { records, log } = await runOnce('second')
+  expect(records).toEqual(['first', 'second'])
+  expect(log).not.toContain('KAFKA_LOG_DIRS')
 })
