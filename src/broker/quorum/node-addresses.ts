@@ -47,7 +47,7 @@ export class NodeAddresses {
  */
 export function voterEndpoint(id: number, { name, host, port }: VoterEndpoint): VoterEndpoint {
   if (!isSocketPath(host)) return { name, host, port }
-  return { name, host: 'localhost', port: nominalPort + id }
+  return { name, host: 'localhost', port: nominalPort + (id % nominalPortCount) }
 }
 
 /** The endpoint of a voter that only listens on a unix socket. */
@@ -56,3 +56,5 @@ export function socketVoterEndpoint(id: number) {
 }
 
 const nominalPort = 19_090
+/** A port has 16 bits, and an ID has 31. */
+const nominalPortCount = 2 ** 16 - nominalPort
