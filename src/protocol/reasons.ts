@@ -25,6 +25,9 @@ export const refusalPrefixes = {
 /** How the reason ends if a broker lacks an API or its version, which comes before this. */
 export const notServedSuffix = ' is not served'
 
+/** The reason if a client starts a TLS handshake on a listener without TLS. */
+export const unexpectedTlsReason = 'the client speaks TLS, which this listener does not'
+
 /** The rest of the reason, if it has this prefix. */
 export function parseRefusalReason(
   reason: string,

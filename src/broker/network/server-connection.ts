@@ -17,6 +17,7 @@ import { type Address, HandshakeFailed, type Socket, type SocketEvents } from '.
 import type { ConnectionError } from '../../protocol/apis/describe-timeline.ts'
 import { produce } from '../../protocol/apis/produce.ts'
 import { anonymous } from '../../protocol/principal.ts'
+import { unexpectedTlsReason } from '../../protocol/reasons.ts'
 import { FrameReader, FrameTooLarge } from '../../wire/frames.ts'
 import type { Broker } from '../broker.ts'
 import { DropConnection } from '../faults/faults.ts'
@@ -435,7 +436,7 @@ export class ServerConnection implements SocketEvents {
       log.add('info', 'connection closed', { ...who, reason: `${error.message} by a fault` })
     } else if (error instanceof CloseConnection || error instanceof FrameTooLarge) {
       const isTls = error instanceof FrameTooLarge && error.size >>> 16 === startOfTls
-      const reason = isTls ? 'the client speaks TLS, which this listener does not' : error.message
+      const reason = isTls ? unexpectedTlsReason : error.message
       log.add('warn', 'connection closed', { ...who, reason })
       const isLogin = this.#session?.isLoggedIn === false || Boolean(this.#session?.refusal)
       const kind = isTls ? 'TLS_HANDSHAKE_FAILED' : isLogin ? 'LOGIN_FAILED' : 'CONNECTION_CLOSED'

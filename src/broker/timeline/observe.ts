@@ -14,6 +14,7 @@ import { joinGroup } from '../../protocol/apis/join-group.ts'
 import { metadata } from '../../protocol/apis/metadata.ts'
 import { offsetCommit } from '../../protocol/apis/offset-commit.ts'
 import { offsetFetch } from '../../protocol/apis/offset-fetch.ts'
+import { saslHandshake } from '../../protocol/apis/sasl-handshake.ts'
 import { shareAcknowledge } from '../../protocol/apis/share-acknowledge.ts'
 import { shareFetch } from '../../protocol/apis/share-fetch.ts'
 import { shareGroupHeartbeat } from '../../protocol/apis/share-group-heartbeat.ts'
@@ -222,6 +223,12 @@ const recorders = new Map([
   }),
   on(heartbeat, ({ broker, connection }, { groupId, memberId }, { errorCode }) => {
     if (!errorCode) connection.hear(groupId, memberId, broker.clock.now())
+  }),
+  // A listener without SASL answers this and keeps the connection, so no failed login is recorded.
+  on(saslHandshake, ({ broker, connection }, _, { errorCode }) => {
+    const error = 'ILLEGAL_SASL_STATE'
+    if (errorCode !== code(error)) return
+    broker.timeline.recordRefusal(connection, { api: saslHandshake.name, error })
   }),
   on(consumerGroupHeartbeat, recordHeartbeat),
   on(shareGroupHeartbeat, recordHeartbeat),

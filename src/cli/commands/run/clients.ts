@@ -4,8 +4,10 @@ import type { BrokerProcess } from '../../../cluster/brokers.ts'
 import type { Clock } from '../../../host/clock.ts'
 import { systemNet } from '../../../host/net.ts'
 import { describeTimeline } from '../../../protocol/apis/describe-timeline.ts'
-import { notServedSuffix } from '../../../protocol/reasons.ts'
+import { saslHandshake } from '../../../protocol/apis/sasl-handshake.ts'
+import { notServedSuffix, unexpectedTlsReason } from '../../../protocol/reasons.ts'
 import type { ResponseOf } from '../../../protocol/schema.ts'
+import { securityProtocols } from '../../../protocol/security-protocols.ts'
 import { Connection } from '../../../wire/connection.ts'
 
 type Timeline = ResponseOf<typeof describeTimeline>
@@ -21,7 +23,6 @@ interface FinishedRun {
 
 /** The command may have left a broker paused. */
 const timeoutMs = 3000
-/** The topics take two more lines, which makes five. */
 const versionLinesMax = 3
 /** Keeps the list of topics within 80 columns. */
 const topicColumnsMax = 68
@@ -41,7 +42,8 @@ export async function describeClients(
     return isUsed ? describeLocalUse(local[0]!.address) : []
   }
   const known = timelines.filter((timeline) => timeline !== null)
-  return hasFailed ? [...describeVersions(known), ...describeTopics(known)] : []
+  if (!hasFailed) return []
+  return [...describeProtocols(known), ...describeVersions(known), ...describeTopics(known)]
 }
 
 /** Sends no Metadata request, so that it doesn't count as a client. */
@@ -76,6 +78,33 @@ const describeLocalUse = (address: string): string[] => [
   `jackdaw: the command may have used the local cluster on ${address}.`,
   'That cluster got a new client meanwhile, and the temporary one had none.',
   `If the address is fixed, run "jackdaw stop", and add "--port ${address.split(':').at(-1)}".`,
+]
+
+/** At most one line each for TLS and SASL. */
+function describeProtocols(timelines: readonly Timeline[]): string[] {
+  const ports = { TLS: new Set<number>(), SASL: new Set<number>() }
+  for (const { refusals, listeners } of timelines) {
+    for (const { api, reason, listener: name } of refusals) {
+      const listener = listeners.find((known) => known.name === name)
+      if (listener === undefined) continue
+      if (reason === unexpectedTlsReason) ports.TLS.add(listener.port)
+      // A listener with SASL also refuses a handshake, if the client has already logged in.
+      if (api === saslHandshake.name && !saslProtocols.includes(listener.securityProtocol)) {
+        ports.SASL.add(listener.port)
+      }
+    }
+  }
+  return Object.entries(ports).flatMap(([protocol, found]) => {
+    if (found.size === 0) return []
+    const list = joinWords([...found].sort((a, b) => a - b).map(String))
+    const where = found.size === 1 ? `port ${list}, which has` : `ports ${list}, which have`
+    return `jackdaw: a client spoke ${protocol} to ${where} no ${protocol}`
+  })
+}
+
+const saslProtocols: readonly number[] = [
+  securityProtocols.SASL_PLAINTEXT,
+  securityProtocols.SASL_SSL,
 ]
 
 function describeVersions(timelines: readonly Timeline[]): string[] {
