@@ -12,6 +12,19 @@ import { type Home, propertiesPath, socketPath } from './home.ts'
 import { keep, type PortHost, settleListeners } from './ports.ts'
 import { propertiesTextOf, withProperty } from './properties.ts'
 
+/** A broker's properties file, with the overrides of a start. */
+export const readBrokerProperties = (
+  host: Pick<ClusterHost, 'disk'>,
+  home: Home,
+  id: number,
+  overrides: readonly string[],
+): ReadonlyMap<string, string> =>
+  parseProperties(`${propertiesTextOf(host, home, id)}\n${overrides.join('\n')}`)
+
+/** Empty if the broker will refuse the setting. */
+export const listListeners = (properties: ReadonlyMap<string, string>): ListenerAddress[] =>
+  parsedOrNull('listeners', properties.get('listeners')) ?? []
+
 /** host:port of the first listener, as clients reach it. Empty if no listener uses TCP. */
 export function addressIn(
   { disk }: Pick<ClusterHost, 'disk'>,
@@ -19,9 +32,7 @@ export function addressIn(
   id: number,
   overrides: readonly string[] = [],
 ): string {
-  const properties = parseProperties(
-    `${propertiesTextOf({ disk }, home, id)}\n${overrides.join('\n')}`,
-  )
+  const properties = readBrokerProperties({ disk }, home, id, overrides)
   const parsed = (name: string) => parsedOrNull(name, properties.get(name)) ?? []
   const controllers = entries(properties.get('controller.listener.names') ?? 'CONTROLLER')
   const first = parsed('listeners').find(({ name }) => !controllers.includes(name))
@@ -114,20 +125,30 @@ export const replacesListeners = (overrides: readonly string[]): boolean =>
   overrides.some((each) => /^\s*listeners\s*=/.test(each))
 
 /**
- * `--override listeners=…` applies to all brokers of a start, but each needs its own port: the
- * first broker gets the named port, and each other broker the next one.
+ * `--override listeners=…` applies to all brokers of a start, but each needs its own ports: the
+ * first broker gets the named ones, and the others add their `distance` from it.
  */
-export function ownListeners(overrides: readonly string[], index: number): string[] {
+export function ownListeners(overrides: readonly string[], distance: number): string[] {
   return overrides.map((each) => {
     const [, name, value] = /^\s*((?:advertised\.)?listeners)\s*=(.*)$/.exec(each) ?? []
     const given = name === undefined ? null : parsedOrNull(name, value)
-    if (given === null || index <= 0) return each
+    if (given === null || distance === 0) return each
     const listeners = given.map((listener) => ({
       ...listener,
-      port: listener.port === 0 ? 0 : listener.port + index,
+      port: listener.port === 0 ? 0 : listener.port + distance,
     }))
     return `${name}=${listeners.map(listenerText).join(',')}`
   })
+}
+
+/**
+ * How far the ports of the broker at `index` are from those of the first. Brokers that `ports`
+ * doesn't list follow its last one.
+ */
+export function findPortDistance(ports: readonly number[] | undefined, index: number): number {
+  if (ports === undefined) return index
+  const listed = Math.min(index, ports.length - 1)
+  return ports[listed]! - ports[0]! + index - listed
 }
 
 const usual = 'PLAINTEXT://127.0.0.1:9092'

@@ -4,13 +4,16 @@
  */
 import { exemptIfDenied } from '../host/unix-sockets.ts'
 import { withoutSyncs } from '../host/unsynced-disk.ts'
-import { keepPorts } from './addresses.ts'
+import { findPortDistance, keepPorts, ownListeners, readBrokerProperties } from './addresses.ts'
 import {
   type AttachedSettings,
   checkPorts,
+  describeOpenPorts,
   explainMissingRegistry,
   explainTemporaryFailure,
   listIneffectiveSettings,
+  parseFirstBrokerId,
+  withoutNodeId,
 } from './attached-settings.ts'
 import {
   answeringBrokers,
@@ -28,7 +31,7 @@ import { assertNoneRuns, type Start, startBrokers, withBrokers } from './start.t
 import { votersWanted } from './voters.ts'
 
 export interface AttachedOptions extends AttachedSettings {
-  /** The number of brokers, whose ids start at 1. By default, those of `home`, or one. */
+  /** The number of brokers. By default, those of `home`, or one. */
   readonly brokers: number | undefined
   /** A home that is kept. By default the cluster gets a new home, which is deleted with it. */
   readonly home?: Home | undefined
@@ -45,6 +48,7 @@ export class AttachedCluster {
   readonly #host: ClusterHost
   readonly #all: readonly number[]
   readonly #overrides: readonly string[]
+  readonly #ports: readonly number[] | undefined
   readonly #isTemporary: boolean
   readonly #isSecured: boolean
   readonly #registry: boolean | undefined
@@ -59,26 +63,27 @@ export class AttachedCluster {
     } catch (error) {
       await cluster.end()
       if (!cluster.#isTemporary) throw error
-      throw explainTemporaryFailure(error, options.overrides, cluster.#all.length)
+      throw explainTemporaryFailure(error)
     }
     return cluster
   }
 
   private constructor(host: ClusterHost, options: AttachedOptions) {
-    const { brokers, overrides, home, secure = false, registry, port, registryPort } = options
+    const { overrides, home, secure = false, registry, ports, registryPort } = options
     this.#host = home === undefined ? { ...host, disk: withoutSyncs(host.disk) } : host
-    this.#all = chooseBrokerIds(host, home, brokers)
-    checkPorts(options, this.#all.length)
+    this.#all = chooseBrokerIds(host, options)
+    checkPorts(options, this.#all)
     // Checked this early because a failed start stops the brokers of its home.
-    if (home !== undefined && port !== undefined) assertNoneRuns(host, home, '--port')
+    if (home !== undefined && ports !== undefined) assertNoneRuns(host, home, '--port')
     if (home !== undefined && registryPort !== undefined)
       assertNoneRuns(host, home, '--registry-port')
     this.#overrides = [
       // The last value counts, so the caller can turn it off.
       ...(home === undefined ? ['jackdaw.early.fetch=true'] : []),
-      ...overrides,
+      ...(home === undefined ? withoutNodeId(overrides) : overrides),
       ...(registryPort === undefined ? [] : [`jackdaw.registry.port=${registryPort}`]),
     ]
+    this.#ports = ports
     this.#isTemporary = home === undefined
     this.#isSecured = secure
     this.#registry = registry
@@ -86,16 +91,32 @@ export class AttachedCluster {
   }
 
   async #startFirstTime(options: AttachedOptions): Promise<void> {
-    const { port, registryPort, interrupted } = options
+    const { ports, registryPort, interrupted } = options
     const { warnings } = this
-    await this.startBrokers([], { port, interrupted, onWarning: (_, text) => warnings.add(text) })
+    await this.startBrokers([], { ports, interrupted, onWarning: (_, text) => warnings.add(text) })
     if (this.#isTemporary) {
-      for (const text of listIneffectiveSettings(options, this.#all.length)) warnings.add(text)
+      for (const text of listIneffectiveSettings(options, this.#all)) warnings.add(text)
     }
-    const reason = this.#registryUrl === null ? await explainMissingRegistry(this.#overrides) : null
+    if (this.#isSecured && ports !== undefined) {
+      const properties = readBrokerProperties(this.#host, this.home, this.#all[0]!, this.#overrides)
+      const fixed = this.#all.map((_, index) => ports[0]! + findPortDistance(ports, index))
+      for (const text of describeOpenPorts(properties, fixed)) warnings.add(text)
+    }
+    const reason = this.#registryUrl === null ? await this.#explainMissingRegistry() : null
     if (reason === null) return
     if (registryPort !== undefined) throw new ClusterError(reason)
     warnings.add(reason)
+  }
+
+  #explainMissingRegistry(): Promise<string | null> {
+    return explainMissingRegistry(this.#overrides, async (port) => {
+      const { describePortClash } = await import('./port-clash.ts')
+      const brokers = this.#all.map(
+        (id, index) =>
+          [id, ownListeners(this.#overrides, findPortDistance(this.#ports, index))] as const,
+      )
+      return describePortClash(this.#host, this.home, new Map(brokers), (other) => other === port)
+    })
   }
 
   /** The brokers as of their last start. */
@@ -132,12 +153,13 @@ export class AttachedCluster {
    */
   async startBrokers(
     ids: readonly number[] = [],
-    options: Pick<Start, 'port' | 'interrupted' | 'onWarning'> = {},
+    options: Pick<Start, 'ports' | 'interrupted' | 'onWarning'> = {},
   ): Promise<void> {
     const brokerProcesses = await startBrokers(this.#host, this.home, {
       all: this.#ids,
       ids: this.#meant(ids),
       overrides: this.#overrides,
+      earlierPorts: this.#ports,
       attached: { removesHome: this.#isTemporary },
       secure: this.#isSecured,
       registry: this.#registry,
@@ -216,8 +238,12 @@ export class AttachedCluster {
   }
 }
 
-function chooseBrokerIds(host: ClusterHost, home: Home | undefined, count?: number): number[] {
-  const numbered = Array.from({ length: count ?? 1 }, (_, index) => index + 1)
+function chooseBrokerIds(
+  host: ClusterHost,
+  { home, brokers: count, overrides }: AttachedOptions,
+): number[] {
+  const firstId = home === undefined ? parseFirstBrokerId(overrides, count ?? 1) : 1
+  const numbered = Array.from({ length: count ?? 1 }, (_, index) => firstId + index)
   if (home === undefined) return numbered
   const known = brokerIds(host, home)
   if (count === undefined) return known.length === 0 ? numbered : known

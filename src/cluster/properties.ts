@@ -19,6 +19,8 @@ export interface LocalBroker {
 
 /** With at most nine brokers, their ports and sockets are easy to tell apart. */
 export const brokersMax = 9
+/** The protocol has 32 bits for an ID, and negative ones mean "no broker". */
+export const brokerIdMax = 2 ** 31 - 1
 
 export function propertiesText({
   id,

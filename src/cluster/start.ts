@@ -14,7 +14,7 @@ import { pause, pollUntil } from '../host/clock.ts'
 import { DirectoryLocked } from '../host/directory-lock.ts'
 import { makePrivateFolder } from '../host/private-folder.ts'
 import type { Detached, DetachedProcess } from '../host/processes.ts'
-import { addressIn, ownListeners } from './addresses.ts'
+import { addressIn, findPortDistance, ownListeners } from './addresses.ts'
 import { findEvidence } from './broker-identity.ts'
 import {
   answeringBrokers,
@@ -56,6 +56,8 @@ import { assertUsablePath, isUsablePath } from './usable-path.ts'
 
 export interface Start extends Preparation {
   readonly ids: readonly number[]
+  /** The `ports` of an earlier start, by which the ports of overridden listeners still move. */
+  readonly earlierPorts?: readonly number[] | undefined
   /**
    * If the home has brokers once it's locked, they replace `all` and `ids`. Another command may
    * have created a cluster of another size meanwhile.
@@ -105,7 +107,7 @@ export function startBrokers(
   home: Home,
   start: Start,
 ): Promise<BrokerProcess[]> {
-  const { overrides = [], restart = false, attached, port, onStarting } = start
+  const { overrides = [], restart = false, attached, ports, onStarting } = start
   const { onWarning = () => {}, interrupted } = start
   // No other process knows a temporary home before its first start.
   const isUnknown = attached?.removesHome === true && host.disk.stat(home.run) === null
@@ -123,7 +125,7 @@ export function startBrokers(
       await awaitPreviousBrokers(host, home, all)
       await settledStatusOf(host, home)
     }
-    if (port !== undefined) assertNoneRuns(host, home, '--port')
+    if (ports !== undefined) assertNoneRuns(host, home, '--port')
     const starting = ids.filter((id) => runningProcess(host, home, id) === null)
     const waiting: WaitingProcesses = new Map()
     const launched: DetachedProcess[] = []
@@ -152,7 +154,8 @@ export function startBrokers(
         { ...start, all, plan },
         isUnknown ? leaveToBrokers : undefined,
       )
-      const overridesOf = (id: number) => ownListeners(overrides, all.indexOf(id))
+      const overridesOf = (id: number) =>
+        ownListeners(overrides, findPortDistance(ports ?? start.earlierPorts, all.indexOf(id)))
       if (starting.length > 0) {
         onStarting?.(
           starting.map((id) => addressIn(host, home, id, overridesOf(id))),
@@ -173,6 +176,10 @@ export function startBrokers(
           id,
           overrides: overridesOf(id),
           restart: typeof restart === 'boolean' ? restart : restart.includes(id),
+        }).catch(async (error) => {
+          const { explainPortClash } = await import('./port-clash.ts')
+          const started = new Map(starting.map((other) => [other, overridesOf(other)]))
+          throw explainPortClash(host, home, started, error)
         })
       const mayLackQuorum = all.length > 1 && planned.length > 0
       const quorum = mayLackQuorum ? await import('./quorum-recovery.ts') : null

@@ -36,11 +36,12 @@ export async function startKafka(options: KafkaOptions = {}): Promise<Kafka> {
   if (existing) return (await import('./existing-adapter.ts')).useExistingCluster(existing, options)
   const { brokers = 1, topics, config = {}, secure } = options
   const overrides = Object.entries(config).map(([name, value]) => `${name}=${value}`)
+  const port = parseFixedPort('port', options.port)
   const cluster = await AttachedCluster.start(clusterHost, {
     brokers,
     overrides,
     secure,
-    port: parseFixedPort('port', options.port),
+    ports: port === undefined ? undefined : [port],
     registryPort: parseFixedPort('registryPort', options.registryPort),
   })
   warnOnce(cluster.warnings)

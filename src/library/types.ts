@@ -2,7 +2,7 @@
 // This file is also the package's type declaration, so it imports nothing.
 
 export interface KafkaOptions {
-  /** The number of brokers, 1 by default. Their ids start at 1. */
+  /** The number of brokers, 1 by default. Their ids start at 1, or at `node.id` in `config`. */
   brokers?: number
   /**
    * The port of the first broker. Further brokers take the following ports, and the start fails if

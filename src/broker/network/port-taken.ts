@@ -13,8 +13,11 @@ export function portTakenText(
 export function describeTakenPort(port: number, holder: PortHolder | null): string {
   const home = holder === null ? null : homeOf(holder)
   const stop = home === null ? 'stop that process' : `run "jackdaw stop --home ${home}"`
-  return `port ${port} is in use by ${nameOf(holder, home)}: ${stop}`
+  return `${portInUseText(port)} by ${nameOf(holder, home)}: ${stop}`
 }
+
+/** Whoever starts a broker recognizes its last message by this. */
+export const portInUseText = (port: number): string => `port ${port} is in use`
 
 export const portReservedText = (
   port: number,

@@ -1,5 +1,5 @@
 import { AttachedCluster, type AttachedOptions } from '../../cluster/attached.ts'
-import { parseFixedPort } from '../../cluster/attached-settings.ts'
+import { parseFixedPort, parseFixedPorts } from '../../cluster/attached-settings.ts'
 import { brokerIds } from '../../cluster/brokers.ts'
 import type { Login } from '../../cluster/login.ts'
 import { unlessInterrupted } from '../../cluster/start.ts'
@@ -20,8 +20,8 @@ export interface PortOptions {
 export const parsePorts = ({
   port,
   registryPort,
-}: PortOptions): Pick<AttachedOptions, 'port' | 'registryPort'> => ({
-  port: parseFixedPort('--port', port),
+}: PortOptions): Pick<AttachedOptions, 'ports' | 'registryPort'> => ({
+  ports: parseFixedPorts(port),
   registryPort: parseFixedPort('--registry-port', registryPort),
 })
 
@@ -38,8 +38,10 @@ export async function startAttachedCluster(
       ? null
       : (await import('../../operations/apply/apply.ts')).applyLater({ host }, topicFile)
   const isNew = options.home === undefined || brokerIds(host, options.home).length === 0
+  const listed = (options.ports?.length ?? 0) > 1 ? options.ports!.length : undefined
   const brokers =
-    options.brokers ?? (isNew ? sizeNewCluster(machine, topics?.brokersNeeded) : undefined)
+    options.brokers ??
+    (isNew ? (listed ?? sizeNewCluster(machine, topics?.brokersNeeded)) : undefined)
   const cluster = await AttachedCluster.start(host, { ...options, brokers })
   try {
     // The test libraries know this prefix, and keep such lines out of their errors.

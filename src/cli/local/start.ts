@@ -77,7 +77,7 @@ export async function start(
     registry,
     forcesQuorum: options.forceQuorum,
     isForeground: options.foreground,
-    port: port === undefined ? undefined : portOf(port, all.length),
+    ports: port === undefined ? undefined : [portOf(port, all.length)],
     onChanged: warn,
     onWarning: warn,
   })
@@ -138,5 +138,6 @@ export function newBrokerIds(brokers = '1'): number[] {
 function portOf(text: string, brokers: number): number {
   const port = Number(text)
   if (isPort(port) && isPort(port + brokers - 1)) return port
-  throw new ClusterError(`--port must be a number from 1 to ${portMax}, not "${text}"`)
+  const hint = text.includes(',') ? '; a list of ports requires --attached' : ''
+  throw new ClusterError(`--port must be a number from 1 to ${portMax}, not "${text}"${hint}`)
 }

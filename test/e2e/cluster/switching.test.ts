@@ -20,10 +20,10 @@ async function openKafka(options: KafkaOptions): Promise<Kafka> {
   return kafka
 }
 
-/** The first of three consecutive free ports. */
-async function findPorts(): Promise<number> {
+/** The first of some consecutive free ports. */
+async function findPorts(count = 3): Promise<number> {
   for (;;) {
-    const ports = await freePorts(3)
+    const ports = await freePorts(count)
     if (ports.every((port, index) => port === ports[0]! + index)) return ports[0]!
   }
 }
@@ -68,13 +68,200 @@ describe('fixed ports', () => {
     ['run --port 7 --brokers 2 --registry-port 8 true', 'broker 2 and the schema registry'],
     ['run --registry-port 8 --no-registry true', "can't be used with --no-registry"],
     ['run --port 7 --override listeners=A://127.0.0.1:8 true', "doesn't include port 7"],
-    ['run --override node.id=0 true', "node.id=0: a temporary cluster's broker IDs start at 1"],
+    ['run --override node.id=-1 true', 'node.id must be a number from 0 to 2147483647, not "-1"'],
+    ['run --override node.id=2147483647 --brokers 2 true', 'from 0 to 2147483646'],
+    ['run --port 7,0 true', '--port must list numbers from 1 to 65535, not "7,0"'],
+    ['run --port 7, true', '--port must list numbers'],
+    ['run --port 1,2,3,4,5,6,7,8,9,10 true', 'at most 9 brokers'],
+    ['run --port 7,9 --brokers 3 true', '--port lists 2 ports, but the cluster has 3 brokers'],
+    ['run --port 7,9,7 --override node.id=0 true', "broker 0 and broker 2 can't both have port 7"],
+    ['run --port 7,9 --registry-port 9 true', 'broker 2 and the schema registry'],
+    [
+      'run --port 9,7 --override listeners=A://127.0.0.1:9,B://127.0.0.1:2 true',
+      'port 2 in listeners would become 0 for broker 2',
+    ],
+    ['start --port 7,9', 'a list of ports requires --attached'],
     ['start --registry-port 8', '--registry-port requires --attached'],
   ])('jackdaw %s is refused', async (line, reason) => {
     const { code, stderr } = await openSession().sh(`jackdaw ${line}`)
     expect(stderr).toContain(reason)
     expect(code).toBe(line.startsWith('run') ? 125 : 1)
   })
+})
+
+describe('a port for each broker', () => {
+  test.each([
+    ['run', '-- printenv KAFKA_BOOTSTRAP_SERVERS'],
+    ['start --attached', '< /dev/null'],
+    ['start --attached --home kept', '< /dev/null'],
+  ])('%s starts as many brokers as --port lists', async (command, rest) => {
+    const port = await findPorts()
+    const { stdout, ...ended } = await openSession().sh(
+      `jackdaw ${command} --port ${port + 2},${port} ${rest}`,
+    )
+    expect(ended).toEqual({ code: 0, stderr: '' })
+    expect(stdout).toContain(`127.0.0.1:${port + 2},127.0.0.1:${port}`)
+  })
+
+  test("a broker's other listeners move by the same distance, also after a restart", async () => {
+    const port = await findPorts(5)
+    const listeners = `A://127.0.0.1:${port},B://127.0.0.1:${port + 1}`
+    const attached = openSession().start(
+      `jackdaw start --attached --port ${port},${port + 3} --override listeners=${listeners} --override advertised.listeners=B://localhost:${port + 1}`,
+      { keepStdinOpen: true },
+    )
+    onTestFinished(async () => {
+      attached.child.stdin!.end()
+      await attached.finished
+    })
+    attached.child.stdin!.write(
+      '{"command":"kill","brokers":[2]}\n{"command":"start","brokers":[2]}\n',
+    )
+    await attached.outputs((text) => text.includes('"done":"start"'), 60_000)
+    const stdout = await openSession().until(
+      `jackdaw broker-api-versions --bootstrap-server 127.0.0.1:${port + 4}`,
+      (text) => text.includes('(id: 2 '),
+    )
+    expect(stdout.match(/^\S+ \(id: \d/gm)?.sort()).toEqual(
+      [`localhost:${port + 1} (id: 1`, `localhost:${port + 4} (id: 2`].sort(),
+    )
+  })
+
+  const two = (port: number, other: number, host = '127.0.0.1') =>
+    `--override listeners=A://127.0.0.1:${port},B://${host}:${other}`
+
+  test.each([
+    {
+      why: 'neighbouring listeners of two brokers',
+      line: (port: number) => `run --brokers 2 ${two(port, port + 1, 'localhost')} true`,
+      users: 'listener B of broker 1 and listener A of broker 2',
+    },
+    {
+      why: 'a list whose ports are too close',
+      line: (port: number) =>
+        `run --port ${port},${port + 1} --override node.id=0 ${two(port, port + 1)} true`,
+      users: 'listener B of broker 0 and listener A of broker 1',
+    },
+    {
+      why: 'a lasting cluster',
+      line: (port: number) => `start --brokers 2 ${two(port, port + 1)}`,
+      users: 'listener B of broker 1 and listener A of broker 2',
+    },
+    {
+      why: 'two listeners of one broker',
+      line: (port: number) => `run ${two(port + 1, port + 1)} true`,
+      users: 'listener A of broker 1 and listener B of broker 1',
+    },
+    {
+      why: 'a listener and the registry',
+      line: (port: number) => `run --registry-port ${port + 1} ${two(port, port + 1)} true`,
+      users: 'listener B of broker 1 and the schema registry',
+    },
+  ])('a clash of $why names both users of the port', async ({ line, users }) => {
+    const port = await findPorts()
+    const { code, stderr } = await openSession().sh(`jackdaw ${line(port)}`)
+    expect(stderr).toContain(`${users} can't both have port ${port + 1}`)
+    expect(stderr).not.toContain('in use')
+    expect(code).not.toBe(0)
+  })
+
+  test.runIf(process.platform === 'linux')(
+    'two addresses still share a port, and only another program is blamed for taking it',
+    async () => {
+      const port = await findPorts()
+      const line = `jackdaw run --brokers 2 ${two(port, port + 1, '127.0.0.2')} true`
+      expect(await openSession().sh(line)).toMatchObject({ code: 0, stderr: '' })
+      await openKafka({ port: port + 1 })
+      expect((await openSession().sh(line)).stderr).toContain(`port ${port + 1} is in use by`)
+    },
+  )
+})
+
+describe('node.id', () => {
+  test.each([0, 1001, 2147483645])('%i is the first of three IDs', async (id) => {
+    const { stdout, ...ended } = await openSession().sh(
+      `jackdaw run --brokers 3 --override node.id=${id} --override broker.id=${id} sh -ec '
+        jackdaw topics --create --topic orders --replica-assignment ${id}:${id + 1}:${id + 2}
+        jackdaw produce orders hello; jackdaw consume orders --to end --output plain --group g
+        jackdaw topics --describe --topic orders' 2>&1`,
+    )
+    expect(stdout).toContain('hello\n')
+    expect(stdout).toContain(`Leader: ${id}\tReplicas: ${id},${id + 1},${id + 2}`)
+    expect(stdout).not.toContain('warning')
+    expect(ended.code).toBe(0)
+  })
+
+  test("startKafka's methods reach broker 0, and no other", async () => {
+    const kafka = await openKafka({ brokers: 3, config: { 'node.id': 0 } })
+    const { env, status } = openSession()
+    env.JACKDAW_HOME = kafka.home
+    const listStates = async () => (await status()).brokers.map(({ id, state }) => `${id} ${state}`)
+    const others = ['1 running', '2 running']
+    // Only a cluster without broker 0 shows that the ID isn't dropped as an unset one.
+    const usual = await openKafka({})
+    for (const fault of [{ cutOff: 0 }, { slowMs: 1, broker: 0 }]) {
+      await (await kafka.fail(fault)).end()
+      await expect(usual.fail(fault)).rejects.toThrow('there is no broker 0')
+    }
+    await kafka.pause(0)
+    expect(await listStates()).toEqual(['0 paused', ...others])
+    await kafka.resume(0)
+    for (const end of ['stop', 'kill'] as const) {
+      await kafka[end](0)
+      expect(await listStates()).toEqual(['0 stopped', ...others])
+      await kafka.start(0)
+    }
+    await expect(kafka.kill(3)).rejects.toThrow('there is no broker 3')
+  })
+})
+
+describe('a suite with its own logins', () => {
+  test('the secure option warns that a fixed port has no TLS', async () => {
+    const port = await findPorts()
+    const { sh } = openSession()
+    const run = await sh(`jackdaw run --secure --port ${port},${port + 2} true`)
+    expect(run.stderr).toContain(`warning: ports ${port} and ${port + 2} have no TLS`)
+    expect(run.code).toBe(0)
+    // The libraries of other languages print the warnings of this line.
+    const { stdout } = await sh(`jackdaw start --attached --secure --port ${port} < /dev/null`)
+    expect(JSON.parse(stdout).warnings).toEqual([expect.stringContaining(`${port} has no TLS`)])
+    expect((await sh('jackdaw run --secure true')).stderr).toBe('')
+
+    const emitWarning = vi.spyOn(process, 'emitWarning').mockReturnValue()
+    onTestFinished(() => emitWarning.mockRestore())
+    expect((await openKafka({ secure: true, port })).brokers).toEqual([`127.0.0.1:${port}`])
+    expect(emitWarning.mock.calls[0]![0]).toContain(`port ${port} has no TLS`)
+  })
+
+  const login = '{ mechanism: "scram-sha-512", username: "a", password: "b" }'
+
+  test.each([
+    { listener: 'PLAINTEXT', client: 'ssl: true', spoken: 'TLS' },
+    { listener: 'SASL_PLAINTEXT', client: 'ssl: true', spoken: 'TLS' },
+    { listener: 'PLAINTEXT', client: `sasl: ${login}`, spoken: 'SASL' },
+    { listener: 'SASL_PLAINTEXT', client: `sasl: ${login}`, spoken: null },
+    { listener: 'PLAINTEXT', client: '', spoken: null },
+  ])(
+    'a failed run names $spoken if a client with {$client} used $listener',
+    async ({ listener, client, spoken }) => {
+      const { sh, env } = openSession()
+      env.CLIENT = `
+        const { Kafka } = require(${JSON.stringify(createRequire(import.meta.url).resolve('kafkajs'))})
+        const brokers = [process.env.KAFKA_BROKERS]
+        console.log(brokers[0].split(":")[1])
+        new Kafka({ brokers, logLevel: 0, retry: { retries: 0 }, connectionTimeout: 30000, ${client} })
+          .admin().connect().catch(() => {}).then(() => process.exit(1))`
+      const { stdout, stderr } = await sh(
+        `jackdaw run --override listeners=${listener}://127.0.0.1:0 --override sasl.enabled.mechanisms=SCRAM-SHA-512 node -e "$CLIENT"`,
+      )
+      expect(stderr.match(/^jackdaw: a client.*/gm)).toEqual(
+        spoken && [
+          `jackdaw: a client spoke ${spoken} to port ${stdout.trim()}, which has no ${spoken}`,
+        ],
+      )
+      expect(stderr).toContain('logs are in')
+    },
+  )
 })
 
 test('run warns of the local cluster only if that alone got a new TCP client', async () => {
@@ -109,7 +296,7 @@ describe('ignored settings', () => {
       'KAFKA_CFG_LOG_RETENTION_MS=1': 'did you mean log.retention.ms?',
       'KAFKA_SUPER_USERS=User:a': 'did you mean super.users?',
       'num.partition=3': 'did you mean num.partitions?',
-      'broker.id=0': "broker.id=0 is ignored: a temporary cluster's broker IDs start at 1",
+      'broker.id=0': 'broker.id=0 is ignored: use node.id to set',
       'advertised.listeners=PLAINTEXT://localhost:7': 'replace it with "--port 7"',
     }
     const overrides = Object.keys(hints).map((setting) => `--override ${setting}`)
@@ -190,7 +377,7 @@ describe('what the brokers saw', () => {
     ])
   })
 
-  test('a failed run adds at most five lines of 80 columns', async () => {
+  test('a failed run lists versions and topics in five lines of 80 columns', async () => {
     const { lines } = await runScript(
       'node -e "$CLIENT" $(seq -f orders-%g 12) $(seq -f 3:%g 90 99); exit 1',
     )

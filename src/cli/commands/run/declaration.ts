@@ -18,11 +18,12 @@ export const runCommand = defineCommand({
     {
       flags: '--brokers <count>',
       description: 'Number of brokers',
-      default: '1, or as many as --apply needs',
+      default: '1, or as many as --port lists or --apply needs',
     },
     {
       flags: '--port <number>',
-      description: 'Port of the first broker; further brokers take the following ports',
+      description:
+        'Port of the first broker, which further brokers follow, or a list with one port for each broker, such as 9092,9192',
       default: 'free ports',
     },
     {
@@ -46,7 +47,7 @@ export const runCommand = defineCommand({
   shared: [debugOption],
   main: {
     '--brokers': 'Number of brokers',
-    '--port': 'Fixed port of the first broker',
+    '--port': 'Fixed port, or a list with one for each broker',
     '--apply': 'Create the topics in this file first',
     '--env': 'Another environment variable for the address',
     '--override': 'Override a broker config',

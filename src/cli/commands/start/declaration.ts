@@ -19,7 +19,8 @@ export const startCommand = defineCommand({
     },
     {
       flags: '--port <number>',
-      description: 'Port of the first broker (persists across restarts)',
+      description:
+        'Port of the first broker (persists across restarts). With --attached, also a list with one port for each broker',
       default: '9092, or the next free port; with --attached, any free port',
     },
     {
