@@ -1,6 +1,7 @@
 package jackdaw
 
 import (
+	"math"
 	"testing"
 	"time"
 )
@@ -27,15 +28,20 @@ type RequestFault struct {
 	Topic, ClientID string
 }
 
+// BrokerZero names the broker with ID 0 in a [NetworkFault], where 0 means that
+// a field isn't set. Methods such as [Kafka.KillBroker] accept it too, as well as 0.
+const BrokerZero = math.MinInt32
+
 // NetworkFault disconnects a broker or adds latency. Set CutOff or Latency.
 type NetworkFault struct {
 	// CutOff is the ID of a broker to disconnect from the other brokers.
+	// For ID 0, use [BrokerZero].
 	CutOff int
 	// FromClients disconnects that broker from clients as well.
 	FromClients bool
 	// Latency delays everything that the brokers send.
 	Latency time.Duration
-	// Broker limits the latency to one broker.
+	// Broker limits the latency to one broker. For ID 0, use [BrokerZero].
 	Broker int
 	// Duration ends the fault automatically unless it is zero.
 	Duration time.Duration
@@ -78,9 +84,9 @@ func (k *Kafka) FailNetwork(t testing.TB, fault NetworkFault) *Fault {
 		t.Fatalf("jackdaw: a NetworkFault requires either CutOff or Latency")
 	}
 	options := object{}
-	setUnlessZero(options, "cutOff", fault.CutOff)
+	setBroker(options, "cutOff", fault.CutOff)
 	setUnlessZero(options, "slowMs", fault.Latency.Milliseconds())
-	setUnlessZero(options, "broker", fault.Broker)
+	setBroker(options, "broker", fault.Broker)
 	setUnlessZero(options, "forMs", fault.Duration.Milliseconds())
 	if fault.FromClients {
 		options["from"] = "everybody"
@@ -150,7 +156,20 @@ func (k *Kafka) ResumeBroker(t testing.TB, id int) {
 
 func (k *Kafka) controlBroker(t testing.TB, command string, id int) {
 	t.Helper()
-	k.check(t, k.process.call(command, object{"brokers": []int{id}}, nil))
+	k.check(t, k.process.call(command, object{"brokers": []int{resolveBroker(id)}}, nil))
+}
+
+func setBroker(options object, name string, id int) {
+	if id != 0 {
+		options[name] = resolveBroker(id)
+	}
+}
+
+func resolveBroker(id int) int {
+	if id == BrokerZero {
+		return 0
+	}
+	return id
 }
 
 func setUnlessZero[T comparable](options object, name string, value T) {

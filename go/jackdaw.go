@@ -42,7 +42,8 @@ var warned sync.Map
 type Kafka struct {
 	// BootstrapServers has the plaintext addresses, separated by commas.
 	BootstrapServers string
-	// Brokers has the same addresses as a list. Broker IDs start at 1.
+	// Brokers has the same addresses as a list. Broker IDs start at 1, or at
+	// the setting node.id.
 	Brokers []string
 	// Home is the directory with the data and logs, for "jackdaw --home". It is
 	// empty for an existing cluster.

@@ -122,6 +122,34 @@ func TestRollbackUndoesRecordsFaultsAndCrashes(t *testing.T) {
 	expectValues(t, kafka.Records(t, "orders", jackdaw.Count(2), jackdaw.Timeout(time.Minute)), "seed", "next")
 }
 
+func TestEveryFaultReachesBrokerZero(t *testing.T) {
+	t.Parallel()
+	faults := []jackdaw.NetworkFault{
+		{CutOff: jackdaw.BrokerZero},
+		{Latency: time.Millisecond, Broker: jackdaw.BrokerZero},
+	}
+	kafka := jackdaw.Start(t, jackdaw.WithConfig("node.id", "0"))
+	for _, fault := range faults {
+		kafka.FailNetwork(t, fault).End(t)
+	}
+	kafka.PauseBroker(t, 0)
+	kafka.ResumeBroker(t, jackdaw.BrokerZero)
+	kafka.StopBroker(t, 0)
+	kafka.StartBroker(t, jackdaw.BrokerZero)
+	kafka.KillBroker(t, jackdaw.BrokerZero)
+	kafka.StartBroker(t, 0)
+	kafka.Produce(t, "orders", jackdaw.Text("anna", "next"))
+	expectValues(t, kafka.Records(t, "orders"), "next")
+
+	// Only a cluster without broker 0 shows that the constant differs from an unset field.
+	other := jackdaw.Start(t)
+	other.FailNetwork(t, jackdaw.NetworkFault{Latency: time.Millisecond}).End(t)
+	for _, fault := range faults {
+		result := record(t, func(t testing.TB) { other.FailNetwork(t, fault) })
+		expectText(t, result.failure, "there is no broker 0")
+	}
+}
+
 func TestHeldRequestIsDiscardedAndDroppedResponseIsRetried(t *testing.T) {
 	t.Parallel()
 	kafka := jackdaw.Start(t, jackdaw.WithTopics("orders"))

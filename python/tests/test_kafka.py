@@ -116,6 +116,28 @@ def test_rollback_ends_failures_and_starts_brokers() -> None:
         assert kafka.records("orders") == []
 
 
+def test_every_fault_reaches_broker_zero() -> None:
+    with jackdaw_kafka.start_kafka(config={"node.id": 0}) as kafka:
+        host, port = kafka.bootstrap_servers.split(":")
+        kafka.cut_off(0).end()
+        kafka.slow_down(0.001, broker=0).end()
+        kafka.pause_broker(0)
+        kafka.resume_broker(0)
+        for end_broker in (kafka.stop_broker, kafka.kill_broker):
+            end_broker(0)
+            with pytest.raises(ConnectionRefusedError):
+                socket.create_connection((host, int(port)))
+            kafka.start_broker(0)
+            kafka.produce("orders", "next")
+        assert len(kafka.records("orders")) == 2
+    # Only a cluster without broker 0 shows that the ID isn't dropped as an unset one.
+    with jackdaw_kafka.start_kafka() as kafka:
+        with pytest.raises(JackdawError, match="there is no broker 0"):
+            kafka.slow_down(0.001, broker=0)
+        with pytest.raises(JackdawError, match="there is no broker 0"):
+            kafka.cut_off(0)
+
+
 def test_login() -> None:
     with jackdaw_kafka.start_kafka(
         secure=True, config={"auto.create.topics.enable": False}

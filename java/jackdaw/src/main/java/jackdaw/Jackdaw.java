@@ -61,7 +61,7 @@ public final class Jackdaw implements AutoCloseable {
     return (String) introduction.get("bootstrapServers");
   }
 
-  /** Returns the address of each broker. Broker IDs start at 1. */
+  /** Returns the address of each broker. Broker IDs start at 1, or at {@code node.id}. */
   public List<String> brokers() {
     List<String> addresses = new ArrayList<>();
     for (Map<String, Object> broker : Json.asObjects(introduction.get("brokers"))) {

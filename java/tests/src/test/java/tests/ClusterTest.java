@@ -141,6 +141,32 @@ class ClusterTest {
   }
 
   @Test
+  void everyFaultReachesBrokerZero() {
+    List<NetworkFault> faults =
+        List.of(
+            NetworkFault.cutOff(0),
+            NetworkFault.isolate(0),
+            NetworkFault.latency(Duration.ofMillis(1), 0));
+    try (Jackdaw kafka = Jackdaw.builder().config("node.id", "0").start()) {
+      faults.forEach(fault -> kafka.fail(fault).close());
+      kafka.pauseBroker(0);
+      kafka.resumeBroker(0);
+      kafka.stopBroker(0);
+      kafka.startBroker(0);
+      kafka.killBroker(0);
+      kafka.startBroker(0);
+      kafka.produce("orders", "next");
+      assertThat(listValues(kafka.records("orders"))).containsExactly("next");
+    }
+    // Only a cluster without broker 0 shows that the ID isn't dropped as an unset one.
+    try (Jackdaw kafka = Jackdaw.start()) {
+      for (NetworkFault fault : faults) {
+        assertThatThrownBy(() -> kafka.fail(fault)).hasMessageContaining("there is no broker 0");
+      }
+    }
+  }
+
+  @Test
   void revertUndoesRecordsFaultsAndCrashesButKeepsOffsets() {
     try (Jackdaw kafka = Jackdaw.start()) {
       kafka.produce("orders", "seed");
