@@ -71,6 +71,8 @@ output and standard error. Add \`--output table\` to get the table.
   topic, and a pattern is only confirmed if standard input is a terminal too.
 - Kafka's reading of a value comes first, so \`--to-datetime 2026-12-30T23:00:00.000\` is in UTC. A time in any other format is local, and a note
   says how it was read. \`topics --alter --partitions\` ignores \`--delete-config\`.
+- As in Kafka, a deletion ignores options that don't apply to it. \`kafka-acls.sh --remove --topic orders --operation Write --force\` removes every ACL of
+  the topic, and \`kafka-topics.sh --delete --topic orders --delete-config retention.ms\` deletes the topic.
 - Control characters in names are still escaped, and read-only profiles still apply.
 - Where Kafka's tool would exit with an error, you still get a sentence and a hint.`
 
