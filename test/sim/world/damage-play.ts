@@ -107,11 +107,11 @@ class DamageWorld extends RestartWorld {
   async #damageCheckpoint(): Promise<void> {
     const { brokers, client, random } = this
     const sockets = brokers.map(({ id }) => ({ id, socket: `/run/${id}.sock` }))
-    await this.finish('the checkpoint is taken', takeCheckpoint(sockets, client.admin.settings))
+    await this.settle('the checkpoint is taken', takeCheckpoint(sockets, client.admin.settings))
     const deletion: Promise<unknown> = random.chance(0.5)
       ? deleteTopics(client.admin, [topic])
       : deleteRecords(client.admin, [{ topic, partition: 0, beforeOffset: 2n }])
-    await this.finish('it deletes', deletion)
+    await this.settle('it deletes', deletion)
     await this.stopAll()
     const path = `/checkpoints/${topic}-0`
     flipCheckedBit(brokers[random.below(brokers.length)]!.disk, path, random)
@@ -120,7 +120,7 @@ class DamageWorld extends RestartWorld {
     await this.run(1000)
     const before = String(readValues(brokers[0]!, 0))
     const outcome = rollBack(sockets, client.admin.settings).then(() => 'done', String)
-    const said = await this.finish('the rollback ends', outcome)
+    const said = await this.settle('the rollback ends', outcome)
     if (brokers.length === 1) {
       ensure(said.includes(`${path} is damaged`), `the rollback says: ${said}`)
       return ensure(String(readValues(brokers[0]!, 0)) === before, 'the records have changed')
@@ -178,9 +178,9 @@ class DamageWorld extends RestartWorld {
       'index.interval.bytes': '100',
     }
     const wanted = { name: topic, partitions: 2, replicationFactor: brokers.length, configs }
-    const results = await this.finish('the topic is created', createTopics(client.admin, [wanted]))
+    const results = await this.settle('the topic is created', createTopics(client.admin, [wanted]))
     ensure(results.get(topic)!.ok, 'the topic was refused')
-    await this.finish('the producer knows the topic', client.open(topic))
+    await this.settle('the producer knows the topic', client.open(topic))
     await this.waitForSync()
   }
 
@@ -196,7 +196,7 @@ class DamageWorld extends RestartWorld {
     }
     const offset = BigInt(this.#expected[0]!.length)
     const commit = alterGroupOffsets(client.admin, group, [{ topic, partition: 0, offset }])
-    ensure((await this.finish('the offset is committed', commit)).ok, 'the commit failed')
+    ensure((await this.settle('the offset is committed', commit)).ok, 'the commit failed')
     this.#committed = offset
     this.#commits.add(offset)
     await this.waitForSync()
@@ -215,26 +215,26 @@ class DamageWorld extends RestartWorld {
     let kept = this.#expected.map((values) => [...values])
     const committed = this.#committed
     if (action === 'rollback' || action === 'revert') {
-      await this.finish('the checkpoint is taken', takeCheckpoint(listSockets(), settings))
+      await this.settle('the checkpoint is taken', takeCheckpoint(listSockets(), settings))
       await this.#write()
       if (random.chance(0.5)) await this.run(2 * checkpointMs)
     }
     const mayBeAbsent = brokers.length > 2 && (action === 'rollback' || action === 'records')
     if (mayBeAbsent && random.chance(0.5)) {
       const absent = brokers[random.below(brokers.length)]!
-      await this.finish('a broker stops', new Promise<void>((done) => absent.stop(done)))
+      await this.settle('a broker stops', new Promise<void>((done) => absent.stop(done)))
       await this.run(1000)
     }
     if (action === 'records') {
       const count = 1 + random.below(kept[0]!.length)
       const wanted = { topic, partition: 0, beforeOffset: BigInt(count) }
-      const results = await this.finish('it deletes', deleteRecords(client.admin, [wanted]))
+      const results = await this.settle('it deletes', deleteRecords(client.admin, [wanted]))
       ensure(results.get(wanted)!.ok, 'the deletion failed')
       kept[0]!.splice(0, count)
       // Until its checkpoint, a log start offset may go back in any crash.
       await this.run(2 * checkpointMs)
     } else if (action === 'topic') {
-      await this.finish('the topic is deleted', deleteTopics(client.admin, [topic]))
+      await this.settle('the topic is deleted', deleteTopics(client.admin, [topic]))
       await this.#createTopic()
       // A stop could leave the tombstones of the topic's commits on the damaged broker alone.
       const isReplicated = ({ node }: SimBroker) =>
@@ -243,7 +243,7 @@ class DamageWorld extends RestartWorld {
       kept = [[], []]
     } else {
       const work = action === 'rollback' ? rollBack : revert
-      await this.finish(`the ${action} ends`, work(listSockets(), settings))
+      await this.settle(`the ${action} ends`, work(listSockets(), settings))
     }
     this.#committed = action === 'topic' ? -1n : committed
     // A revert moves a commit past the records that it has removed.
@@ -316,12 +316,12 @@ class DamageWorld extends RestartWorld {
     const created = createTopics(this.client.admin, [
       { name: 'after', partitions: 1, replicationFactor: 1 },
     ])
-    ensure((await this.finish('two voters commit', created)).get('after')!.ok, 'two voters fail')
+    ensure((await this.settle('two voters commit', created)).get('after')!.ok, 'two voters fail')
   }
 
   /** What docs/concepts/durability.md says: stop the broker, move the directory away, start it. */
   async #refill(broker: SimBroker, ...paths: string[]): Promise<void> {
-    await this.finish('it stops', new Promise<void>((done) => broker.stop(done)))
+    await this.settle('it stops', new Promise<void>((done) => broker.stop(done)))
     for (const path of paths) broker.disk.removeTree(path)
     broker.refusal = null
     broker.mayRefuse = false
@@ -345,7 +345,7 @@ class DamageWorld extends RestartWorld {
   async #readCommit(): Promise<bigint | string> {
     const wanted = new Map([[group, [{ topic, partition: 0 }]]])
     const asking = groupOffsets(this.client.admin, wanted, { timeoutMs: 5000 })
-    const found = (await this.finish('the offset is known', asking)).get(group)!
+    const found = (await this.settle('the offset is known', asking)).get(group)!
     const result = found.ok ? found.value[0]!.result : found
     return result.ok ? result.value.offset : result.error.message
   }

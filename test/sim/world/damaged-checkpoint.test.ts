@@ -29,8 +29,8 @@ async function createScene({ replicationFactor = 3 } = {}) {
   for (const broker of brokers) broker.start()
   await world.until(soonMs, 'all are ready', () => brokers.every(({ isReady }) => isReady))
   const wanted = { name: topic, partitions: 1, replicationFactor }
-  await world.finish('the topic', createTopics(admin, [wanted]))
-  await world.finish('the producer', client.open(topic))
+  await world.settle('the topic', createTopics(admin, [wanted]))
+  await world.settle('the producer', client.open(topic))
   await world.waitForSync()
   async function write() {
     client.write(0)
@@ -38,7 +38,7 @@ async function createScene({ replicationFactor = 3 } = {}) {
   }
   for (const _ of saved) await write()
   const sockets = brokers.map(({ id }) => ({ id, socket: `/run/${id}.sock` }))
-  await world.finish('the checkpoint', takeCheckpoint(sockets, admin.settings))
+  await world.settle('the checkpoint', takeCheckpoint(sockets, admin.settings))
   const holders = brokers.filter(({ disk }) => disk.stat(file) !== null)
   const changes = {
     'more records': write,
@@ -52,12 +52,12 @@ async function createScene({ replicationFactor = 3 } = {}) {
     warnings,
     leader: holders.find(({ node }) => node!.replicas.get(topic, 0)!.leading)!,
     async change(name: keyof typeof changes) {
-      await (name === 'more records' ? write() : world.finish<unknown>(name, changes[name]()))
+      await (name === 'more records' ? write() : world.settle<unknown>(name, changes[name]()))
       await world.run(1000)
     },
     async rollBack() {
       const warn = (warning: string) => warnings.push(warning)
-      await world.finish('the rollback', rollBack(sockets, admin.settings, { warn }))
+      await world.settle('the rollback', rollBack(sockets, admin.settings, { warn }))
       await world.waitForSync()
       await world.run(1000)
       return holders.map((broker) => readValues(broker, 0))
@@ -116,10 +116,10 @@ test('a rollback that is refused leaves a transaction open', async () => {
     await connection.call(addPartitionsToTxn, added, { version: 3 })
     return connection
   }
-  const connection = await scene.world.finish('the transaction', beginTransaction())
+  const connection = await scene.world.settle('the transaction', beginTransaction())
   await expect(scene.rollBack()).rejects.toThrow('is damaged')
   const listing = connection.call(listTransactions, { stateFilters: [], producerIdFilters: [] })
-  const { transactionStates } = await scene.world.finish('the list', listing)
+  const { transactionStates } = await scene.world.settle('the list', listing)
   expect(transactionStates).toMatchObject([{ transactionState: 'Ongoing' }])
 })
 

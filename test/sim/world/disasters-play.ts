@@ -431,7 +431,7 @@ class DisastersWorld extends ElectionsWorld {
     const deadline = this.time.now + soonMs
     for (let isWhole = false; !isWhole; await this.run(200)) {
       ensure(this.time.now < deadline, 'a broker does not become a voter again')
-      const { topics } = await this.finish(
+      const { topics } = await this.settle(
         'the quorum',
         this.brokers[0]!.node!.quorum.forward(describeQuorum, request),
       )

@@ -146,7 +146,7 @@ export class ElectionsWorld extends RestartWorld {
 
   #ask<A extends AnyApi>(api: A, request: RequestOf<A>) {
     const broker = this.running.find(({ isReady }) => isReady)!
-    return this.finish(api.name, broker.node!.quorum.forward(api, request))
+    return this.settle(api.name, broker.node!.quorum.forward(api, request))
   }
 
   async #createTopic(name: string): Promise<void> {
@@ -237,7 +237,7 @@ export class ElectionsWorld extends RestartWorld {
     this.mayHaveStrays ||= isKilled || !broker.isReady
     this.hasCrashed ||= isKilled
     if (isKilled) broker.kill()
-    else await this.finish('a broker stops', new Promise<void>((done) => broker.stop(done)))
+    else await this.settle('a broker stops', new Promise<void>((done) => broker.stop(done)))
     await this.run(this.pick([20, 300]))
     this.observe()
   }
@@ -327,7 +327,7 @@ export class ElectionsWorld extends RestartWorld {
     this.trace.add('operator', JSON.stringify({ plan, nodes }))
     ensure(isExpected, 'an undamaged majority cannot vote')
     this.isForced ||= plan.absent.length > 0
-    await this.finish(
+    await this.settle(
       'they stop',
       Promise.all(running.map((broker) => new Promise<void>((done) => broker.stop(done)))),
     )
@@ -360,7 +360,7 @@ export class ElectionsWorld extends RestartWorld {
 
   async takeCheckpoint(): Promise<void> {
     if (!(await this.#settle()) || this.running.length < this.brokers.length) return
-    await this.finish(
+    await this.settle(
       'the checkpoint',
       takeCheckpoint(this.#listSockets(), this.client.admin.settings),
     )
@@ -374,7 +374,7 @@ export class ElectionsWorld extends RestartWorld {
     const hasLeader = ({ leader }: PartitionImage) => this.brokers[leader - 1]?.isUp
     if (![...image.topicsByName.values()].every(({ partitions }) => partitions.every(hasLeader)))
       return
-    await this.finish('the rollback', rollBack(this.#listSockets(), this.client.admin.settings))
+    await this.settle('the rollback', rollBack(this.#listSockets(), this.client.admin.settings))
     for (const partition of partitionIds) {
       for (const value of this.expected[partition]!.keys()) {
         // After an unclean election, a replica may have any records of another history.
@@ -403,7 +403,7 @@ export class ElectionsWorld extends RestartWorld {
       values.delete(value)
       this.deleted.add(value)
     }
-    await this.finish(
+    await this.settle(
       'the deletion',
       deleteRecords(this.client.admin, [{ topic, partition: 0, beforeOffset }]),
     )

@@ -29,14 +29,14 @@ test.each([
     await world.until(soonMs, 'all are ready', () => brokers.every(({ isReady }) => isReady))
     const configs = { 'min.insync.replicas': '1', 'unclean.leader.election.enable': 'true' }
     const wanted = { name: topic, partitions: 1, replicationFactor: 2, configs }
-    await world.finish('the topic', createTopics(client.admin, [wanted]))
-    await world.finish('the producer', client.open(topic))
+    await world.settle('the topic', createTopics(client.admin, [wanted]))
+    await world.settle('the producer', client.open(topic))
     await world.waitForSync()
     const findReplica = ({ node }: SimBroker) => node?.replicas.get(topic, 0)
     const old = brokers.find((broker) => findReplica(broker)?.leading)!
     const stale = brokers.find((broker) => broker !== old && findReplica(broker))!
     const stop = (broker: SimBroker) =>
-      world.finish('a stop', new Promise<void>((done) => broker.stop(done)))
+      world.settle('a stop', new Promise<void>((done) => broker.stop(done)))
     async function write(count: number) {
       for (let left = count; left > 0; left--) {
         client.write(0)
@@ -47,7 +47,7 @@ test.each([
     await stop(stale)
     await write(8)
     const all = [{ topic, partition: 0, beforeOffset: 10n }]
-    await world.finish('the deletion', deleteRecords(client.admin, all))
+    await world.settle('the deletion', deleteRecords(client.admin, all))
     // Without its segments, a restarted replica has no trace of their epochs.
     findReplica(old)!.log.roll()
     const isEmptied = () => findReplica(old)!.log.sizeBytes === 0

@@ -19,22 +19,12 @@ const seeds = Array.from({ length: 10 }, (_, i) => i + 1)
 const groupId = 'readers'
 const offsetsPartitions = 2
 
-async function settled<T>(world: ClusterWorld, what: string, promise: Promise<T>): Promise<T> {
-  let isOver = false
-  promise.finally(() => {
-    isOver = true
-  })
-  await world.until(soonMs, what, () => isOver)
-  return promise
-}
-
 const ask = <A extends AnyApi>(
   world: ClusterWorld,
   connection: Connection,
   api: A,
   request: SentRequestOf<A>,
-): Promise<ResponseOf<A>> =>
-  settled(world, `${api.name} is answered`, connection.call(api, request))
+): Promise<ResponseOf<A>> => world.settle(`${api.name} is answered`, connection.call(api, request))
 
 function connect(world: ClusterWorld, { id }: SimBroker): Promise<Connection> {
   const { machine } = world.client
@@ -46,7 +36,7 @@ function connect(world: ClusterWorld, { id }: SimBroker): Promise<Connection> {
     connectTimeoutMs: 1000,
     requestTimeoutMs: 5000,
   })
-  return settled(world, 'the client is connected', opening)
+  return world.settle('the client is connected', opening)
 }
 
 const leaderOf = ({ brokers }: ClusterWorld, name: string, partition: number): SimBroker =>
@@ -121,8 +111,7 @@ test.each(seeds)(
     const connection = await connect(world, next)
     const replicas = [next, ...brokers.filter((each) => each !== next)].map(({ id }) => id)
     const partition = { topic, partition: 0 }
-    await settled(
-      world,
+    await world.settle(
       'it is preferred',
       alterPartitionReassignments(client.admin, [{ ...partition, replicas }]),
     )
@@ -139,11 +128,11 @@ test.each(seeds)(
     await world.run(20)
     expect(next.node!.replicas.get(topic, 0)!.leading).toBe(false)
     net.cuts.delete(way)
-    const answered = await settled(world, 'the records are answered', Promise.all(answers))
+    const answered = await world.settle('the records are answered', Promise.all(answers))
     const partitions = answered.map(({ responses }) => responses[0]!.partitionResponses[0]!)
     expect(partitions.map(({ errorCode }) => errorCode)).toEqual([0, 0, 0])
     expect(partitions.map(({ baseOffset }) => baseOffset)).toEqual([0n, 1n, 2n])
-    await settled(world, 'the election is answered', election)
+    await world.settle('the election is answered', election)
   },
 )
 
@@ -160,11 +149,11 @@ test.each(seeds.slice(0, 3))(
     const prefer = (first: SimBroker) => {
       const replicas = [first, ...brokers.filter((each) => each !== first)].map(({ id }) => id)
       const moved = alterPartitionReassignments(client.admin, [{ ...partition, replicas }])
-      return settled(world, 'it is preferred', moved)
+      return world.settle('it is preferred', moved)
     }
     const leads = ({ node }: SimBroker) => node!.replicas.get(topic, 0)!.leading
     await prefer(former)
-    await settled(world, 'it is elected', electLeaders(client.admin, 'PREFERRED', [partition]))
+    await world.settle('it is elected', electLeaders(client.admin, 'PREFERRED', [partition]))
     await world.until(soonMs, 'broker 1 leads', () => leads(former))
     await prefer(next)
     const connection = await connect(world, former)
@@ -178,15 +167,14 @@ test.each(seeds.slice(0, 3))(
     await world.until(soonMs, 'broker 1 leads no more', () => !leads(former))
     expect(leads(next)).toBe(false)
     const lostAt = world.time.now
-    const { responses } = await settled(
-      world,
+    const { responses } = await world.settle(
       'the record is answered',
       connection.call(produce, recordOf('1'), { version: 12 }),
     )
     expect(errorName(responses[0]!.partitionResponses[0]!.errorCode)).toBe('NOT_LEADER_OR_FOLLOWER')
     expect(leads(next)).toBe(true)
     expect(world.time.now - lostAt).toBeLessThan(1000)
-    await settled(world, 'the election is answered', election)
+    await world.settle('the election is answered', election)
   },
 )
 
@@ -211,7 +199,7 @@ test.each([
       await electLeaders(client.admin, 'PREFERRED', [partition])
     }
     const replicaOn = ({ node }: SimBroker) => node!.replicas.get(topic, 0)!
-    await settled(world, 'broker 1 is elected', elect(former, next, third))
+    await world.settle('broker 1 is elected', elect(former, next, third))
     await world.run(1000)
     const connection = await connect(world, former)
 
@@ -224,8 +212,8 @@ test.each([
       1n,
       0n,
     ])
-    await settled(world, 'broker 2 is elected', elect(next, former, third))
-    const { responses } = await settled(world, 'the record is answered', answer)
+    await world.settle('broker 2 is elected', elect(next, former, third))
+    const { responses } = await world.settle('the record is answered', answer)
     expect(errorName(responses[0]!.partitionResponses[0]!.errorCode)).toBe(error)
     await world.run(1000)
     expect(replicaOn(next).state.highWatermark).toBe(hasBatch ? 1n : 0n)

@@ -7,7 +7,7 @@ import { revert } from '../../../src/client/checkpoints/revert.ts'
 import { configsOf } from '../../../src/metadata/image.ts'
 import { encodeBatch } from '../../../src/protocol/batch/encode.ts'
 import { Machine } from './machine.ts'
-import { findLeader, isolate, isWhole, runUntil } from './script.ts'
+import { findLeader, isolate, isWhole } from './script.ts'
 import { soonMs, threeBrokers, withTopic } from './three.ts'
 import { topic } from './topics.ts'
 
@@ -49,7 +49,7 @@ async function startScene() {
     net.ended(machine)
   }
   await write()
-  await runUntil(world, 'the checkpoint is taken', run(takeCheckpoint))
+  await world.settle('the checkpoint is taken', run(takeCheckpoint))
   await write()
   await world.run(600)
   return { world, controller, victim, witness, run, write, listValues, leave }
@@ -82,7 +82,7 @@ describe.each([
       await world.run(100)
       const change = { operation: 'set', name: 'retention.ms', value: '123456' } as const
       const changes = new Map([[{ type: 'topic', name: topic } as const, [change]]])
-      await runUntil(world, 'a config changes', incrementalAlterConfigs(client.admin, changes))
+      await world.settle('a config changes', incrementalAlterConfigs(client.admin, changes))
       if (isPaused) controller.machine.pause()
       net.heal(victim.machine, controller.machine)
       await world.run(100)
@@ -97,7 +97,7 @@ describe.each([
   test('that is slow succeeds while its client waits, with a producer connected', async () => {
     const { world, victim, run, write, listValues } = await startScene()
     world.time.after(12_000, isolate(world, victim))
-    await runUntil(world, `the ${name} ends`, run(work))
+    await world.settle(`the ${name} ends`, run(work))
     await world.until(soonMs, 'all are in sync', () => isWhole(world))
     await write()
     expect(listValues()).toEqual(['0,4', '1,5'])
@@ -111,14 +111,14 @@ describe.each([
     }
     const change = { operation: 'set', name: 'retention.ms', value: '123456' } as const
     const changes = new Map([[{ type: 'topic', name: topic } as const, [change]]])
-    await runUntil(world, 'a config changes', incrementalAlterConfigs(world.client.admin, changes))
+    await world.settle('a config changes', incrementalAlterConfigs(world.client.admin, changes))
     await expect(
-      runUntil(world, 'it fails', run(work, [controller, witness, victim])),
+      world.settle('it fails', run(work, [controller, witness, victim])),
     ).rejects.toThrow(new RegExp(`didn't finish on broker ${victim.id} .*repeat the ${name}`))
     world.net.onRequest = null
     heal()
     await world.until(soonMs, 'all are in sync', () => isWhole(world))
-    await runUntil(world, `the ${name} ends`, run(work))
+    await world.settle(`the ${name} ends`, run(work))
     expect(listValues()).toEqual(['0', '1'])
   })
 })
@@ -132,7 +132,7 @@ test('a rollback that is interrupted during a failover removes no record and no 
   await world.run(500)
   leave()
   const wanted = { name: 'new', assignments: [[controller.id]] }
-  await runUntil(world, 'a topic is created', createTopics(world.client.admin, [wanted]))
+  await world.settle('a topic is created', createTopics(world.client.admin, [wanted]))
   await write()
   heal()
   await world.run(8000)
@@ -144,7 +144,7 @@ test("a checkpoint doesn't save a follower's records that the new leader lacks",
   const { world, controller, victim, witness, run } = await startScene()
   const { client, net } = world
   const wanted = { name: 'forked', assignments: [[victim.id, controller.id, witness.id]] }
-  await runUntil(world, 'a topic is created', createTopics(client.admin, [wanted]))
+  await world.settle('a topic is created', createTopics(client.admin, [wanted]))
   await world.run(1000)
   const append = ({ node, machine }: typeof victim, value: string) => {
     const fields = { baseTimestamp: BigInt(machine.now()) }
@@ -168,6 +168,6 @@ test("a checkpoint doesn't save a follower's records that the new leader lacks",
   await world.until(soonMs, 'it is replicated', () => logOn(controller).highWatermark === 1n)
   await world.run(2000)
   await expect(
-    runUntil(world, 'the checkpoint ends', run(takeCheckpoint, [controller, victim, witness])),
+    world.settle('the checkpoint ends', run(takeCheckpoint, [controller, victim, witness])),
   ).rejects.toThrow('forked-0 is still being replicated')
 })

@@ -217,24 +217,16 @@ async function overtakeCommits(world: LedgerWorld): Promise<void> {
   const groupId = 'overtaken'
   const reader = new Poller(world, { groupId, enableAutoCommit: false })
   reader.assign(topic)
-  const settle = async <T>(what: string, work: Promise<T>): Promise<T> => {
-    let isSettled = false
-    void Promise.allSettled([work]).then(() => {
-      isSettled = true
-    })
-    await world.until(soonMs, what, () => isSettled)
-    return work
-  }
-  await settle('the first commit ends', reader.commit(topic, 0n))
+  await world.settle('the first commit ends', reader.commit(topic, 0n))
   for (const offset of [2n, 4n, 6n]) {
     const earlier = reader.commit(topic, offset - 1n)
     // No message arrives this soon.
     await world.run(0.1)
     net.break(1)
     await world.run(random.number() * 80)
-    await settle('both commits end', Promise.all([earlier, reader.commit(topic, offset)]))
+    await world.settle('both commits end', Promise.all([earlier, reader.commit(topic, offset)]))
     const lookup = groupOffsets(client.admin, new Map([[groupId, null]]))
-    const groups = await settle('the offsets are fetched', lookup)
+    const groups = await world.settle('the offsets are fetched', lookup)
     const committed = orThrow(orThrow(groups.get(groupId)!)[0]!.result).offset
     ensure(committed === offset, `a repeated commit replaced ${offset} with ${committed}`)
   }

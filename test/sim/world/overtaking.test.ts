@@ -36,7 +36,7 @@ class Scene extends RestartWorld {
   }
 
   async #settle(work: Promise<unknown>): Promise<void> {
-    await this.finish('a request', work)
+    await this.settle('a request', work)
     await this.run(1000)
   }
 
@@ -47,7 +47,7 @@ class Scene extends RestartWorld {
   }
 
   async newProducer(): Promise<void> {
-    this.producerId = await this.finish('a producer ID', this.#first.producerIds.next())
+    this.producerId = await this.settle('a producer ID', this.#first.producerIds.next())
     await this.run(1000)
   }
 

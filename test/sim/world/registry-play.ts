@@ -10,7 +10,6 @@ import { batchesOf, ensure } from './history.ts'
 import { LedgerWorld, soonMs } from './ledger-world.ts'
 import { faultOf } from './play.ts'
 import { SimRegistry } from './registry.ts'
-import { runUntil } from './script.ts'
 import { chooseShape } from './shape.ts'
 import { partitions } from './topics.ts'
 
@@ -112,14 +111,12 @@ async function play(world: LedgerWorld): Promise<void> {
   }
   // A GET may answer from what it knows. A registration reads the log to its end first.
   const catchUp = async (field: string) => {
-    while (
-      (await runUntil(world, 'it answers', registry.register('other-value', field))) === null
-    ) {
+    while ((await world.settle('it answers', registry.register('other-value', field))) === null) {
       await world.run(500)
     }
   }
   await catchUp('before')
-  await runUntil(world, 'all IDs are read', readAll())
+  await world.settle('all IDs are read', readAll())
   await world.run(1500)
   // Only a closed segment is compacted.
   await catchUp('roll')
@@ -131,7 +128,7 @@ async function play(world: LedgerWorld): Promise<void> {
   }
   registry.restart()
   await catchUp('after')
-  await runUntil(world, 'all IDs are read again', readAll())
+  await world.settle('all IDs are read again', readAll())
   ensure(registry.warnings.length === 0, `the registry warns: ${registry.warnings[0]}`)
 }
 

@@ -4,7 +4,7 @@ import { Consumer } from '../../../src/client/consumer.ts'
 import { findCoordinator } from '../../../src/protocol/apis/find-coordinator.ts'
 import { ask } from './asking.ts'
 import { bootstrapOf } from './broker.ts'
-import { isolate, runUntil } from './script.ts'
+import { isolate } from './script.ts'
 import { soonMs, threeBrokers, withTopic } from './three.ts'
 import { topic } from './topics.ts'
 
@@ -18,8 +18,8 @@ async function prepare(seed: number) {
     { groupId: 'g', autoOffsetReset: 'none', enableAutoCommit: false },
   )
   consumer.cluster.watch([topic])
-  await runUntil(world, 'the coordinator answers', consumer.committed([{ topic, partition: 0 }]))
-  await runUntil(world, 'the leaders are known', consumer.cluster.refresh())
+  await world.settle('the coordinator answers', consumer.committed([{ topic, partition: 0 }]))
+  await world.settle('the leaders are known', consumer.cluster.refresh())
   const { coordinators } = await ask(world, 1, findCoordinator, { coordinatorKeys: ['g'] } as never)
   const partition = consumer.cluster.leaderOf(topic, 0)!.id === coordinators[0]!.nodeId ? 1 : 0
   const startAt = async (offset: bigint, leaderEpoch: number) => {
@@ -42,13 +42,13 @@ test.each([1, 2, 3])(
       world.client.write(partition)
       await world.until(soonMs, 'the new leader has the record', () => world.client.isSettled)
     }
-    expect(await runUntil(world, 'the poll ends', startAt(2n, 1))).toBe(2n)
+    expect(await world.settle('the poll ends', startAt(2n, 1))).toBe(2n)
   },
 )
 
 test('an offset with an epoch that no broker knows is out of range', async () => {
   const { world, startAt } = await prepare(1)
-  await expect(runUntil(world, 'the poll ends', startAt(100n, 9))).rejects.toMatchObject({
+  await expect(world.settle('the poll ends', startAt(100n, 9))).rejects.toMatchObject({
     error: 'OFFSET_OUT_OF_RANGE',
   })
 })

@@ -11,16 +11,6 @@ import { ClusterWorld } from './world.ts'
 export const soonMs = 60_000
 
 export class RestartWorld extends ClusterWorld {
-  async finish<T>(what: string, work: Promise<T>): Promise<T> {
-    let isOver = false
-    const end = () => {
-      isOver = true
-    }
-    work.then(end, end)
-    await this.until(soonMs, what, () => isOver)
-    return work
-  }
-
   shuffle(): SimBroker[] {
     const keyed = this.brokers.map((broker) => ({ broker, key: this.random.number() }))
     return keyed.sort((a, b) => a.key - b.key).map(({ broker }) => broker)

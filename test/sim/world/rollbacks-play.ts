@@ -14,7 +14,7 @@ import { ensure } from './history.ts'
 import { LedgerWorld, soonMs } from './ledger-world.ts'
 import { Machine } from './machine.ts'
 import { faultOf } from './play.ts'
-import { findLeader, runUntil } from './script.ts'
+import { findLeader } from './script.ts'
 import { chooseShape } from './shape.ts'
 import { partitions, topic } from './topics.ts'
 
@@ -67,7 +67,7 @@ class RollbackWorld extends LedgerWorld {
 
   async insist(operation: Operation): Promise<void> {
     for (let tries = 0; tries < 10; tries++) {
-      await this.settle()
+      await this.awaitQuiet()
       if (await this.attempt(operation)) return
     }
     ensure(false, `${operation.name} keeps failing in a healthy cluster`)
@@ -84,8 +84,7 @@ class RollbackWorld extends LedgerWorld {
     const resource = { type: 'topic', name: topic } as const
     const changes = new Map([[resource, [{ operation: 'set', name: config, value } as const]]])
     const changing = incrementalAlterConfigs(this.client.admin, changes, { timeoutMs: 3000 })
-    const results = await runUntil(
-      this,
+    const results = await this.settle(
       'the change ends',
       changing.catch(() => null),
     )
@@ -93,7 +92,7 @@ class RollbackWorld extends LedgerWorld {
   }
 
   /** Waits until all records are acknowledged, and every replica has them. */
-  async settle(): Promise<void> {
+  async awaitQuiet(): Promise<void> {
     await this.until(soonMs, 'all is written', () => this.client.isSettled && this.inSync())
     await this.run(1000)
     await this.until(soonMs, 'all are in sync', () => this.inSync())
@@ -115,7 +114,7 @@ class RollbackWorld extends LedgerWorld {
 async function playRound(world: RollbackWorld, operation: Operation): Promise<void> {
   const { trouble, random } = world
   const before = world.write()
-  await world.settle()
+  await world.awaitQuiet()
   const epochsBefore = world.listRollbackEpochs()
   const firstApi = random.pick([null, ...aimedApis])
   trouble.begin(firstApi)
@@ -125,7 +124,7 @@ async function playRound(world: RollbackWorld, operation: Operation): Promise<vo
   const value = await world.changeConfig()
   await trouble.outlast()
   trouble.end()
-  await world.settle()
+  await world.awaitQuiet()
 
   // A request that has timed out may repeat an earlier change, but only a rollback deletes it.
   const found = configsOf(world.brokers[0]!.node!.image, 'topic', topic).get(config)
@@ -146,7 +145,7 @@ async function play(world: RollbackWorld, operation: Operation): Promise<void> {
   for (const { disk } of brokers) disk.writeBack()
   for (let round = 0; round < rounds; round++) await playRound(world, operation)
   await world.insist(operation)
-  await world.settle()
+  await world.awaitQuiet()
   for (const broker of brokers) {
     for (const [partition, seed] of seeds.entries()) {
       if (broker.node!.replicas.get(topic, partition) === undefined) continue

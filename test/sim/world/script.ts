@@ -2,19 +2,6 @@
 import type { SimBroker } from './broker.ts'
 import type { ClusterWorld } from './world.ts'
 
-const withinMs = 120_000
-
-/** Runs the world until the promise is settled. */
-export async function runUntil<T>(world: ClusterWorld, what: string, work: Promise<T>): Promise<T> {
-  let isSettled = false
-  const note = () => {
-    isSettled = true
-  }
-  work.then(note, note)
-  await world.until(withinMs, what, () => isSettled)
-  return work
-}
-
 /** Cuts a broker off from its peers, but not from its clients. Returns the function that heals. */
 export function isolate({ brokers, net }: ClusterWorld, broker: SimBroker): () => void {
   const peers = brokers.filter((other) => other !== broker)

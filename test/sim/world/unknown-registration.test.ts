@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest'
 import { schemaTopicName } from '../../../src/protocol/names.ts'
 import { SimRegistry } from './registry.ts'
-import { findLeader, isolate, isWhole, runUntil } from './script.ts'
+import { findLeader, isolate, isWhole } from './script.ts'
 import { soonMs, threeBrokers } from './three.ts'
 
 test.each([
@@ -17,7 +17,7 @@ test.each([
   const world = await threeBrokers({ seed: 1, properties })
   const registry = new SimRegistry(world)
   const register = (field: string) =>
-    runUntil(world, `${field} is answered`, registry.register('orders-value', field))
+    world.settle(`${field} is answered`, registry.register('orders-value', field))
   expect(await register('first')).toBe(1)
   await world.until(soonMs, 'all are in sync', () => isWhole(world))
   const leader = findLeader(world, schemaTopicName)
@@ -31,7 +31,7 @@ test.each([
   await world.run(1000)
 
   // The fault was reached: the failed registration has survived.
-  expect(await runUntil(world, 'ID 2 is read', registry.findField(2))).toBe('price')
+  expect(await world.settle('ID 2 is read', registry.findField(2))).toBe('price')
   expect(registry.warnings).toEqual([])
   expect([await register('discount'), await register('price')]).toEqual([3, 2])
 })

@@ -18,7 +18,7 @@ import { offsetsTopic } from '../../../src/protocol/names.ts'
 import { ask, send } from './asking.ts'
 import type { SimBroker } from './broker.ts'
 import { batchesOf } from './history.ts'
-import { findLeader, isolate, isWhole, runUntil } from './script.ts'
+import { findLeader, isolate, isWhole } from './script.ts'
 import { soonMs, threeBrokers } from './three.ts'
 import type { ClusterWorld } from './world.ts'
 
@@ -31,9 +31,9 @@ async function startWithCoordinator(kind: 'group' | 'transaction') {
   const world = await threeBrokers({ seed: 1, properties })
   const { admin } = world.client
   const topics = [1, 2, 3].map((id) => ({ name: `on-${id}`, assignments: [[id]] }))
-  await runUntil(world, 'the topics exist', createTopics(admin, topics))
+  await world.settle('the topics exist', createTopics(admin, topics))
   const lookUp = () => coordinatorOf(admin, kind, 'billing').catch(() => null)
-  while ((await runUntil(world, 'the lookup ends', lookUp())) === null) await world.run(100)
+  while ((await world.settle('the lookup ends', lookUp())) === null) await world.run(100)
   await world.run(1000)
   const topic = kind === 'group' ? offsetsTopic : transactionsTopic
   const coordinator = findLeader(world, topic)
@@ -43,12 +43,12 @@ async function startWithCoordinator(kind: 'group' | 'transaction') {
 async function requireAllReplicas(world: ClusterWorld, name: string) {
   const change = { operation: 'set', name: 'min.insync.replicas', value: '3' } as const
   const changes = new Map([[{ type: 'topic', name } as const, [change]]])
-  await runUntil(world, 'the minimum is set', incrementalAlterConfigs(world.client.admin, changes))
+  await world.settle('the minimum is set', incrementalAlterConfigs(world.client.admin, changes))
   await world.run(500)
 }
 
 const stop = (world: ClusterWorld, broker: SimBroker) =>
-  runUntil(world, 'the broker stops', new Promise<void>((resolve) => broker.stop(resolve)))
+  world.settle('the broker stops', new Promise<void>((resolve) => broker.stop(resolve)))
 
 const listWarnings = ({ warnings }: SimBroker) =>
   warnings.filter((text) => text.includes('a write of the coordinator'))
@@ -144,7 +144,7 @@ describe('groups', () => {
   }
 
   const commit = (...args: Parameters<typeof sendCommit>) =>
-    runUntil(args[0], 'the commit is answered', sendCommit(...args))
+    args[0].settle('the commit is answered', sendCommit(...args))
 
   async function fetchOffsets(world: ClusterWorld, { id }: SimBroker) {
     const request = { groups: [{ groupId, topics: null }], requireStable: false }
@@ -158,7 +158,7 @@ describe('groups', () => {
     expect(await commit(world, coordinator, 'on-1', 10n)).toBe('NONE')
     const heal = isolate(world, coordinator)
     const failed = sendCommit(world, coordinator, 'on-1', 500n)
-    expect(await runUntil(world, 'the commit fails', failed)).toBe('COORDINATOR_NOT_AVAILABLE')
+    expect(await world.settle('the commit fails', failed)).toBe('COORDINATOR_NOT_AVAILABLE')
     await world.run(6000)
     // COORDINATOR_LOAD_IN_PROGRESS would keep them at this broker.
     expect(await fetchOffsets(world, coordinator)).toBe('COORDINATOR_NOT_AVAILABLE')
@@ -178,7 +178,7 @@ describe('groups', () => {
     await world.until(soonMs, 'the commit is replicated', () => state.highWatermark > 0n)
     // The followers never hear of the new high watermark.
     isolate(world, coordinator)
-    expect(await runUntil(world, 'the commit is answered', committing)).toBe('NONE')
+    expect(await world.settle('the commit is answered', committing)).toBe('NONE')
     await world.run(8000)
     const successor = findLeader(world, offsetsTopic)
     const hosted = successor.node!.replicas.get(offsetsTopic, 0)!
@@ -193,12 +193,12 @@ describe('groups', () => {
     expect(await commit(world, coordinator, name, 10n)).toBe('NONE')
     await stop(world, others[0]!)
     await world.run(3000)
-    await runUntil(world, 'the topic is deleted', deleteTopics(world.client.admin, [name]))
+    await world.settle('the topic is deleted', deleteTopics(world.client.admin, [name]))
     await world.run(500)
     for (let round = 0; round < 5; round++) {
       const refused = sendCommit(world, coordinator, `on-${others[1]!.id}`, 20n)
       expect(await fetchOffsets(world, coordinator)).toEqual([`${name} 10`])
-      expect(await runUntil(world, 'the commit fails', refused)).toBe('COORDINATOR_NOT_AVAILABLE')
+      expect(await world.settle('the commit fails', refused)).toBe('COORDINATOR_NOT_AVAILABLE')
       await world.run(700)
     }
     expect(listWarnings(coordinator)).toHaveLength(1)

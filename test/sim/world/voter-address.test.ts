@@ -2,7 +2,6 @@
 import { expect, test } from 'vitest'
 import { hostOf, quorumPort } from './broker.ts'
 import { levels, upgradeTo } from './old-metadata.ts'
-import { runUntil } from './script.ts'
 import { soonMs, threeBrokers } from './three.ts'
 
 const newPort = 9094
@@ -18,7 +17,7 @@ test.each([
   const world = await threeBrokers({ seed: 1 })
   const { brokers, client } = world
   await world.run(5000)
-  await runUntil(world, 'the upgrade', upgradeTo(client, levels.latest, { 'kraft.version': 1 }))
+  await world.settle('the upgrade', upgradeTo(client, levels.latest, { 'kraft.version': 1 }))
   const isDynamic = () => brokers.every(({ node }) => node!.quorum.kraftVersion === 1)
   await world.until(soonMs, 'the voters are in the log', isDynamic)
   const leader = brokers.find(({ node }) => node!.quorum.isActive)!

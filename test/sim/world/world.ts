@@ -46,6 +46,7 @@ const usualShape = { replicas: 3, minInSync: 2, coordinatorsMinInSync: 1, hasSho
 
 const setUpMs = 30_000
 const healMs = 120_000
+const settleMs = 60_000
 const writeEveryMs = 25
 const stepsPerTurnOfMachine = 256
 
@@ -200,6 +201,17 @@ export class ClusterWorld {
         )
       this.#check()
     }
+  }
+
+  /** Runs the world until the promise is settled. */
+  async settle<T>(what: string, work: Promise<T>, withinMs = settleMs): Promise<T> {
+    let isSettled = false
+    const note = () => {
+      isSettled = true
+    }
+    work.then(note, note)
+    await this.until(withinMs, what, () => isSettled)
+    return work
   }
 
   /** Runs the next event and all that follows from it. Returns false if none is due by then. */
