@@ -153,6 +153,16 @@ export class PartitionLog {
     return this.#flushing.recoveryPoint
   }
 
+  /** All records below this offset are flushed. Their indexes may not be. */
+  get flushedTo(): bigint {
+    return this.#flushing.flushedTo
+  }
+
+  /** Whether a flush would have nothing to do. */
+  get isFlushed(): boolean {
+    return !this.#flushing.dirty
+  }
+
   /**
    * How often the log was truncated or restarted. Whoever looked at the records earlier compares
    * this number to see whether they are still the same.
@@ -318,6 +328,11 @@ export class PartitionLog {
    */
   flush(): Promise<void> {
     return this.#flushing.flush()
+  }
+
+  /** Like `flush`, but a long one doesn't delay the flushes that acknowledgements wait for. */
+  flushInBackground(): Promise<void> {
+    return this.#flushing.flushInBackground()
   }
 
   flushNow(): void {

@@ -242,6 +242,10 @@ function openLog(options: LoadOptions, found: Found): PartitionLog {
     // A stop does not flush a log without records. The first flush has to include its files' names.
     store.folderDirty = true
     store.parentDirty = true
+  } else if (!isClean && recoveryPoint < logEndOffset) {
+    // The process may have been killed before it flushed the names of its new files.
+    store.folderDirty = true
+    store.parentDirty ||= recoveryPoint <= segments.first.baseOffset
   }
   return new PartitionLog({
     topic,
