@@ -11,3 +11,8 @@ export function findCheckpointTime({ host, home }: LocalCluster): number | null 
   })
   return times.length === 0 ? null : Math.max(...times)
 }
+
+/** Removes a broker's part of the checkpoint, for a broker that doesn't run. */
+export function removeCheckpointFiles({ host, home }: LocalCluster, id: number): void {
+  new CheckpointFolder(host.disk, checkpointPath(home, id)).delete()
+}

@@ -108,7 +108,7 @@ export function isRestorable(saved: SavedLog): boolean {
   }
 }
 
-/** Fills a new, empty log. */
+/** Fills a new, empty log, and starts to flush it: the log that it replaces may have been flushed. */
 export function fillLog(log: PartitionLog, saved: SavedLog): void {
   const bytes = saved.batches()
   const first = bytes.length === 0 ? saved.logEndOffset : baseOffsetOf(bytes)
@@ -118,6 +118,8 @@ export function fillLog(log: PartitionLog, saved: SavedLog): void {
   log.advanceHighWatermark(log.logEndOffset)
   log.advanceLogStartOffset(saved.logStartOffset)
   log.forgetProducers()
+  // A failure takes the directory offline, and reaches those who wait for a flush.
+  if (saved.logEndOffset > 0n) log.flush().catch(() => {})
 }
 
 /** Cuts the bytes between batches. A piece exceeds the maximum only if it is a single batch. */

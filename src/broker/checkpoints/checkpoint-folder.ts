@@ -5,10 +5,14 @@
  *   <folder>/checkpoint.v0    metadata, groups, and the offsets of the logs
  *   <folder>/<topic>-<n>      the record batches of a partition
  *   <folder>.new/             the next checkpoint, until all brokers have theirs
+ *   <folder>.old/             the previous checkpoint, until the new one's name is flushed
  *
- * Nothing is flushed: after a power cut, sizes and checksums show whether a file is complete.
+ * Invariant: a checkpoint is only removed once its successor is flushed. Sizes and checksums show
+ * whether a file has been damaged since.
  */
+import { dirname } from 'node:path'
 import type { Disk } from '../../host/disk.ts'
+import { syncsAtOnce } from '../../log/flushing/flush-rounds.ts'
 import { isRestorable, type SavedLog } from '../../log/saved-log.ts'
 import { savedMetadata } from '../../protocol/apis/prepare-rollback.ts'
 import { savedGroups, savedShareGroups } from '../../protocol/apis/save-checkpoint.ts'
@@ -54,18 +58,26 @@ const logFile = ({ topic, partition }: Pick<CheckpointLog, 'topic' | 'partition'
 /** A checkpoint has records and passwords, as the data directories do. */
 const ownerOnly = 0o700
 
+function encodeIndex(value: Checkpoint): Uint8Array {
+  const writer = new Writer()
+  encodeInto(writer, checkpoint, version, value)
+  return writer.toBuffer()
+}
+
 export class CheckpointFolder {
   readonly #disk: Disk
-  readonly #path: string
+  readonly #usualPath: string
   #latest: Checkpoint | null | undefined
   #next: Checkpoint | null = null
+  /** Counts the calls of `save`. A later one takes over the folder of the next checkpoint. */
+  #saves = 0
   #whole: Checkpoint | null = null
   /** The change time of each file when its checksums were last found to be right. */
   readonly #verified = new WeakMap<CheckpointLog, number>()
 
   constructor(disk: Disk, path: string) {
     this.#disk = disk
-    this.#path = path
+    this.#usualPath = path
   }
 
   /** The checkpoint that counts. Null if there is none, or if it cannot be read. */
@@ -74,20 +86,35 @@ export class CheckpointFolder {
     return this.#latest
   }
 
+  /** A crash in `useNext` can leave the latest checkpoint under its other name. */
+  get #path(): string {
+    const has = (path: string) => this.#disk.stat(path) !== null
+    return has(this.#usualPath) || !has(this.#oldPath) ? this.#usualPath : this.#oldPath
+  }
+
   get #nextPath(): string {
-    return `${this.#path}.new`
+    return `${this.#usualPath}.new`
+  }
+
+  get #oldPath(): string {
+    return `${this.#usualPath}.old`
   }
 
   /**
-   * Saves the next checkpoint, and keeps the latest one. `batchesOf` returns the records of a
-   * partition. If this throws, nothing is left of the next checkpoint.
+   * Saves and flushes the next checkpoint, and keeps the latest one. `batchesOf` returns the records
+   * of a partition. If this throws, nothing is left of the next checkpoint.
    */
-  save(next: NewCheckpoint, batchesOf: BatchesOf): void {
+  async save(next: NewCheckpoint, batchesOf: BatchesOf): Promise<void> {
+    const save = ++this.#saves
     this.#next = null
     try {
       this.#disk.removeTree(this.#nextPath)
-      this.#next = this.#write(next, batchesOf)
+      const written = this.#write(next, batchesOf)
+      await this.#flushNext(written)
+      if (save === this.#saves) this.#next = written
     } catch (error) {
+      // `useNext` refuses a checkpoint that a later one has replaced.
+      if (save !== this.#saves) return
       this.#disk.removeTree(this.#nextPath)
       const { code, message } = error as NodeJS.ErrnoException
       if (error instanceof KafkaError || code === undefined) throw error
@@ -112,8 +139,21 @@ export class CheckpointFolder {
       }
       return { ...log, sizeBytes: BigInt(size) }
     })
-    this.#writeIndex(this.#nextPath, { ...next, logs })
+    disk.writeFile(`${this.#nextPath}/${indexFile}`, encodeIndex({ ...next, logs }))
     return { ...next, logs }
+  }
+
+  async #flushNext({ logs }: Checkpoint): Promise<void> {
+    const disk = this.#disk
+    const names = [indexFile, ...logs.filter(({ sizeBytes }) => sizeBytes > 0n).map(logFile)]
+    const flush = async (name: string) => {
+      const file = disk.open(`${this.#nextPath}/${name}`, 'write')
+      await file.sync().finally(() => file.close())
+    }
+    while (names.length > 0) await Promise.all(names.splice(0, syncsAtOnce).map(flush))
+    await disk.syncDirectoryLater(this.#nextPath)
+    // The first checkpoint also creates the directory that has the folders of all brokers.
+    await disk.syncDirectoryLater(dirname(dirname(this.#nextPath)))
   }
 
   /** Replaces the latest checkpoint by the one that was saved at this time. */
@@ -121,14 +161,21 @@ export class CheckpointFolder {
     if (this.#next?.takenAt !== takenAt) {
       throw new KafkaError('INVALID_REQUEST', 'this broker has not saved the checkpoint')
     }
-    this.#disk.removeTree(this.#path)
-    this.#disk.rename(this.#nextPath, this.#path)
+    const disk = this.#disk
+    if (disk.stat(this.#usualPath) !== null) {
+      disk.removeTree(this.#oldPath)
+      disk.rename(this.#usualPath, this.#oldPath)
+    }
+    disk.rename(this.#nextPath, this.#usualPath)
     this.#latest = this.#next
     this.#next = null
+    disk.syncDirectory(dirname(this.#usualPath))
+    disk.removeTree(this.#oldPath)
   }
 
   delete(): void {
-    this.#disk.removeTree(this.#path)
+    this.#disk.removeTree(this.#oldPath)
+    this.#disk.removeTree(this.#usualPath)
     this.#latest = null
   }
 
@@ -142,14 +189,15 @@ export class CheckpointFolder {
   /** Changes the metadata of the checkpoint. */
   changeMetadata(metadata: Checkpoint['metadata']): void {
     this.#latest = { ...this.latest!, metadata }
-    this.#writeIndex(this.#path, this.#latest)
+    this.#disk.replaceFile(`${this.#path}/${indexFile}`, encodeIndex(this.#latest))
   }
 
   /** Describes the first unusable file, or returns null. Only those that are `isNeeded` are read. */
   findDamage(checkpoint: Checkpoint, isNeeded: (log: CheckpointLog) => boolean): string | null {
     this.#whole = null
+    const folder = this.#path
     for (const log of checkpoint.logs) {
-      const path = `${this.#path}/${logFile(log)}`
+      const path = `${folder}/${logFile(log)}`
       const stat = this.#disk.stat(path)
       if (stat === null) return `${path} is missing`
       if (stat.size !== Number(log.sizeBytes)) return `${path} has the wrong size`
@@ -169,12 +217,6 @@ export class CheckpointFolder {
   log(log: CheckpointLog): SavedLog {
     const batches = () => this.#disk.readFile(`${this.#path}/${logFile(log)}`)
     return { ...log, sizeBytes: Number(log.sizeBytes), batches }
-  }
-
-  #writeIndex(path: string, latest: Checkpoint): void {
-    const writer = new Writer()
-    encodeInto(writer, checkpoint, version, latest)
-    this.#disk.writeFile(`${path}/${indexFile}`, writer.toBuffer())
   }
 
   #read(): Checkpoint | null {

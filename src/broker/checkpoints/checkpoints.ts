@@ -101,7 +101,7 @@ export class Checkpoints {
     }))
     const { takenAt, groups, shareGroups } = request
     const metadata = savedMetadata(image())
-    folder.save({ takenAt, metadata, groups, shareGroups, logs }, ({ topic, partition }) => {
+    await folder.save({ takenAt, metadata, groups, shareGroups, logs }, ({ topic, partition }) => {
       const { hosted, endOffset } = found.get(`${topic}-${partition}`)!
       return savedBatches(hosted.log, endOffset)
     })

@@ -177,4 +177,18 @@ export class Rollback {
     // The next rollback must recognize topics that this one has created again.
     if (!isSame) folder.changeMetadata({ ...metadata, topics })
   }
+
+  /** Resolves once the checkpoint's records are flushed in this broker's replicas. */
+  async flushRestored(): Promise<void> {
+    const { folder, replica } = this.#options
+    const flushes = (folder?.latest?.logs ?? []).flatMap(({ topic, partition, logEndOffset }) => {
+      const log = replica(topic, partition)?.log
+      if (log === undefined || log.offline || log.flushedTo >= logEndOffset) return []
+      // A client may delete the topic meanwhile.
+      return log.flush().catch((error) => {
+        if (!log.closed) throw error
+      })
+    })
+    await Promise.all(flushes)
+  }
 }

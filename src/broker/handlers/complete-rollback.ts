@@ -23,6 +23,7 @@ export default handler(completeRollback, async (broker, request) => {
     if (!isRevert) rollback.oldCommits.endRollback(request.groups)
     await restoreShareGroups(broker, request)
     await forgetLaterNotes(broker)
+    if (!isRevert) await rollback.flushRestored()
   })
   return { throttleTimeMs: 0, ...outcome }
 })

@@ -141,8 +141,6 @@ async function play(world: RollbackWorld, operation: Operation): Promise<void> {
   await world.prepare(partitions, () => client.open(topic))
   const seeds = world.write()
   await world.insist(takeCheckpoint)
-  // Checkpoints aren't flushed, but the system writes them back within a minute.
-  for (const { disk } of brokers) disk.writeBack()
   for (let round = 0; round < rounds; round++) await playRound(world, operation)
   await world.insist(operation)
   await world.awaitQuiet()

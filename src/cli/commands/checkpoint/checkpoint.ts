@@ -5,8 +5,7 @@ import {
   takeCheckpoint,
 } from '../../../client/checkpoints/checkpoints.ts'
 import { answeringBrokers, brokerIds, ClusterError } from '../../../cluster/brokers.ts'
-import { findCheckpointTime } from '../../../cluster/checkpoint-time.ts'
-import { checkpointPath } from '../../../cluster/home.ts'
+import { findCheckpointTime, removeCheckpointFiles } from '../../../cluster/checkpoint-time.ts'
 import { withBrokers, withHome } from '../../../cluster/start.ts'
 import { confirm } from '../../output/confirm.ts'
 import { warnAboutData } from '../../output/data-warning.ts'
@@ -35,7 +34,7 @@ async function removeCheckpoint({ machine, host, home }: Context): Promise<void>
   if (findCheckpointTime({ host, home }) === null) throw new ClusterError('there is no checkpoint')
   await withHome(host, home, async () => {
     await deleteCheckpoint(answeringBrokers(host, home))
-    for (const id of brokerIds(host, home)) host.disk.removeTree(checkpointPath(home, id))
+    for (const id of brokerIds(host, home)) removeCheckpointFiles({ host, home }, id)
   })
   machine.stdout.write('Deleted the checkpoint.\n')
 }
