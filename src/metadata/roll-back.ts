@@ -46,12 +46,9 @@ export function rollBack(step: Step, request: Request): Response {
     const ranges = groupBy(request.ranges, ({ topic }) => topic)
     for (const topic of metadata.topics) {
       const present = step.image.topicsById.get(topic.topicId)
-      if (present === undefined) createAgain(step, topic, request)
-      else
-        changeLeaderEpochs(step, present, changed.get(topic.name) ?? [], {
-          ...request,
-          ranges: ranges.get(topic.name) ?? [],
-        })
+      const ofTopic = { ...request, ranges: ranges.get(topic.name) ?? [] }
+      if (present === undefined) createAgain(step, topic, ofTopic)
+      else changeLeaderEpochs(step, present, changed.get(topic.name) ?? [], ofTopic)
     }
     resetConfigs(step, metadata)
     resetQuotas(step, metadata)
@@ -139,6 +136,7 @@ function addMissingPartitions(
 ): void {
   const { image } = step
   const { id: topicId, partitions: present } = image.topicsByName.get(name)!
+  const ranges = new Map(request.ranges.map((range) => [range.partition, range]))
   for (const [partitionId, { replicas }] of [...partitions.entries()].slice(present.length)) {
     const known = replicas.filter((id) => image.brokers.has(id))
     const isr = usable(step, replicas, request)
@@ -146,7 +144,10 @@ function addMissingPartitions(
     // all earlier ones, because each of them has a record of its own.
     const leaderEpoch = Number(nextRecordOffset(step))
     const made = firstPartitionRecord(image, { topicId, partitionId }, known, isr)
-    addRecord(step, { ...made, value: { ...made.value, leaderEpoch } })
+    const range = ranges.get(partitionId)
+    // This tells later replicas which records have come from the checkpoint.
+    const rollbacks = range?.logEndOffset ? [describeRollback(range, leaderEpoch, [])] : null
+    addRecord(step, { ...made, value: { ...made.value, leaderEpoch, rollbacks } })
   }
 }
 
@@ -167,12 +168,7 @@ function changeLeaderEpochs(
     const hasNewEpoch = leaderEpoch > before.leaderEpoch
     if (hasNewEpoch && range === undefined) continue
     const absent = replicas.filter((id) => !brokerIds.includes(id))
-    const rollback = range && {
-      leaderEpoch: before.leaderEpoch + 1,
-      startOffset: range.logStartOffset,
-      endOffset: range.logEndOffset,
-      missedBy: absent.length > 0 ? absent : null,
-    }
+    const rollback = range && describeRollback(range, before.leaderEpoch + 1, absent)
     const change = {
       topicId: topic.id,
       partitionId,
@@ -183,6 +179,17 @@ function changeLeaderEpochs(
     addRecord(step, record('partitionChange', recordVersions(step.image).partition, change))
   }
 }
+
+const describeRollback = (
+  { logStartOffset, logEndOffset }: Request['ranges'][number],
+  leaderEpoch: number,
+  missedBy: number[],
+) => ({
+  leaderEpoch,
+  startOffset: logStartOffset,
+  endOffset: logEndOffset,
+  missedBy: missedBy.length > 0 ? missedBy : null,
+})
 
 /** A replica that has missed more checkpoints than this reports the oldest rollback as a loss. */
 const rollbacksMax = 32

@@ -32,7 +32,7 @@ export default handler(prepareRollback, async (broker, request, { disconnected }
     groups,
     shareGroups,
     changed: byTopic(changed),
-    ranges: changed,
+    ranges: checkpoint.logs,
     ...(damage && { damagedTakenAt: damage.takenAt, damage: damage.text }),
   }
   return { throttleTimeMs: 0, ...outcome, abortedTransactions, ...found }
@@ -49,6 +49,7 @@ export const noCheckpoint = {
   metadata: { topics: [], configs: [], quotas: [] },
   groups: [],
   shareGroups: [],
+  logs: [],
 }
 
 const byTopic = (logs: readonly CheckpointLog[]): { name: string; partitions: number[] }[] =>

@@ -22,6 +22,8 @@ export class HostedReplica {
   changes = 0
   /** This replica may have missed an unclean election, and its leader hasn't confirmed its log yet. */
   mayHaveDiverged = false
+  /** Where the partition's latest rollback has left its log, or 0. */
+  rollbackEndOffset = 0n
   #log: PartitionLog
   readonly #listeners = new Set<() => void>()
 
@@ -44,7 +46,17 @@ export class HostedReplica {
   replaceLog(log: PartitionLog): void {
     this.#log = this.#watch(log)
     this.move = null
+    this.forgetRolledBackProducers()
     this.notify()
+  }
+
+  /**
+   * A connected producer continues after the records that a rollback has removed. A log that was
+   * copied or recovered since has learned its earlier sequence numbers from the remaining records,
+   * and would refuse it.
+   */
+  forgetRolledBackProducers(): void {
+    if (this.rollbackEndOffset > 0n) this.#log.producers.forgetBefore(this.rollbackEndOffset)
   }
 
   /** Replaces the log by the one that `restore` returns, for a rollback. */

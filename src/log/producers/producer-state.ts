@@ -171,6 +171,15 @@ export class ProducerState {
     return count
   }
 
+  /** Removes the producers that have no batch from this offset on, and no open transaction. */
+  forgetBefore(offset: bigint): void {
+    for (const [producerId, { batches, transactionStart }] of this.#producers) {
+      const last = batches.at(-1)
+      if (transactionStart !== null || last === undefined || last.lastOffset >= offset) continue
+      this.#producers.delete(producerId)
+    }
+  }
+
   clear(): void {
     this.#producers.clear()
     this.#held.clear()

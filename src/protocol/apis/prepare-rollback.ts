@@ -32,7 +32,7 @@ export const savedMetadata = struct({
   }),
 })
 
-/** Where the changed logs started and ended at the checkpoint. */
+/** Where the logs started and ended at the checkpoint. */
 export const savedRanges = structs({
   topic: string,
   partition: int32,
