@@ -45,12 +45,16 @@ describe('a start is refused because it finds', () => {
   test.each<{ what: string; damage: (disk: SimDisk) => void; says: RegExp }>([
     {
       what: 'another cluster',
-      damage: metaSays('version=1\ncluster.id=theirs\nnode.id=1\ndirectory.id=x\n'),
+      damage: metaSays(
+        'version=1\ncluster.id=theirs\nnode.id=1\ndirectory.id=TBd0t3WHQ3y8Cl2rXyDCqA\n',
+      ),
       says: /^\/data\/meta\.properties says .* the cluster theirs, not to ours: set log\.dirs to another directory$/,
     },
     {
       what: 'another node',
-      damage: metaSays('version=1\ncluster.id=ours\nnode.id=7\ndirectory.id=x\n'),
+      damage: metaSays(
+        'version=1\ncluster.id=ours\nnode.id=7\ndirectory.id=TBd0t3WHQ3y8Cl2rXyDCqA\n',
+      ),
       says: /^\/data\/meta\.properties says .* node 7, but this is node 1: if it's a copy, move it away; otherwise set node\.id=7, or set log\.dirs to another directory$/,
     },
     {
@@ -77,6 +81,13 @@ describe('a start is refused because it finds', () => {
       what: 'a node id that is not a number',
       damage: metaSays('version=1\ncluster.id=ours\nnode.id=one\n'),
       says: /^\/data\/meta\.properties is damaged: node\.id is "one"; restore that file/,
+    },
+    {
+      what: 'a malformed directory id',
+      damage: metaSays(
+        'version=1\ncluster.id=ours\nnode.id=1\ndirectory.id=AAAAAAAAAAA!AAAAAAAAAQ\n',
+      ),
+      says: /^\/data\/meta\.properties is damaged: directory\.id is "A+!A+Q"; restore that file/,
     },
     {
       what: 'a folder that does not belong to a partition',

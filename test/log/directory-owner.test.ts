@@ -48,7 +48,7 @@ test.each<{ what: string; damage: (disk: SimDisk) => void; says: RegExp }>([
     what: 'a metadata log in a wrong directory',
     damage: (disk) => {
       disk.makeDirectory('/more/__cluster_metadata-0')
-      const theirs = 'version=1\ncluster.id=ours\nnode.id=1\ndirectory.id=x\n'
+      const theirs = 'version=1\ncluster.id=ours\nnode.id=1\ndirectory.id=TBd0t3WHQ3y8Cl2rXyDCqA\n'
       disk.writeFile('/more/meta.properties', Buffer.from(theirs))
     },
     says: /^\/more\/__cluster_metadata-0 is a metadata log outside the metadata log directory, \/data: set metadata\.log\.dir=\/more to use it/,

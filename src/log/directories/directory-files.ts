@@ -52,17 +52,19 @@ export function readMetaProperties(disk: Disk, directory: string): MetaPropertie
   }
   const nodeId = readRequired('node.id')
   if (!/^\d+$/.test(nodeId)) throw damaged(`node.id is "${nodeId}"`)
-  return {
-    clusterId: readRequired('cluster.id'),
-    nodeId: Number(nodeId),
-    directoryId: normalizeUuid(properties.get('directory.id') ?? ''),
-  }
+  const written = properties.get('directory.id') ?? ''
+  const directoryId = written === '' ? '' : normalizeUuid(written)
+  if (directoryId === null) throw damaged(`directory.id is "${written}"`)
+  return { clusterId: readRequired('cluster.id'), nodeId: Number(nodeId), directoryId }
 }
 
-/** The last character has four unused bits, and the metadata has the ID without them. */
-function normalizeUuid(text: string): string {
+/**
+ * The last character has four unused bits, and the metadata has the ID without them. Null if the
+ * text isn't an ID.
+ */
+function normalizeUuid(text: string): string | null {
   const bytes = new Uint8Array(16)
-  return writeUuid(bytes, 0, text) ? uuidText(bytes) : text
+  return writeUuid(bytes, 0, text) ? uuidText(bytes) : null
 }
 
 function versionFault(version: string): string {
