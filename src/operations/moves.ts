@@ -1,63 +1,116 @@
 /** Executes partition reassignments. Each caller has its own plan, and checks its own result. */
-import { listPartitionReassignments, movePartitions } from '../client/admin/cluster.ts'
+import { plural } from '../base/format.ts'
+import { groupBy } from '../base/group-by.ts'
+import {
+  listPartitionReassignments,
+  movePartitions,
+  type Reassignment,
+} from '../client/admin/cluster.ts'
 import { inPortions } from '../client/admin/portions.ts'
 import type { Cluster } from '../client/cluster.ts'
-import { keyOf, type TopicPartition } from '../client/topic-partition.ts'
+import { keyOf, partitionKey } from '../client/topic-partition.ts'
 import { ClusterError } from '../cluster/brokers.ts'
 import { pollUntil } from '../host/clock.ts'
-import type { Move } from './replicas.ts'
+import type { MoveObstacle } from './move-obstacles.ts'
+import type { Placements } from './placements.ts'
+import type { MovePlan } from './replicas.ts'
 
 /** Well below the 10,000 metadata records that a controller accepts for one request. */
 export const partitionsPerRequest = 1000
 
 /** How long to wait for the next partition to finish. */
 const stallTimeoutMs = 300_000
+/** Most moves end sooner, and need no explanation. */
+const obstacleCheckMs = 2000
 
 const choosePollMs = (waitedMs: number): number => Math.min(20 + waitedMs / 20, 500)
 
-export interface MoveOptions {
-  /** The reassignments to wait for. By default, those of the moves. */
-  readonly isAwaited?: (partition: TopicPartition) => boolean
-  /** With false, the controller refuses a move that changes a replication factor. */
-  readonly allowsOtherCounts?: boolean
-  readonly onProgress?: (partitionsLeft: number) => void
+export interface MoveEvents {
+  /** From `true` to `false`, the controller may have moves that go on without this process. */
+  readonly onMoving: (isMoving: boolean) => void
+  /** Called with the number of earlier reassignments that the plan waits for, if there are any. */
+  readonly onContinued: (count: number) => void
+  readonly onProgress: (text: string) => void
+  /** Called once for each obstacle. */
+  readonly onObstacle: (obstacle: MoveObstacle) => void
 }
 
-/** Starts the moves, and waits until the controller has finished them. */
+/** Starts the moves of a plan made from `placements`, and waits until they have finished. */
 export async function executeMoves(
   cluster: Cluster,
-  moves: readonly Move[],
-  { isAwaited, allowsOtherCounts = true, onProgress }: MoveOptions = {},
+  placements: Placements,
+  { moves, continued }: MovePlan,
+  events?: MoveEvents,
 ): Promise<void> {
-  const results = await inPortions(moves, partitionsPerRequest, (portion) =>
-    movePartitions(cluster, portion, { allowsOtherCounts }),
-  )
-  for (const [{ topic }, result] of results) {
-    if (!result.ok) throw new ClusterError(`topic ${topic}: ${result.error.message}`)
-  }
-  const keys = new Set(moves.map(keyOf))
-  await waitForMoves(cluster, isAwaited ?? ((partition) => keys.has(keyOf(partition))), onProgress)
+  const keys = new Set([...moves, ...continued].map(keyOf))
+  if (keys.size === 0) return
+  events?.onMoving(true)
+  await startMoves(cluster, placements, moves)
+  if (continued.length > 0) events?.onContinued(continued.length)
+  await waitForMoves(cluster, keys, events)
+  events?.onMoving(false)
 }
 
-export async function waitForMoves(
+/**
+ * The placements may be outdated. So the controller is told to refuse a move that would change a
+ * replication factor, unless the plan has meant it to (KIP-860).
+ */
+async function startMoves(
   cluster: Cluster,
-  isAwaited: (partition: TopicPartition) => boolean,
-  onProgress?: (partitionsLeft: number) => void,
+  { topics }: Placements,
+  moves: MovePlan['moves'],
 ): Promise<void> {
-  let left = Number.POSITIVE_INFINITY
-  const hasProgressed = async () => {
-    const before = left
-    left = (await listPartitionReassignments(cluster)).filter(isAwaited).length
-    return left < before
+  const counts = new Map(
+    topics.flatMap(({ name, partitions }) =>
+      partitions.map(({ partition, replicas }) => [partitionKey(name, partition), replicas.length]),
+    ),
+  )
+  const kinds = groupBy(moves, (move) => move.replicas.length !== counts.get(keyOf(move)))
+  for (const [allowsOtherCounts, some] of kinds) {
+    const results = await inPortions(some, partitionsPerRequest, (portion) =>
+      movePartitions(cluster, portion, { allowsOtherCounts }),
+    )
+    for (const [{ topic }, result] of results) {
+      if (!result.ok) throw new ClusterError(`topic ${topic}: ${result.error.message}`)
+    }
   }
+}
+
+async function waitForMoves(
+  cluster: Cluster,
+  keys: ReadonlySet<string>,
+  events: MoveEvents | undefined,
+): Promise<void> {
   const { clock } = cluster.settings.host
+  let left: Reassignment[] | null = null
+  let obstacles: MoveObstacle[] = []
+  const reported = new Set<string | number>()
+  let checkedAt = clock.monotonic()
+  const explainWait = async (running: readonly Reassignment[]) => {
+    obstacles = await (await import('./move-obstacles.ts')).findMoveObstacles(cluster, running)
+    checkedAt = clock.monotonic()
+    for (const obstacle of obstacles) {
+      const key = obstacle.kind === 'absent' ? obstacle.brokerId : obstacle.text
+      if (!reported.has(key)) events?.onObstacle(obstacle)
+      reported.add(key)
+    }
+  }
+  const hasProgressed = async () => {
+    const before = left?.length ?? Number.POSITIVE_INFINITY
+    left = (await listPartitionReassignments(cluster)).filter((move) => keys.has(keyOf(move)))
+    if (left.length > 0 && clock.monotonic() - checkedAt >= obstacleCheckMs) await explainWait(left)
+    return left.length < before
+  }
   const timing = { timeoutMs: stallTimeoutMs, intervalMs: choosePollMs }
   while (await pollUntil(clock, hasProgressed, timing)) {
-    if (left === 0) return
-    onProgress?.(left)
+    const { length } = left!
+    if (length === 0) return
+    const total = plural(keys.size, 'partition')
+    events?.onProgress(`moving replicas: ${keys.size - length} of ${total} done`)
   }
+  const causes = obstacles.map(({ text }) => text).join('; ')
   throw new ClusterError(
     `replica reassignment did not finish within ${stallTimeoutMs / 1000} s, and continues ` +
-      'in the background',
+      `in the background${causes && `: ${causes}`}`,
   )
 }

@@ -1,15 +1,17 @@
 /** Plans reassignments that put replicas on the least loaded brokers. */
-import { describeTopics, type TopicDescription } from '../client/admin/describe-topics.ts'
-import { listTopics } from '../client/admin/topics.ts'
-import type { Cluster } from '../client/cluster.ts'
-import { orThrow } from '../client/result.ts'
+import { joinWords, plural } from '../base/format.ts'
 import type { TopicPartition } from '../client/topic-partition.ts'
 import { ClusterError } from '../cluster/brokers.ts'
+import type { PlacedPartition, PlacedTopic, Placements } from './placements.ts'
 
 /** The new replicas of a partition. */
 export type Move = TopicPartition & { readonly replicas: readonly number[] }
 
-type Topic = Pick<TopicDescription, 'name' | 'partitions'>
+export interface MovePlan {
+  readonly moves: readonly Move[]
+  /** The running reassignments that already do what the plan wants, and that it waits for. */
+  readonly continued: readonly TopicPartition[]
+}
 
 const coordinatorTopics = ['__consumer_offsets', '__transaction_state', '__share_group_state']
 /** The replication factor that `jackdaw start --brokers 3` gives these topics. */
@@ -18,28 +20,29 @@ const coordinatorReplicasMax = 3
 /** The replication factor of these topics follows the number of brokers. */
 export const isCoordinatorTopic = (topic: string): boolean => coordinatorTopics.includes(topic)
 
-/** Omits topics that are deleted during the call. Throws any other error. */
-export async function describeAllTopics(cluster: Cluster): Promise<TopicDescription[]> {
-  const names = (await listTopics(cluster)).map(({ name }) => name)
-  return [...(await describeTopics(cluster, names)).values()]
-    .filter((result) => result.ok || result.error.error !== 'UNKNOWN_TOPIC_OR_PARTITION')
-    .map(orThrow)
-}
-
-/** Counts the replicas of each broker, including those that it has handed out. */
+/** Counts the replicas of each running broker, including those that it has handed out. */
 class BrokerLoad {
   readonly #counts: Map<number, number>
+  readonly #cordoned: readonly number[]
 
-  constructor(brokers: readonly number[], topics: readonly Topic[]) {
-    this.#counts = new Map(brokers.map((id) => [id, 0]))
+  constructor({ brokers, cordoned }: Placements, topics: readonly PlacedTopic[], leaving?: number) {
+    this.#counts = new Map(brokers.flatMap(({ id }) => (id === leaving ? [] : [[id, 0]])))
+    this.#cordoned = cordoned
     for (const { partitions } of topics) for (const { replicas } of partitions) this.#add(replicas)
   }
 
-  /** Up to `count` of the least loaded brokers that aren't in `replicas`. */
-  choose(count: number, replicas: readonly number[]): number[] {
+  /**
+   * Up to `count` further brokers for the partition. Those that a running move would take it from
+   * come first, because they have its records. Then come the least loaded.
+   */
+  choose(count: number, { replicas, move }: PlacedPartition): number[] {
+    const hasCopy = (id: number) => move?.removing.includes(id) === true
     const chosen = [...this.#counts]
-      .filter(([id]) => !replicas.includes(id))
-      .sort(([id, load], [otherId, otherLoad]) => load - otherLoad || id - otherId)
+      .filter(([id]) => !replicas.includes(id) && (hasCopy(id) || !this.#cordoned.includes(id)))
+      .sort(
+        ([id, load], [otherId, otherLoad]) =>
+          Number(hasCopy(otherId)) - Number(hasCopy(id)) || load - otherLoad || id - otherId,
+      )
       .slice(0, Math.max(0, count))
       .map(([id]) => id)
     this.#add(chosen)
@@ -54,72 +57,123 @@ class BrokerLoad {
   }
 }
 
-/**
- * Changes a topic's replication factor, balancing only this topic. Out-of-sync replicas are removed
- * first, then the last ones in the list.
- */
-export function planReplicationFactor(
-  topic: Topic,
-  count: number,
-  brokers: readonly number[],
-): Move[] {
-  const load = new BrokerLoad(brokers, [topic])
-  return topic.partitions.flatMap(({ partition, replicas, isr, elr }) => {
-    if (replicas.length === count) return []
-    const rank = (id: number) => (isr.includes(id) ? 0 : elr?.includes(id) ? 1 : 2)
-    const best = [...replicas].sort((a, b) => rank(a) - rank(b)).slice(0, count)
-    const kept = replicas.filter((id) => best.includes(id))
-    const added = load.choose(count - replicas.length, replicas)
-    return [{ topic: topic.name, partition, replicas: [...kept, ...added] }]
-  })
+/** The brokers for which a running move waits in vain, because they don't run. */
+const listStalled = ({ move, isr }: PlacedPartition, { brokers }: Placements): number[] =>
+  (move?.adding ?? []).filter(
+    (id) => !isr.includes(id) && !brokers.some((broker) => broker.id === id),
+  )
+
+/** Such as `, because broker 4 is cordoned`. Empty if none is. */
+export function explainCordons({ cordoned }: Pick<Placements, 'cordoned'>): string {
+  if (cordoned.length === 0) return ''
+  const ids = joinWords(cordoned.map(String))
+  const subject = cordoned.length === 1 ? `broker ${ids} is` : `brokers ${ids} are`
+  return `, because ${subject} cordoned (cordoned.log.dirs)`
 }
 
+/**
+ * Changes the replication factors of topics, balancing each by itself. Out-of-sync replicas are
+ * removed first, then the last ones in the list.
+ */
+export function planReplicationFactors(
+  placements: Placements,
+  counts: ReadonlyMap<string, number>,
+): MovePlan {
+  const moves: Move[] = []
+  const continued: TopicPartition[] = []
+  for (const topic of placements.topics) {
+    const count = counts.get(topic.name)!
+    const load = new BrokerLoad(placements, [topic])
+    for (const placed of topic.partitions) {
+      const { partition, replicas, isr, elr, move } = placed
+      const at = { topic: topic.name, partition }
+      if (replicas.length === count && !isResizing(placed)) continue
+      const stalled = listStalled(placed, placements)
+      if (replicas.length === count && stalled.length === 0) {
+        continued.push(at)
+        continue
+      }
+      const rank = (id: number) => (isr.includes(id) ? 0 : elr?.includes(id) ? 1 : 2)
+      const isCopying = (id: number) => move?.adding.includes(id) === true && !isr.includes(id)
+      const best = replicas
+        .filter((id) => !stalled.includes(id))
+        .sort((a, b) => rank(a) - rank(b) || Number(isCopying(a)) - Number(isCopying(b)))
+        .slice(0, count)
+      const kept = replicas.filter((id) => best.includes(id))
+      const target = [...kept, ...load.choose(count - kept.length, placed)]
+      if (target.length < count) {
+        throw new ClusterError(
+          `${topic.name}-${partition} can only have ${plural(target.length, 'replica')}, not ` +
+            `${count}${explainCordons(placements)}`,
+        )
+      }
+      moves.push({ ...at, replicas: target })
+    }
+  }
+  return { moves, continued }
+}
+
+/** Whether a running move changes the partition's replication factor. */
+const isResizing = ({ move }: PlacedPartition): boolean =>
+  move !== undefined && move.adding.length !== move.removing.length
+
 /** Adds replicas to the partitions of the coordinators' topics that can have more. */
-export function planCoordinatorReplicas(
-  topics: readonly Topic[],
-  brokers: readonly number[],
-): Move[] {
+export function planCoordinatorReplicas(placements: Placements): Move[] {
+  const { topics, brokers } = placements
   const count = Math.min(coordinatorReplicasMax, brokers.length)
-  const load = new BrokerLoad(brokers, topics)
+  const load = new BrokerLoad(placements, topics)
   return topics
     .filter(({ name }) => isCoordinatorTopic(name))
     .flatMap(({ name, partitions }) =>
-      partitions.flatMap(({ partition, replicas }) => {
-        if (replicas.length >= count) return []
-        const added = load.choose(count - replicas.length, replicas)
+      partitions.flatMap((placed) => {
+        const { partition, replicas } = placed
+        const added = load.choose(count - replicas.length, placed)
+        if (added.length === 0) return []
         return [{ topic: name, partition, replicas: [...replicas, ...added] }]
       }),
     )
 }
 
 /**
- * Replaces broker `id` in each of its partitions. Only the coordinators' topics may end up with
- * fewer replicas.
+ * Replaces broker `id` in each of its partitions, and any stopped broker that a running move of
+ * theirs waits for. Only the coordinators' topics may end up with fewer replicas.
  */
-export function planBrokerRemoval(
-  topics: readonly Topic[],
-  { id, others }: { id: number; others: readonly number[] },
-): Move[] {
-  const load = new BrokerLoad(others, topics)
-  return topics.flatMap(({ name, partitions }) =>
-    partitions.flatMap(({ partition, leader, replicas }) => {
-      if (!replicas.includes(id)) return []
+export function planBrokerRemoval(placements: Placements, id: number): MovePlan {
+  const load = new BrokerLoad(placements, placements.topics, id)
+  const moves: Move[] = []
+  const continued: TopicPartition[] = []
+  for (const { name, partitions } of placements.topics) {
+    for (const placed of partitions) {
+      const { partition, leader, replicas, move } = placed
+      if (!replicas.includes(id) && move?.removing.includes(id) !== true) continue
       if (leader === null) {
         throw new ClusterError(
           `${name}-${partition} has no leader, so its records cannot be moved off broker ${id}\n` +
             'Start the broker first, or delete the topic.',
         )
       }
-      const replacement = load.choose(1, replicas)
-      const mayShrink = isCoordinatorTopic(name) && replicas.length > 1
-      if (replacement.length === 0 && !mayShrink) {
+      const leaving = [id, ...listStalled(placed, placements)]
+      const count = replicas.filter((replica) => leaving.includes(replica)).length
+      if (count === 0) {
+        continued.push({ topic: name, partition })
+        continue
+      }
+      const replacements = load.choose(count, placed)
+      const target = replicas.flatMap((replica) =>
+        leaving.includes(replica) ? replacements.splice(0, 1) : replica,
+      )
+      const mayShrink = isCoordinatorTopic(name) && target.length > 0
+      if (target.length < replicas.length && !mayShrink) {
+        const cordons = explainCordons({ cordoned: placements.cordoned.filter((at) => at !== id) })
+        const subject =
+          cordons === '' && move === undefined ? 'has a replica on every broker' : "can't move"
         throw new ClusterError(
-          `${name}-${partition} has a replica on every broker: without broker ${id}, there are ` +
-            `too few brokers for ${replicas.length} replicas`,
+          `${name}-${partition} ${subject}: without broker ${id}, there are too few ` +
+            `brokers for ${replicas.length} replicas${cordons}`,
         )
       }
-      const moved = replicas.flatMap((replica) => (replica === id ? replacement : replica))
-      return [{ topic: name, partition, replicas: moved }]
-    }),
-  )
+      moves.push({ topic: name, partition, replicas: target })
+    }
+  }
+  return { moves, continued }
 }

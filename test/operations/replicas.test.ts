@@ -1,13 +1,25 @@
 import { expect, test } from 'vitest'
-import { planBrokerRemoval, planCoordinatorReplicas } from '../../src/operations/replicas.ts'
+import type { TopicDescription } from '../../src/client/admin/describe-topics.ts'
+import { applyTargets } from '../../src/operations/placements.ts'
+import {
+  planBrokerRemoval,
+  planCoordinatorReplicas,
+  planReplicationFactors,
+} from '../../src/operations/replicas.ts'
 import { topic } from '../support/topic-description.ts'
+
+const place = (topics: TopicDescription[], running: number[], cordoned: number[] = []) => ({
+  topics,
+  brokers: running.map((id) => ({ id, rack: null })),
+  cordoned,
+})
 
 test('the replicas of a removed broker move to the brokers with the fewest, at the same position', () => {
   const topics = [
     topic('t', '4: 4,1 / 4,1', '1: 1,4 / 1,4', '2: 2,1 / 2,1'),
     topic('u', '4: 4 / 4'),
   ]
-  expect(planBrokerRemoval(topics, { id: 4, others: [1, 2, 3] })).toEqual([
+  expect(planBrokerRemoval(place(topics, [1, 2, 3, 4]), 4).moves).toEqual([
     { topic: 't', partition: 0, replicas: [3, 1] },
     { topic: 't', partition: 1, replicas: [1, 2] },
     { topic: 'u', partition: 0, replicas: [3] },
@@ -15,19 +27,19 @@ test('the replicas of a removed broker move to the brokers with the fewest, at t
 })
 
 test('a broker cannot be removed while it is down and its records are on no other broker', () => {
-  const call = () => planBrokerRemoval([topic('t', '-: 3 / 3')], { id: 3, others: [1, 2] })
+  const call = () => planBrokerRemoval(place([topic('t', '-: 3 / 3')], [1, 2]), 3)
   expect(call).toThrow('t-0 has no leader')
 })
 
 test('internal topics get up to three replicas, first on the brokers with the fewest', () => {
   const offsets = topic('__consumer_offsets', '1: 1 / 1', '1: 1 / 1', '2: 2,1 / 2,1')
   const topics = [offsets, topic('t', '4: 4 / 4')]
-  expect(planCoordinatorReplicas(topics, [1, 2, 3, 4])).toEqual([
+  expect(planCoordinatorReplicas(place(topics, [1, 2, 3, 4]))).toEqual([
     { topic: '__consumer_offsets', partition: 0, replicas: [1, 3, 2] },
     { topic: '__consumer_offsets', partition: 1, replicas: [1, 3, 4] },
     { topic: '__consumer_offsets', partition: 2, replicas: [2, 1, 3] },
   ])
-  expect(planCoordinatorReplicas(topics, [1, 2]).map(({ replicas }) => replicas)).toEqual([
+  expect(planCoordinatorReplicas(place(topics, [1, 2])).map(({ replicas }) => replicas)).toEqual([
     [1, 2],
     [1, 2],
   ])
@@ -35,18 +47,75 @@ test('internal topics get up to three replicas, first on the brokers with the fe
 
 test('internal topics lose a replica if there is no other broker', () => {
   const offsets = topic('__consumer_offsets', '3: 3,1,2 / 3,1,2')
-  expect(planBrokerRemoval([offsets], { id: 3, others: [1, 2] })).toEqual([
+  expect(planBrokerRemoval(place([offsets], [1, 2, 3]), 3).moves).toEqual([
     { topic: '__consumer_offsets', partition: 0, replicas: [1, 2] },
   ])
   const alone = topic('__consumer_offsets', '3: 3 / 3')
-  expect(() => planBrokerRemoval([alone], { id: 3, others: [] })).toThrow(
+  expect(() => planBrokerRemoval(place([alone], [3]), 3)).toThrow(
     'there are too few brokers for 1 replicas',
   )
 })
 
 test('a broker cannot be removed if a topic needs a replica on every broker', () => {
-  const call = () => planBrokerRemoval([topic('t', '1: 1,2 / 1,2')], { id: 2, others: [1] })
+  const call = () => planBrokerRemoval(place([topic('t', '1: 1,2 / 1,2')], [1, 2]), 2)
   expect(call).toThrow(
     't-0 has a replica on every broker: without broker 2, there are too few brokers for 2 replicas',
+  )
+})
+
+/** One partition that is being moved from the replicas `from`, which are in sync, to `to`. */
+function placeMove(from: number[], to: number[], running: number[], cordoned: number[] = []) {
+  const removingReplicas = from.filter((id) => !to.includes(id))
+  const addingReplicas = to.filter((id) => !from.includes(id))
+  const replicas = [...to, ...removingReplicas]
+  const move = { topic: 't', partition: 0, replicas, addingReplicas, removingReplicas }
+  const described = [topic('t', `${from[0]}: ${replicas} / ${from}`)]
+  const isMoving = replicas.length > to.length || addingReplicas.length > 0
+  return place(applyTargets(described, isMoving ? [move] : []), running, cordoned)
+}
+
+function describePlan({ moves, continued }: ReturnType<typeof planBrokerRemoval>) {
+  if (moves.length > 0) return moves[0]!.replicas
+  return continued.length > 0 ? 'waits' : 'ignores'
+}
+
+test.each([
+  { from: [3], to: [1], running: [1, 2, 3], plan: 'waits', why: 'its own earlier move' },
+  { from: [1], to: [2], running: [1, 2, 3], plan: 'ignores', why: 'a move of other brokers' },
+  { from: [1], to: [2], running: [1, 3], plan: 'ignores', why: 'a stalled move of other brokers' },
+  { from: [2], to: [3], running: [1, 2], plan: [2], why: 'a move to the stopped broker itself' },
+  { from: [3], to: [2], running: [1, 3], plan: [1], why: 'a move to another stopped broker' },
+  { from: [3, 1], to: [3, 2], running: [1, 2, 3, 4], plan: [1, 2], why: 'a move that keeps it' },
+  { from: [3], to: [3, 1], running: [1, 2, 3], plan: [2, 1], why: 'a move that adds a replica' },
+])('the removal of broker 3 keeps the replication factor during $why', (row) => {
+  const placements = placeMove(row.from, row.to, row.running)
+  expect(describePlan(planBrokerRemoval(placements, 3))).toEqual(row.plan)
+})
+
+test.each([
+  { from: [1], to: [1, 2], count: 2, plan: 'waits', why: 'its own earlier move' },
+  { from: [1], to: [2], count: 1, plan: 'ignores', why: 'a move that keeps the factor' },
+  { from: [1], to: [2], count: 2, plan: [2, 1], why: 'a move that only lists that many replicas' },
+  { from: [1], to: [2, 1], count: 1, plan: [1], why: 'a move that it takes back' },
+  { from: [1], to: [1, 4], count: 2, plan: [1, 2], why: 'a move to a stopped broker' },
+  { from: [1], to: [4], count: 1, plan: 'ignores', why: 'a stalled move that keeps the factor' },
+])('a new replication factor is planned from the target of $why', ({ from, to, count, plan }) => {
+  const placements = placeMove(from, to, [1, 2, 3])
+  expect(describePlan(planReplicationFactors(placements, new Map([['t', count]])))).toEqual(plan)
+})
+
+test('no plan gives a replica to a cordoned broker, but it keeps those that it has', () => {
+  const topics = [topic('t', '1: 1,2 / 1,2', '4: 4,3 / 4,3', '3: 3,1 / 3,1')]
+  const placements = place(topics, [1, 2, 3, 4], [4])
+  const listReplicas = ({ moves }: ReturnType<typeof planBrokerRemoval>) =>
+    moves.map(({ replicas }) => replicas.join())
+  const planFactor = (count: number) => planReplicationFactors(placements, new Map([['t', count]]))
+  expect(listReplicas(planFactor(3))).toEqual(['1,2,3', '4,3,2', '3,1,2'])
+  expect(listReplicas(planBrokerRemoval(placements, 1))).toEqual(['3,2', '3,2'])
+  expect(() => planFactor(4)).toThrow(
+    't-0 can only have 3 replicas, not 4, because broker 4 is cordoned (cordoned.log.dirs)',
+  )
+  expect(() => planBrokerRemoval(place(topics, [1, 2, 3, 4], [3, 4]), 1)).toThrow(
+    "t-0 can't move: without broker 1, there are too few brokers for 2 replicas, because brokers 3 and 4 are cordoned",
   )
 })

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { isThrottledReplica } from '../../src/broker/replication/replication-throttle.ts'
 import { RateWindow } from '../../src/partition/rate-window.ts'
+import { isThrottledReplica } from '../../src/protocol/configs/throttled-replicas.ts'
 
 test.each([
   { passed: [], at: 5000, rate: 0, why: 'nothing was recorded' },

@@ -7,6 +7,7 @@
  */
 import type { Clock } from '../../host/clock.ts'
 import type { MetadataImage } from '../../metadata/image.ts'
+import { isThrottledReplica } from '../../protocol/configs/throttled-replicas.ts'
 import type { Settings } from '../configs/settings.ts'
 import { RateLimit } from './rate-limit.ts'
 
@@ -54,16 +55,4 @@ export class ReplicationThrottle {
   record(bytes: number): void {
     this.#limit.record(bytes)
   }
-}
-
-/**
- * Whether the value of a topic's `*.replication.throttled.replicas` covers this replica. The value
- * is `*` or a list of `partition:broker`.
- */
-export function isThrottledReplica(
-  list: readonly string[],
-  { partition, brokerId }: { partition: number; brokerId: number },
-): boolean {
-  const named = `${partition}:${brokerId}`
-  return list.some((each) => each.trim() === '*' || each.trim() === named)
 }

@@ -20,6 +20,8 @@ export type LogDir = {
   /** Null from a broker that does not send sizes. */
   readonly totalBytes: bigint | null
   readonly usableBytes: bigint | null
+  /** It takes no new replicas (KIP-1066). */
+  readonly isCordoned: boolean
 }
 
 /** Starts to move replicas to other log directories of their brokers (KIP-113). */
@@ -81,7 +83,8 @@ export async function describeLogDirs(
       }))
     const response = await connection.call(describeApi, { topics })
     ensureNone(response.errorCode)
-    return response.results.map(({ logDir, errorCode, topics, totalBytes, usableBytes }) => {
+    return response.results.map((directory) => {
+      const { logDir, errorCode, topics, totalBytes, usableBytes, isCordoned } = directory
       const result = resultOf(errorCode, null, () => null)
       return {
         path: logDir,
@@ -97,6 +100,7 @@ export async function describeLogDirs(
         ),
         totalBytes: totalBytes < 0n ? null : totalBytes,
         usableBytes: usableBytes < 0n ? null : usableBytes,
+        isCordoned,
       }
     })
   })

@@ -1,7 +1,6 @@
 /** Changes a cluster according to a plan. */
 
 import { incrementalAlterConfigs } from '../../client/admin/configs.ts'
-import { describeTopics } from '../../client/admin/describe-topics.ts'
 import { splitIfTooLarge } from '../../client/admin/split-batches.ts'
 import {
   type CreatedTopic,
@@ -12,11 +11,13 @@ import {
 import { waitForBrokers } from '../../client/admin/wait-for-brokers.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { orThrow, type Result } from '../../client/result.ts'
+import { keyOf, partitionKey } from '../../client/topic-partition.ts'
 import { writeRecords } from '../../client/write-records.ts'
 import { ClusterError } from '../../cluster/brokers.ts'
 import { pollUntil } from '../../host/clock.ts'
-import { executeMoves } from '../moves.ts'
-import { planReplicationFactor } from '../replicas.ts'
+import { executeMoves, type MoveEvents } from '../moves.ts'
+import { readPlacements } from '../placements.ts'
+import { planReplicationFactors } from '../replicas.ts'
 import { configChanges, morePartitions, newTopic } from './check.ts'
 import type { Change } from './plan.ts'
 import type { WantedTopic } from './topic-file.ts'
@@ -149,16 +150,28 @@ export async function setReplicationFactors(
   cluster: Cluster,
   wanted: ReadonlyMap<string, number>,
   brokers: readonly number[],
+  events?: MoveEvents,
 ): Promise<void> {
   if (wanted.size === 0) return
   const names = [...wanted.keys()]
-  const described = [...(await describeTopics(cluster, names)).values()].map(orThrow)
-  const moves = described.flatMap((topic) =>
-    planReplicationFactor(topic, wanted.get(topic.name)!, brokers),
+  const placements = await readPlacements(cluster, names)
+  const plan = planReplicationFactors(placements, wanted)
+  await executeMoves(cluster, placements, plan, events)
+  // A move that keeps the replication factor may still run, and list more replicas meanwhile.
+  const awaited = new Set([...plan.moves, ...plan.continued].map(keyOf))
+  const leftAlone = new Set(
+    placements.topics
+      .flatMap(({ name, partitions }) =>
+        partitions.flatMap(({ partition, move }) => (move ? partitionKey(name, partition) : [])),
+      )
+      .filter((key) => !awaited.has(key)),
   )
-  await executeMoves(cluster, moves, { isAwaited: ({ topic }) => wanted.has(topic) })
   await waitForTopics(cluster, names, brokers, ({ name, partitions }) =>
-    partitions.every(({ replicaNodes }) => replicaNodes.length === wanted.get(name ?? '')),
+    partitions.every(
+      ({ partitionIndex, replicaNodes }) =>
+        replicaNodes.length === wanted.get(name ?? '') ||
+        leftAlone.has(partitionKey(name ?? '', partitionIndex)),
+    ),
   )
 }
 

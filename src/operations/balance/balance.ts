@@ -1,6 +1,5 @@
 /** Spreads a cluster's replicas and leaders evenly over its brokers. */
 import { plural } from '../../base/format.ts'
-import { listPartitionReassignments } from '../../client/admin/cluster.ts'
 import { electLeaders } from '../../client/admin/elect-leaders.ts'
 import { inPortions } from '../../client/admin/portions.ts'
 import { waitForBrokers } from '../../client/admin/wait-for-brokers.ts'
@@ -9,8 +8,9 @@ import { keyOf, partitionKey } from '../../client/topic-partition.ts'
 import { ClusterError } from '../../cluster/brokers.ts'
 import { pollUntil } from '../../host/clock.ts'
 import { isInternalTopic } from '../../inspect/watch/topic-samples.ts'
-import { executeMoves, partitionsPerRequest, waitForMoves } from '../moves.ts'
-import { describeAllTopics, type Move } from '../replicas.ts'
+import { executeMoves, type MoveEvents, partitionsPerRequest } from '../moves.ts'
+import { type PlacedPartition, readPlacements } from '../placements.ts'
+import type { Move } from '../replicas.ts'
 import { planBalance, type RackedBroker } from './plan.ts'
 
 export interface Placement {
@@ -25,75 +25,64 @@ export interface BalancedPartition {
   readonly after: Placement
 }
 
+export interface Balance {
+  readonly partitions: readonly BalancedPartition[]
+  /** The brokers that have got no new replica, because they are cordoned. */
+  readonly cordoned: readonly number[]
+}
+
 const settleTimeoutMs = 60_000
 const electionIntervalMs = 100
 
-/** Unless it's a dry run, resolves once every broker reports the new placements. */
+/**
+ * Unless it's a dry run, resolves once every broker reports the new placements. Running
+ * reassignments count as a part of the balancing, because the result depends on them.
+ */
 export async function balance(
   cluster: Cluster,
   brokers: readonly RackedBroker[],
-  { isDryRun, onProgress }: { isDryRun: boolean; onProgress: (text: string) => void },
-): Promise<BalancedPartition[]> {
-  await finishRunningMoves(cluster, brokers, onProgress)
-  const topics = await describeAllTopics(cluster)
+  { isDryRun, events }: { isDryRun: boolean; events: MoveEvents },
+): Promise<Balance> {
+  const placements = await readPlacements(cluster)
+  const { topics, cordoned } = placements
   // The 50 partitions of __consumer_offsets would hide an uneven spread of the user's own.
   const moves = [false, true].flatMap((isInternal) =>
     planBalance(
       topics.filter((topic) => isInternalTopic(topic) === isInternal),
       brokers,
+      cordoned,
     ),
   )
   const targets = new Map(moves.map((move) => [keyOf(move), move.replicas]))
   const changes: Move[] = []
+  const continued: Move[] = []
   const partitions = topics.flatMap((topic) =>
-    topic.partitions.map((before) => {
-      const { partition } = before
+    topic.partitions.map((placed) => {
+      const { partition } = placed
+      const before = findPresentPlacement(placed)
       const target = targets.get(partitionKey(topic.name, partition))
-      const replicas = target ?? before.replicas
+      const replicas = target ?? placed.replicas
       const leader = replicas[0]!
-      if (target !== undefined || leader !== before.leader)
-        changes.push({ topic: topic.name, partition, replicas })
+      const change = { topic: topic.name, partition, replicas }
+      const isMoving = placed.move !== undefined
+      if (target === undefined && isMoving) continued.push(change)
+      if (target !== undefined || isMoving || leader !== before.leader) changes.push(change)
       return { isInternal: isInternalTopic(topic), before, after: { replicas, leader } }
     }),
   )
-  if (isDryRun || changes.length === 0) return partitions
+  if (isDryRun || changes.length === 0) return { partitions, cordoned }
 
-  const total = plural(moves.length, 'partition')
-  await executeMoves(cluster, moves, {
-    allowsOtherCounts: false,
-    onProgress: (left) => onProgress(`moving replicas: ${moves.length - left} of ${total} done`),
-  })
-  await electPreferredLeaders(cluster, changes, onProgress)
-  await waitForPlacements(
-    cluster,
-    { brokers, partitions: changes },
-    ({ replicas }, seen) => seen.replicas.join() === replicas.join() && seen.leader === replicas[0],
-  )
-  return partitions
+  await executeMoves(cluster, placements, { moves, continued }, events)
+  await electPreferredLeaders(cluster, changes, events.onProgress)
+  await waitForPlacements(cluster, brokers, changes)
+  return { partitions, cordoned }
 }
 
-/** A partition that is being moved lists its old and new replicas, so no plan can start from it. */
-async function finishRunningMoves(
-  cluster: Cluster,
-  brokers: readonly RackedBroker[],
-  onProgress: (text: string) => void,
-): Promise<void> {
-  const running = await listPartitionReassignments(cluster)
-  if (running.length === 0) return
-  await waitForMoves(
-    cluster,
-    () => true,
-    (left) => onProgress(`waiting for ${plural(left, 'earlier reassignment')} to finish`),
-  )
-  const partitions = running.filter(
-    ({ addingReplicas, removingReplicas }) =>
-      addingReplicas.length > 0 && removingReplicas.length > 0,
-  )
-  await waitForPlacements(
-    cluster,
-    { brokers, partitions },
-    ({ replicas }, seen) => seen.replicas.join() !== replicas.join(),
-  )
+/** Where a partition is until its running move has ended. */
+function findPresentPlacement({ replicas, leader, move }: PlacedPartition): Placement {
+  if (move === undefined) return { replicas, leader }
+  const staying = replicas.filter((id) => !move.adding.includes(id))
+  return { replicas: [...staying, ...move.removing], leader }
 }
 
 /** A broker that has just returned can only lead once it has caught up. */
@@ -127,11 +116,11 @@ async function electPreferredLeaders(
   )
 }
 
-/** Waits until every broker's metadata satisfies `isRight`. Deleted topics don't count. */
+/** Waits until every broker reports these replicas and leaders. Deleted topics don't count. */
 async function waitForPlacements(
   cluster: Cluster,
-  { brokers, partitions }: { brokers: readonly RackedBroker[]; partitions: readonly Move[] },
-  isRight: (partition: Move, seen: Placement) => boolean,
+  brokers: readonly RackedBroker[],
+  partitions: readonly Move[],
 ): Promise<void> {
   const awaited = new Map(partitions.map((partition) => [keyOf(partition), partition]))
   const names = [...new Set(partitions.map(({ topic }) => topic))]
@@ -142,8 +131,8 @@ async function waitForPlacements(
     async (on) =>
       (await cluster.metadata(names, { on })).topics.every((topic) =>
         topic.partitions.every(({ partitionIndex, replicaNodes, leaderId }) => {
-          const partition = awaited.get(partitionKey(topic.name ?? '', partitionIndex))
-          return !partition || isRight(partition, { replicas: replicaNodes, leader: leaderId })
+          const replicas = awaited.get(partitionKey(topic.name ?? '', partitionIndex))?.replicas
+          return !replicas || (replicaNodes.join() === replicas.join() && leaderId === replicas[0])
         }),
       ),
     { brokers: brokers.map(({ id }) => id), timeoutMs: settleTimeoutMs },

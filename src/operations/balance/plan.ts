@@ -35,15 +35,17 @@ interface Partition {
 
 /**
  * The moves after which the brokers differ by at most one replica, in each topic and over all of
- * them, unless that would put a partition into fewer racks. Some moves only reorder replicas.
+ * them, unless that would put a partition into fewer racks or on a cordoned broker. Some moves
+ * only reorder replicas.
  */
 export function planBalance(
   topics: readonly AssignedTopic[],
   brokers: readonly RackedBroker[],
+  cordoned: readonly number[] = [],
 ): Move[] {
   const planned = topics.map(({ partitions }) => partitions.map(({ replicas }) => [...replicas]))
   const ids = brokers.map(({ id }) => id).sort((a, b) => a - b)
-  spreadRole(createReplicaRole(brokers), planned, ids)
+  spreadRole(createReplicaRole(brokers, cordoned), planned, ids)
   spreadRole(leaderRole, planned, ids)
   return topics.flatMap(({ name, partitions }, topicIndex) =>
     partitions.flatMap(({ partition, replicas: current }, index) => {
@@ -53,7 +55,7 @@ export function planBalance(
   )
 }
 
-function createReplicaRole(brokers: readonly RackedBroker[]): Role {
+function createReplicaRole(brokers: readonly RackedBroker[], cordoned: readonly number[]): Role {
   const racks = new Map(brokers.map(({ id, rack }) => [id, rack]))
   const countRacks = (replicas: Replicas) => new Set(replicas.map((id) => racks.get(id))).size
   return {
@@ -61,6 +63,7 @@ function createReplicaRole(brokers: readonly RackedBroker[]): Role {
     canHandOver: (replicas, from, to) =>
       replicas.includes(from) &&
       !replicas.includes(to) &&
+      !cordoned.includes(to) &&
       countRacks(replicas.with(replicas.indexOf(from), to)) >= countRacks(replicas),
     handOver(replicas, from, to) {
       replicas[replicas.indexOf(from)] = to

@@ -27,7 +27,7 @@ import {
 import { choosePort } from '../../cluster/ports.ts'
 import { earlierRelease, keepCertificate, listenersOf } from '../../cluster/remote-listeners.ts'
 import { lookUpAddresses, ownAddresses } from '../../host/names.ts'
-import { describeAllTopics } from '../replicas.ts'
+import { describeAllTopics } from '../placements.ts'
 import type { Reporter } from '../reporter.ts'
 import { isStatic, makeDynamic } from '../voters.ts'
 import { refuse } from './messages.ts'

@@ -12,8 +12,8 @@ import type { Cluster } from '../../client/cluster.ts'
 import type { Result } from '../../client/result.ts'
 import { partitionKey } from '../../client/topic-partition.ts'
 import { KafkaError } from '../../protocol/errors.ts'
+import { describeAllTopics } from '../placements.ts'
 import type { Move } from '../replicas.ts'
-import { describeAllTopics } from '../replicas.ts'
 import type { ClusterState } from './steps.ts'
 
 /** `copiesOf`: how many replicas the partitions of each of these topics need. */

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { planOf, type TopicNow } from '../../../src/operations/apply/plan.ts'
 import { parseTopicFile } from '../../../src/operations/apply/topic-file.ts'
-import { planReplicationFactor } from '../../../src/operations/replicas.ts'
+import { planReplicationFactors } from '../../../src/operations/replicas.ts'
 
 const orders: TopicNow = {
   partitions: 3,
@@ -100,6 +100,12 @@ const partitionOf = (replicas: number[], isr = replicas, elr: number[] | null = 
   lastKnownElr: null,
 })
 
+function planFactor(partitions: ReturnType<typeof partitionOf>[], count: number) {
+  const topics = [{ name: 't', topicId: null, isInternal: false, partitions }]
+  const brokers = [1, 2, 3].map((id) => ({ id, rack: null }))
+  return planReplicationFactors({ topics, brokers, cordoned: [] }, new Map([['t', count]])).moves
+}
+
 test.each([
   {
     replicas: [1, 2, 3],
@@ -128,15 +134,12 @@ test.each([
   },
 ])('the replicas with the records are kept: $why', ({ replicas, isr, elr, count, kept }) => {
   const partitions = [partitionOf(replicas, isr, elr)]
-  expect(planReplicationFactor({ name: 't', partitions }, count, [1, 2, 3])).toEqual([
-    { topic: 't', partition: 0, replicas: kept },
-  ])
+  expect(planFactor(partitions, count)).toEqual([{ topic: 't', partition: 0, replicas: kept }])
 })
 
 test('new replicas go to the brokers with the fewest, and the last replicas are removed first', () => {
   const partitions = [[1], [2], [1, 2]].map((replicas) => partitionOf(replicas))
-  const replicasFor = (count: number) =>
-    planReplicationFactor({ name: 't', partitions }, count, [1, 2, 3]).map((move) => move.replicas)
+  const replicasFor = (count: number) => planFactor(partitions, count).map((move) => move.replicas)
   expect(replicasFor(2)).toEqual([
     [1, 3],
     [2, 3],

@@ -1,18 +1,27 @@
 import { join } from 'node:path'
 import { plural } from '../../../base/format.ts'
-import { brokerIds } from '../../../cluster/brokers.ts'
+import { UserError } from '../../../base/user-error.ts'
+import { formatRemedies } from '../../../client/quorum-outage.ts'
+import { brokerIds, statusOf } from '../../../cluster/brokers.ts'
 import { assertNotMoving } from '../../../cluster/graduation.ts'
 import * as operations from '../../../operations/brokers.ts'
 import type { Move } from '../../../operations/replicas.ts'
+import { judgeProcesses } from '../../local/absent-brokers.ts'
+import { followMoves } from '../../local/follow-moves.ts'
 import { brokersNamed } from '../../local/ids.ts'
 import { announceBrokers, describeStart, introduction } from '../../local/introduction.ts'
-import { formatLocalCommand } from '../../local/local-command.ts'
+import { findHomeOption, formatLocalCommand } from '../../local/local-command.ts'
 import { warnAboutData } from '../../output/data-warning.ts'
 import { announce, announceLine } from '../../output/messages.ts'
 import type { Context } from '../../run/context.ts'
 
 export async function addBroker(context: Context): Promise<void> {
   const { stderr } = context.machine
+  const outage = judgeProcesses(context, statusOf(context.host, context.home))
+  if (outage !== null) {
+    const hint = formatRemedies(outage.commands).join(' ')
+    throw new UserError(`no broker was added, because ${outage.text}`, { hint })
+  }
   const { id, suggestedMoves } = await operations.addBroker(context, {
     onStarted: (broker) =>
       announce(context, describeStart([broker], new Set()), `${introduction(broker, false)}\n`),
@@ -25,22 +34,27 @@ export async function addBroker(context: Context): Promise<void> {
   )
 }
 
-export async function removeBroker(context: Context, named: string): Promise<void> {
+export async function removeBroker(context: Context, named: string): Promise<number> {
   const { machine, host, home } = context
   // A migration in progress takes precedence over an unknown ID.
   assertNotMoving(host, home)
   const [id] = brokersNamed(brokerIds(host, home), [named]) as [number]
-  const losses = await operations.removeBroker(context, id, {
-    onMoved: (count) =>
-      announce(
-        context,
-        `Moved ${plural(count, 'partition')} away from broker ${id}.`,
-        `${count} partitions moved away from broker ${id}\n`,
-      ),
-    onVotersChanged: (voters) => announceLine(context, describeVoters(voters)),
-  })
+  const losses = await followMoves(machine, findHomeOption(context), (moveEvents) =>
+    operations.removeBroker(context, id, {
+      moveEvents,
+      onMoved: (count) =>
+        announce(
+          context,
+          `Moved ${plural(count, 'partition')} away from broker ${id}.`,
+          `${count} partitions moved away from broker ${id}\n`,
+        ),
+      onVotersChanged: (voters) => announceLine(context, describeVoters(voters)),
+    }),
+  )
+  if (typeof losses === 'number') return losses
   for (const { text } of losses) warnAboutData(machine, 'jackdaw', text)
   announceBrokers(machine, [id], 'removed')
+  return 0
 }
 
 const planFile = 'more-copies.json'

@@ -4,37 +4,38 @@ import { UserError } from '../../../base/user-error.ts'
 import { assertNotMoving } from '../../../cluster/graduation.ts'
 import { BrokerDown, withAllBrokers } from '../../../operations/balance/all-brokers.ts'
 import {
+  type Balance,
   type BalancedPartition,
   balance,
   type Placement,
 } from '../../../operations/balance/balance.ts'
-import { formatLocalCommand } from '../../local/local-command.ts'
+import { explainCordons } from '../../../operations/replicas.ts'
+import { followMoves } from '../../local/follow-moves.ts'
+import { findHomeOption, formatLocalCommand } from '../../local/local-command.ts'
 import { type Sheet, type SheetColumn, sheetOf } from '../../output/sheet.ts'
-import { StatusLine } from '../../output/status-line.ts'
 import { formatTable } from '../../output/table.ts'
 import type { Context } from '../../run/context.ts'
 
-export async function balanceBrokers(context: Context, isDryRun: boolean): Promise<void> {
+export async function balanceBrokers(context: Context, isDryRun: boolean): Promise<number> {
   const { machine, host, home } = context
   assertNotMoving(host, home)
-  const status = new StatusLine(machine)
   let hasBegun = false
-  const sheet = await withAllBrokers(context, async (cluster, brokers) => {
-    hasBegun = !isDryRun
-    const onProgress = (text: string) => status.show(text)
-    const partitions = await balance(cluster, brokers, { isDryRun, onProgress })
-    const ids = brokers.map(({ id }) => id)
-    return describeBalance(partitions, ids, isDryRun)
-  })
-    .catch((error: unknown) => {
-      if (!(error instanceof BrokerDown)) throw error
-      const outcome = hasBegun ? 'balancing is unfinished' : "the cluster can't be balanced"
-      throw new UserError(`${error.message}, so ${outcome}`, {
-        hint: `Run "${formatLocalCommand(context, error.remedy)}", and try again once every broker is back.`,
-      })
+  const sheet = await followMoves(machine, findHomeOption(context), (events) =>
+    withAllBrokers(context, async (cluster, brokers) => {
+      hasBegun = !isDryRun
+      const ids = brokers.map(({ id }) => id)
+      return describeBalance(await balance(cluster, brokers, { isDryRun, events }), ids, isDryRun)
+    }),
+  ).catch((error: unknown) => {
+    if (!(error instanceof BrokerDown)) throw error
+    const outcome = hasBegun ? 'balancing is unfinished' : "the cluster can't be balanced"
+    throw new UserError(`${error.message}, so ${outcome}`, {
+      hint: `Run "${formatLocalCommand(context, error.remedy)}", and try again once every broker is back.`,
     })
-    .finally(() => status.clear())
+  })
+  if (typeof sheet === 'number') return sheet
   machine.stdout.write(formatTable(sheet, machine))
+  return 0
 }
 
 type Holds = (placement: Placement, broker: number) => boolean
@@ -43,7 +44,7 @@ const stores: Holds = ({ replicas }, broker) => replicas.includes(broker)
 const leads: Holds = ({ leader }, broker) => leader === broker
 
 function describeBalance(
-  partitions: readonly BalancedPartition[],
+  { partitions, cordoned }: Balance,
   brokers: readonly number[],
   isDryRun: boolean,
 ): Sheet {
@@ -57,9 +58,14 @@ function describeBalance(
   ].filter((note) => note !== '')
   if (notes.length === 0) notes.push('There is nothing to move.')
   else if (isDryRun) notes.push('Nothing was changed. Leave out --dry-run to apply this.')
-  const counts = brokers.map((id) => own.filter(({ after }) => stores(after, id)).length)
-  if (Math.max(...counts) - Math.min(...counts) > 1)
+  const countReplicas = (id: number) => own.filter(({ after }) => stores(after, id)).length
+  const most = Math.max(...brokers.map(countReplicas))
+  const short = brokers.filter((id) => most - countReplicas(id) > 1)
+  const blocked = short.filter((id) => cordoned.includes(id))
+  if (short.length > blocked.length)
     notes.unshift('The counts stay uneven, so that no partition is in fewer racks.')
+  if (blocked.length > 0)
+    notes.unshift(`The counts stay uneven${explainCordons({ cordoned: blocked })}.`)
   return sheetOf(
     brokers,
     [

@@ -1,0 +1,54 @@
+/** What a command that moves replicas prints while it waits, and when it's interrupted. */
+import { plural } from '../../base/format.ts'
+import {
+  type ConnectOptions,
+  formatCommand,
+  isLocalCluster,
+} from '../../inspect/connect-options.ts'
+import type { MoveObstacle } from '../../operations/move-obstacles.ts'
+import type { MoveEvents } from '../../operations/moves.ts'
+import { printWarning } from '../output/messages.ts'
+import { StatusLine } from '../output/status-line.ts'
+import { exitCodeOf, type Machine, type Signal } from '../run/machine.ts'
+import { describeRemedies } from './absent-brokers.ts'
+
+/** Resolves with the result of `work`, or with the exit code after a signal. */
+export async function followMoves<T extends object | undefined>(
+  machine: Machine,
+  target: ConnectOptions,
+  work: (events: MoveEvents) => Promise<T>,
+): Promise<T | number> {
+  const status = new StatusLine(machine)
+  const warn = (...lines: string[]) => {
+    status.clear()
+    printWarning(machine, lines.join('\n'))
+  }
+  let isMoving = false
+  const interrupted = new Promise<Signal>((resolve) => machine.onSignal(resolve)).then((signal) => {
+    if (isMoving)
+      warn(
+        'the moves continue in the background',
+        'Run the command again to wait for them and finish.',
+      )
+    return exitCodeOf[signal]
+  })
+  const working = work({
+    onMoving(value) {
+      isMoving = value
+      status.clear()
+    },
+    onContinued: (count) => warn(`waiting for ${plural(count, 'earlier reassignment')} to finish`),
+    onProgress: (text) => status.show(text),
+    onObstacle: (obstacle) => warn(obstacle.text, ...listRemedies(obstacle, machine, target)),
+  })
+  return Promise.race([working, interrupted]).finally(() => status.clear())
+}
+
+function listRemedies(obstacle: MoveObstacle, machine: Machine, target: ConnectOptions): string[] {
+  if (obstacle.kind === 'throttle') {
+    const { remedy } = obstacle
+    return remedy === null ? [] : [`To lift this throttle, run "${formatCommand(remedy, target)}".`]
+  }
+  if (!isLocalCluster(target)) return []
+  return describeRemedies(new Set([obstacle.brokerId]), machine, target.home)
+}
