@@ -3,10 +3,11 @@
 import { join, resolve, sep } from 'node:path'
 import { parseArgs } from 'node:util'
 import { parseProperties } from '../base/properties.ts'
+import { findBoot } from '../host/boot.ts'
 import { systemClock } from '../host/clock.ts'
-import { systemDisk } from '../host/disk.ts'
+import { type Disk, systemDisk } from '../host/disk.ts'
 import { findRealPath } from '../host/files.ts'
-import { retryWhenFull } from '../host/full-disk.ts'
+import { isDiskFull, retryWhenFull } from '../host/full-disk.ts'
 import { readText } from '../host/lock-mark.ts'
 import { systemNet } from '../host/net.ts'
 import { chooseLogFilesMax } from '../host/open-files.ts'
@@ -30,6 +31,7 @@ import { BrokerNode } from './node.ts'
 import type { Names } from './node-options.ts'
 import { PeerProcesses } from './peer-processes.ts'
 import { formatNewNode, type NewNode, type NewQuorum } from './quorum/format.ts'
+import { BootFile, lastWritesNote } from './recovery/boot-file.ts'
 import type { RegistryPort } from './registry-port.ts'
 import { type BrokerProcess, discardMarkerPath, pauseMarkerPath } from './status-file.ts'
 import { Tenancy } from './tenancy.ts'
@@ -153,8 +155,18 @@ async function serve(
     const executable = process.execPath
     tenancy.writeStatus({ ...node.status(), ...ofProcess, ...starter, directories, executable })
   }
+  // An outdated status is better than a crash, which would leave the logs unflushed.
+  const updateStatus = (next: BrokerProcess['state']) => {
+    try {
+      writeStatus(next)
+    } catch (error) {
+      if (!isDiskFull(error)) throw error
+      logger.warn({ state }, 'cannot update the status file: the disk is full')
+    }
+  }
   writeStatus('starting')
-  node.onStatusChange = () => writeStatus(state)
+  node.onStatusChange = () => updateStatus(state)
+  if (!isTemporary) warnOfMachineCrash(node, { disk, properties, logger })
   // Before it has a leader, a broker has no open port, and between two attempts no connection.
   const mayEnd = systemClock.schedule(Number.POSITIVE_INFINITY, () => {}, { keepAlive: true })
   try {
@@ -169,7 +181,7 @@ async function serve(
       process.on('SIGHUP', () => {
         reloading = reloading.then(async () => {
           if (state === 'running') await node.reloadRemoteAccess()
-          if (state === 'running') writeStatus(state)
+          if (state === 'running') updateStatus(state)
         })
       })
       // For scripts/load.cjs. Once the status says so, a temporary broker may be killed.
@@ -185,7 +197,7 @@ async function serve(
     const reason = first ?? (await ended)
     logger.info({ reason: String(reason) }, 'stopping')
     isDiscarded = isAboutToBeDeleted(properties, startedAt)
-    writeStatus('stopping')
+    updateStatus('stopping')
     // Before the node: the registry leaves its group.
     await registry?.close()
     await node.close()
@@ -195,6 +207,16 @@ async function serve(
     mayEnd()
     tenancy.end()
   }
+}
+
+function warnOfMachineCrash(
+  { logs }: BrokerNode,
+  { disk, properties, logger }: { disk: Disk; properties: Properties; logger: Logger },
+): void {
+  const historyPath = own(properties, 'jackdaw.history.file') ?? `${logs.metadataPath}/.jackdaw`
+  const wasStoppedCleanly = logs.previousBrokerEpoch !== null
+  if (!new BootFile(disk, historyPath).noteStart(findBoot(), { wasStoppedCleanly })) return
+  logger.warn({}, `the machine has restarted without a clean stop, so ${lastWritesNote}`)
 }
 
 /** An override can put the data of a temporary cluster in a directory that outlives it. */

@@ -5,6 +5,7 @@ import { plainWord } from '../../base/shell-word.ts'
 import { terminalText } from '../../base/terminal-text.ts'
 import { type BrokerProcess, type BrokerStatus, statusOf } from '../../cluster/brokers.ts'
 import { listReports, type Report } from '../../cluster/incidents.ts'
+import { takeMachineCrashNote } from '../../cluster/machine-crash.ts'
 import { describeQuorumPlan, findQuorumPlan } from '../../cluster/quorum-recovery.ts'
 import type { Answers } from '../../inspect/health.ts'
 import type { Context } from '../run/context.ts'
@@ -110,8 +111,9 @@ export async function warnAfterRestart(
   // In this order, so that an election that is no longer awaited has its report.
   const awaited = await findAwaited(context, brokers)
   const lines = describeReports(context, listReports(host.disk, home, brokers))
-  for (const line of awaited === null ? lines : [...lines, awaited]) {
-    machine.stderr.write(`jackdaw: ${terminalText(line)}\n`)
+  const ids = brokers.map(({ id }) => id)
+  for (const line of [takeMachineCrashNote(host.disk, home, ids), ...lines, awaited]) {
+    if (line !== null) machine.stderr.write(`jackdaw: ${terminalText(line)}\n`)
   }
   await warnOfExpiringData(context, started)
 }

@@ -64,6 +64,13 @@ describe.runIf(canMount)('on a full disk', () => {
     await expectRecovery()
   })
 
+  test('"jackdaw stop" lets a broker close its logs', async () => {
+    await start(1)
+    await fillFromOutside()
+    await run('jackdaw stop')
+    expect(await run('ls -A "$JACKDAW_HOME"/data/1')).toContain('.kafka_cleanshutdown')
+  })
+
   test('a broker survives another program filling it, and deletes a topic', async () => {
     await start(1)
     await run(produce(20))
