@@ -15,6 +15,7 @@ const quick = [
   'a leader acknowledges a record before its followers have it',
   'a coordinator does not wait until a member has given partitions back',
   'a follower changes a byte of what it copies',
+  'a follower joins the ISR without a flush',
   'a broker keeps the replicas of a deleted topic',
   'a compaction continues with the keys of truncated records',
   'a fetch to an old leader has the epoch of the new one',

@@ -740,4 +740,32 @@ export const bugs: readonly Bug[] = [
     from: 'adding.length < removing.length ? replicas : adding',
     to: 'adding.length < removing.length ? replicas : []',
   },
+  {
+    name: 'a follower joins the ISR without a flush',
+    sim: 'power',
+    file: 'src/broker/replication/join-flushes.ts',
+    from: 'if (now < progress.mayJoinUntil) return false',
+    to: 'if (now > -1) return false',
+  },
+  {
+    name: 'a follower that was killed takes the names of its files for flushed',
+    sim: 'power',
+    file: 'src/log/recovery/load.ts',
+    from: 'else if (!isClean && recoveryPoint < logEndOffset)',
+    to: 'else if (!isClean && recoveryPoint > logEndOffset)',
+  },
+  {
+    name: "a rollback doesn't wait for the flush of what it has refilled",
+    sim: 'power',
+    file: 'src/broker/handlers/complete-rollback.ts',
+    from: 'if (!isRevert) await rollback.flushRestored()',
+    to: '',
+  },
+  {
+    name: 'a checkpoint replaces its predecessor without a flush',
+    sim: 'power',
+    file: 'src/broker/checkpoints/checkpoint-folder.ts',
+    from: 'await this.#flushNext(written)',
+    to: '',
+  },
 ]

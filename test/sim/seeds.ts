@@ -10,6 +10,7 @@ import { playHandoversSeed } from './world/handovers-play.ts'
 import { playOffsetsSeed } from './world/offsets-play.ts'
 import { playOutagesSeed } from './world/outages-play.ts'
 import { playSeed } from './world/play.ts'
+import { playPowerSeed } from './world/power-play.ts'
 import { playReadersSeed } from './world/readers-play.ts'
 import { playRegistrySeed } from './world/registry-play.ts'
 import { playReplicasSeed } from './world/replicas-play.ts'
@@ -34,6 +35,7 @@ export type Sim =
   | 'damage'
   | 'disasters'
   | 'elections'
+  | 'power'
 
 type Play = (seed: number, trace?: Trace) => string | null | Promise<string | null>
 
@@ -72,4 +74,6 @@ export const plays: Record<Sim, Play> = {
   disasters: playDisastersSeed,
   /** Whole brokers of a local cluster that crash and are partitioned during elections. */
   elections: playElectionsSeed,
+  /** Whole brokers that all lose their power while replicas move, return or are rolled back. */
+  power: playPowerSeed,
 }

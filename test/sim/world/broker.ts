@@ -147,10 +147,15 @@ export class SimBroker {
     }, fail)
   }
 
-  /** Kills the process, as `kill -9` does. The disk keeps all that was written. */
-  kill(): void {
+  /**
+   * Kills the process, as `kill -9` does. The disk keeps all that was written. With
+   * `keepsUnsynced`, a later power cut can still take what wasn't synced.
+   */
+  kill({ keepsUnsynced = false } = {}): void {
     this.#trace('is killed')
+    const { root } = this.disk
     this.#endWithDisk()
+    if (keepsUnsynced) this.disk = this.#diskOver(new SimDisk(root))
   }
 
   /** Cuts the power. What was not synced may be lost. */

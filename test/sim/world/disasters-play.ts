@@ -418,8 +418,11 @@ class DisastersWorld extends ElectionsWorld {
     const isWiped = (broker: SimBroker) => this.#remains.get(broker)!.stat('/data') === null
     if (inSync.length > 0 && inSync.every(isWiped)) return false
     const first = offsets.reduce((a, b) => (a < b ? a : b))
-    return [...this.#remains.values()].every(
-      (disk) => (readOffset(disk, 'highWatermark', partition) ?? 0n) <= first,
+    // The high watermark of a broker that has missed a rollback may count records that it removed.
+    const missedBy = this.assignments[partition]!.rollbacks?.at(-1)?.missedBy ?? []
+    return [...this.#remains].every(
+      ([{ id }, disk]) =>
+        missedBy.includes(id) || (readOffset(disk, 'highWatermark', partition) ?? 0n) <= first,
     )
   }
 
