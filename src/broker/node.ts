@@ -36,6 +36,7 @@ import type { Settings } from './configs/settings.ts'
 import { coordinatorJournal } from './coordinators/journal.ts'
 import { DeletionFile } from './expiry/deletion-file.ts'
 import { ExpiryGuard } from './expiry/expiry-guard.ts'
+import { FaultNotice } from './faults/fault-notice.ts'
 import { Faults } from './faults/faults.ts'
 import { FaultyNet } from './faults/faulty-net.ts'
 import { EarlyFetches } from './fetching/early-fetches.ts'
@@ -144,6 +145,7 @@ export class BrokerNode implements Broker {
   readonly #failure: Deferred<Error> = deferred()
   #quorum: MetadataQuorum | null = null
   #metadataRecovery: MetadataRecovery | null = null
+  readonly #faultNotice: FaultNotice
   #leaderWatch: LeaderWatch | null = null
   #waitNotice: WaitNotice | null = null
   #closed = false
@@ -168,6 +170,12 @@ export class BrokerNode implements Broker {
     const { loggers, properties } = options
     const { clock, random } = options.host
     this.network = new FaultyNet({ ...options.host, brokerId })
+    this.#faultNotice = new FaultNotice({
+      faults: this.faults,
+      network: this.network,
+      clock,
+      onChange: () => this.onStatusChange(),
+    })
     const host = { ...options.host, net: this.network }
     this.id = brokerId
     this.clusterId = logs.clusterId
@@ -360,6 +368,7 @@ export class BrokerNode implements Broker {
     const authorizing = this.authorizer?.settings
     const standing = this.#leaderWatch?.standing
     const waiting = this.#waitNotice?.text
+    const faults = this.#faultNotice.active
     const tokenWarnings = this.#listeners.listTokenWarnings()
     const logDirs = this.logs.directoryPlaces().map(({ path }) => path)
     return {
@@ -379,6 +388,7 @@ export class BrokerNode implements Broker {
       ...(this.#quorum && { voters: this.#quorum.voterIds }),
       ...(standing && { standing }),
       ...(waiting && { waiting }),
+      ...(faults && { faults }),
       dataDirectory: logDirs[0] ?? '',
       logDirs,
     }
@@ -564,6 +574,7 @@ export class BrokerNode implements Broker {
   async close(): Promise<void> {
     this.#closed = true
     this.#leaderWatch?.close()
+    this.#faultNotice.close()
     this.#waitNotice?.close()
     // Connections that are cut could not be closed.
     this.network.clear()

@@ -1,4 +1,5 @@
 import type { Build } from './build.ts'
+import type { ActiveFaults } from './faults/fault-notice.ts'
 import type { Standing } from './recovery/quorum-order.ts'
 
 /** A running broker, as it describes itself in its status file so that other processes find it. */
@@ -35,6 +36,8 @@ export interface BrokerProcess {
   readonly voters?: readonly number[]
   /** Present once the metadata quorum has had no leader for a second. */
   readonly standing?: Standing
+  /** Present while an injected fault is active. Absent in files of earlier releases. */
+  readonly faults?: ActiveFaults
   /** Whom a starting node waits for, if that takes a while and they aren't in its home. */
   readonly waiting?: string
   readonly dataDirectory: string

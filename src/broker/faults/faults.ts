@@ -49,6 +49,8 @@ export class Faults {
   readonly #entries = new Map<string, Entry>()
   /** The faults that can still hit, holds first. Most brokers never have any. */
   #active: Entry[] = []
+  /** Called whenever `listActive` may have changed. */
+  onChange: () => void = () => {}
 
   get isActive(): boolean {
     return this.#active.length > 0
@@ -85,6 +87,13 @@ export class Faults {
     return [...this.#entries].map(([id, { hits, held }]) => ({ id, hits, held: held.size }))
   }
 
+  /** The faults that can still hit a request, or are holding one. */
+  listActive(): Fault[] {
+    return [...this.#entries.values()]
+      .filter((entry) => canHit(entry) || entry.held.size > 0)
+      .map(({ fault }) => fault)
+  }
+
   /** Finds the fault that hits this request, and counts the hit. */
   take(request: FaultyRequest): Fault | null {
     const entry = this.#active.find(({ fault }) => matches(fault, request))
@@ -103,6 +112,7 @@ export class Faults {
     return new Promise((resolve, reject) => {
       const discard = () => {
         for (const { held } of this.#entries.values()) held.delete(waiting)
+        this.onChange()
         reject(new DropConnection(`a held ${request.api.name} request was discarded`))
       }
       const waiting: HeldRequest = {
@@ -115,6 +125,7 @@ export class Faults {
       if (disconnected.aborted) return discard()
       disconnected.addEventListener('abort', discard, { once: true })
       this.#entries.get(fault.id)!.held.add(waiting)
+      this.onChange()
     })
   }
 
@@ -150,11 +161,13 @@ export class Faults {
       if (next !== null && isHold(next)) this.#entries.get(next.id)!.held.add(waiting)
       else waiting.release(next)
     }
+    this.onChange()
   }
 
   #refresh(): void {
     this.#active = [...this.#entries.values()]
       .filter(canHit)
       .sort((a, b) => Number(isHold(b.fault)) - Number(isHold(a.fault)))
+    this.onChange()
   }
 }

@@ -36,6 +36,8 @@ export class FaultyNet implements Net {
   readonly #links = new Set<Link>()
   /** Connections that open when a cut ends. */
   #waiting: (() => void)[] = []
+  /** Called when a fault has begun or ended. */
+  onChange: () => void = () => {}
 
   constructor(options: FaultyNetOptions) {
     this.#options = options
@@ -54,12 +56,17 @@ export class FaultyNet implements Net {
     return [...this.#faults.keys()]
   }
 
+  list(): NetworkFault[] {
+    return [...this.#faults.values()].map(({ fault }) => fault)
+  }
+
   add(fault: NetworkFault): void {
     this.remove(fault.id)
     const { id, durationMs } = fault
     const { clock } = this.#options
     const cancel = durationMs > 0 ? clock.schedule(durationMs, () => this.remove(id)) : () => {}
     this.#faults.set(id, { fault, cancel })
+    this.onChange()
   }
 
   remove(id: string): void {
@@ -71,6 +78,7 @@ export class FaultyNet implements Net {
     this.#waiting = []
     for (const each of waiting) each()
     for (const link of this.#links) link.continue()
+    this.onChange()
   }
 
   clear(): void {

@@ -30,6 +30,10 @@ export class LeaderWatch {
   begin(): void {
     this.#isOutdated = true
     if (this.#cancel === null) this.#schedule(surveyDelayMs)
+    // A standing beside nodes that have none means that this one is cut off, so it must not linger.
+    if (this.#closed || this.standing === null || !this.#options.hasLeader()) return
+    this.standing = null
+    this.#options.onChange()
   }
 
   close(): void {
