@@ -26,6 +26,7 @@ import { listMissing } from '../lag/missing.ts'
 import {
   formatNoGroups,
   formatNoPartitions,
+  formatTopicFallback,
   type LagScope,
   type Measurement,
   sampleScope,
@@ -48,6 +49,10 @@ export async function showLag(run: Run, how: Show): Promise<number> {
     const failure = notFound ?? (isNothingRead ? error : null)
     if (failure !== null) throw failureOf(admin, failure, 'groups')
   }
+  // The overview has it in its verdict.
+  const hasVerdict =
+    isScreen(how.form, machine) && isOverview(scope, run) && sample.groups.length > 0
+  if (scope.isDenied && !hasVerdict) machine.stderr.write(`${formatTopicFallback(scope)}\n`)
   if (scope.topics.length > 0) await checkScope(admin, measurement, machine)
   if (isScreen(how.form, machine)) {
     const groups = sample.groups.map((group) => new GroupTracker().add(0, group))
@@ -64,13 +69,18 @@ export async function showLag(run: Run, how: Show): Promise<number> {
   return code
 }
 
+const isBriefReport = ({ options }: Run): boolean =>
+  options.has('any-type') && !options.has('verbose')
+
+const isOverview = (scope: LagScope, run: Run): boolean =>
+  isBriefReport(run) && (run.options.has('all-groups') || scope.isTopicName)
+
 /** A terminal gets a row for each group, or the partitions of the groups that were named. */
 export function formatLagScreen(groups: readonly GroupLag[], scope: LagScope, run: Run): string {
   const { admin, options, machine } = run
   const mayHide = mayHideNames(admin.cluster)
-  const isBrief = options.has('any-type') && !options.has('verbose')
-  const isOverview = isBrief && (options.has('all-groups') || scope.isTopicName)
-  return isOverview || (isGate(run) && groups.length > 1)
+  const isBrief = isBriefReport(run)
+  return isOverview(scope, run) || (isGate(run) && groups.length > 1)
     ? formatLagOverview(groups, scope, { options, machine, mayHide })
     : groups.map((group) => formatGroupLag(group, { isBrief, mayHide, machine })).join('\n')
 }

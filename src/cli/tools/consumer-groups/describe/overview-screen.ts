@@ -2,7 +2,7 @@
 import { compareNames } from '../../../../base/compare-names.ts'
 import { formatCommand } from '../../../../inspect/connect-options.ts'
 import { describeNone } from '../../../../inspect/hidden.ts'
-import { classifyBacklog } from '../../../../inspect/lag/backlog.ts'
+import { type Backlog, classifyBacklog } from '../../../../inspect/lag/backlog.ts'
 import { formatGroupNotes } from '../../../../inspect/lag/notes.ts'
 import { summarizeLag } from '../../../../inspect/lag/summary.ts'
 import type { GroupLag } from '../../../../inspect/lag/tracker.ts'
@@ -40,8 +40,7 @@ export function formatLagOverview(
     return texts.map((text) => ({ id: group.group, text }))
   })
   const verdict = [
-    describeBacklog(backlog, { namesTotal: true }) ??
-      'No group has committed offsets or assigned partitions.',
+    describeVerdict(backlog, scope),
     groups.some(({ lag }) => lag !== 0n) &&
       `For partitions, run "${formatCommand(['lag', 'GROUP'], readTargetOptions(call.options))}".`,
   ]
@@ -62,6 +61,14 @@ export function formatLagOverview(
     },
   )
   return formatTable(sheet, call.machine)
+}
+
+function describeVerdict(backlog: Tally<Backlog>, { isDenied, topics }: LagScope): string {
+  const sentence = describeBacklog(backlog, { namesTotal: true })
+  if (!isDenied) return sentence ?? 'No group has committed offsets or assigned partitions.'
+  const denial = `You may not describe a group named ${topics[0]}, so these are the other groups of that topic.`
+  const isClear = sentence === null || backlog.isNone('behind', 'doubtful')
+  return `${denial} ${isClear ? `None of them is behind, but ${topics[0]} may be.` : sentence}`
 }
 
 function summarize(measured: GroupLag, mayHide: boolean): GroupSummary {

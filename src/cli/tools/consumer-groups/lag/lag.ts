@@ -45,6 +45,7 @@ import {
   confirmScope,
   formatNoGroups,
   formatNoPartitions,
+  formatTopicFallback,
   type LagScope,
   listUnmeasured,
   sampleScope,
@@ -100,10 +101,10 @@ function createMeasure(request: Run): Measure {
   return async (options) => {
     const { scope, sample } = await sampleScope(request, sampler, options)
     const { groupIds, isTopicName, topics } = scope
-    if (isTopicName && topics.length > 0 && groupIds.length > 0 && !hasReportedTopic) {
+    const isFallback = isTopicName && topics.length > 0 && (groupIds.length > 0 || scope.isDenied)
+    if (isFallback && !hasReportedTopic) {
       hasReportedTopic = true
-      const reason = scope.isDenied ? 'you may not describe a group named' : 'no group is named'
-      machine.stderr.write(`${reason} ${topics[0]}; measuring the groups of that topic\n`)
+      machine.stderr.write(`${formatTopicFallback(scope)}\n`)
     }
     // If no group could be read, only metrics have something to say: they count those groups.
     const { error = null } = sample.groups[0] ?? {}

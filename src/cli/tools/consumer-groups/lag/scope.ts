@@ -169,6 +169,10 @@ export function listUnmeasured({ topics }: LagScope, rows: readonly TopicPartiti
   return texts.filter((text) => !rows.some(buildFilter([text])))
 }
 
+/** Says that the report is about a topic's groups, although a group was asked for. */
+export const formatTopicFallback = ({ topics, isDenied }: LagScope): string =>
+  `${isDenied ? 'you may not describe a group named' : 'no group is named'} ${topics[0]}; measuring the groups of that topic`
+
 export const formatNoGroups = ({ topics }: LagScope): string =>
   `no group consumes ${topics.join(', ')}`
 
