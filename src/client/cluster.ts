@@ -60,7 +60,7 @@ export class Cluster {
   async #avoidSuspects(): Promise<Connection> {
     const { outages, cache, settings } = this
     // A request for a coordinator only names that one broker.
-    if (cache.brokers.size === 1) await this.metadata([], { on: await this.#anyBroker.connect() })
+    if (cache.brokers.size <= 1) await this.metadata([], { on: await this.#anyBroker.connect() })
     const id = [...cache.brokers.keys()].find(
       (other) => outages.isResponsive(other) && !outages.isSuspect(other),
     )
@@ -159,6 +159,11 @@ export class Cluster {
     if (forwards) return this.any()
     const { controllerId } = this.cache
     return controllerId < 0 ? this.any() : this.broker(controllerId)
+  }
+
+  /** Like `controller`, on a connection where a request that hangs holds up no other. */
+  async controllerFor(purpose: Purpose): Promise<Connection> {
+    return this.#connections.get((await this.controller()).address, purpose)
   }
 
   leaderOf(topic: string, partition: number): Leader | null {

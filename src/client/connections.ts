@@ -19,9 +19,9 @@ import { Unavailable } from './unavailable.ts'
 /**
  * A broker answers the requests of one connection in order. So a Fetch that waits for records would
  * delay a heartbeat. Fetches and requests to the coordinator have connections of their own, and
- * so do the details that can take long: the state of the quorum, and the sizes of logs.
+ * so do the details that can take long: the state of the quorum, the sizes of logs and reassignments.
  */
-export type Purpose = 'general' | 'fetch' | 'coordinator' | 'quorum' | 'sizes'
+export type Purpose = 'general' | 'fetch' | 'coordinator' | 'quorum' | 'sizes' | 'reassignments'
 
 type Slot = {
   address: Address

@@ -3,6 +3,7 @@ import { type ErrorClass, isErrorIn, KafkaError } from '../protocol/errors.ts'
 import { coordinatorPartition } from '../protocol/names.ts'
 import type { Connections, Purpose } from './connections.ts'
 import { silenceMs } from './health.ts'
+import type { LocalEvidence } from './local-evidence.ts'
 import type { MetadataCache } from './metadata-cache.ts'
 import { formatOutageWarning, type QuorumOutage } from './quorum-outage.ts'
 import type { ClientSettings } from './settings.ts'
@@ -36,6 +37,7 @@ export class Outages {
   #hasVerdict = false
   #isQuorumSilent = false
   #lostMajority: QuorumOutage | null = null
+  #local: LocalEvidence | null = null
   #warnedOfQuorum: string | null = null
   #checks = 0
   /** Looking at processes can cost a `ps`, so a client that makes progress only looks once. */
@@ -74,6 +76,17 @@ export class Outages {
     if (lost === null && this.#lostMajority !== null) this.#warnedOfQuorum = null
     this.#lostMajority = lost
     return lost
+  }
+
+  /** Null unless this is the local cluster. The client then avoids its isolated brokers. */
+  async readLocalEvidence(): Promise<LocalEvidence | null> {
+    this.#local = (await this.#settings.readLocalEvidence?.()) ?? null
+    return this.#local
+  }
+
+  /** The last result of `readLocalEvidence`. */
+  get localEvidence(): LocalEvidence | null {
+    return this.#local
   }
 
   /**
@@ -155,11 +168,13 @@ export class Outages {
 
   /** Whether another broker's metadata deserves more trust. */
   isSuspect(id: number): boolean {
+    if (this.#local?.isolated.includes(id)) return true
     const refusal = this.#findRefusal(id)
     return refusal !== null && refusal.lastAt - refusal.since >= suspectAfterMs
   }
 
   get hasSuspects(): boolean {
+    if (this.#local?.isolated.length) return true
     return [...this.#refusals.keys()].some((id) => this.isSuspect(id))
   }
 

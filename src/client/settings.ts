@@ -2,6 +2,7 @@ import { type Clock, systemClock } from '../host/clock.ts'
 import { type Address, type Net, systemNet } from '../host/net.ts'
 import { type Random, systemRandom } from '../host/random.ts'
 import type { ConnectionOptions } from '../wire/connection.ts'
+import type { LocalEvidence } from './local-evidence.ts'
 import { type Caller, choosePolicy, type Policy } from './policy.ts'
 import type { QuorumOutage } from './quorum-outage.ts'
 
@@ -48,6 +49,8 @@ type GivenSettings = {
   findLostMajority?: (() => Promise<QuorumOutage | null>) | undefined
   /** Null unless the addresses lead to the local cluster. */
   findLocalCluster?: (() => Promise<{ readonly hasAuthorizer: boolean } | null>) | undefined
+  /** Also null unless they do. */
+  readLocalEvidence?: (() => Promise<LocalEvidence | null>) | undefined
   authenticate?: ConnectionOptions['authenticate']
 }
 

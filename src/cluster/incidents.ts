@@ -1,4 +1,5 @@
 /** What `start`, `status` and `why` report about the brokers' data and their last exit. */
+import { isDiskFull } from '../broker/full-disk.ts'
 import { readLog } from '../broker/log-rotation.ts'
 import { type Incident, incidentsPath, readIncidents } from '../broker/recovery/incidents.ts'
 import { orderPath } from '../broker/recovery/quorum-order.ts'
@@ -29,6 +30,18 @@ export function listReports(disk: Disk, home: Home, brokers: readonly BrokerStat
     if (reason === null) return reports
     return [{ kind: 'exit', topic: null, text: `broker ${id} exited: ${reason}` }, ...reports]
   })
+}
+
+/** The log directories in which a running broker would refuse a large batch. */
+export function listFullDirectories(
+  disk: Disk,
+  brokers: readonly BrokerStatus[],
+): { brokerId: number; path: string }[] {
+  return brokers.flatMap(({ id: brokerId, brokerProcess }) =>
+    (brokerProcess === null ? [] : (brokerProcess.logDirs ?? [brokerProcess.dataDirectory]))
+      .filter((path) => isDiskFull(disk, path))
+      .map((path) => ({ brokerId, path })),
+  )
 }
 
 /** A running broker owns its incidents, so the dismissed ones are listed in a second file. */

@@ -1,7 +1,6 @@
 /** Finds the local cluster for a tool without `--bootstrap-server`, and starts it if none runs. */
 import type { Address } from '../host/net.ts'
 import {
-  answeringBrokers,
   type BrokerProcess,
   brokerIds,
   ClusterError,
@@ -11,6 +10,7 @@ import {
 } from './brokers.ts'
 import { assertNotGone } from './graduation.ts'
 import { type Environment, findHome, type Home } from './home.ts'
+import { listConnected } from './majority.ts'
 import { portNote } from './ports.ts'
 import { startBrokers, withHome } from './start.ts'
 
@@ -40,7 +40,7 @@ export const impliedBrokersMax = 5
 export const chooseBrokerCount = (needed = 1): number =>
   needed >= 1 && needed <= impliedBrokersMax ? needed : 1
 
-/** The unix sockets of the running brokers. */
+/** The unix sockets of the running brokers, except for those that have lost the controller. */
 export async function findOrStartLocal(options: LocalOptions): Promise<Address[]> {
   const home = findHome(options.home, options.env)
   return findOrStart(home, options).catch(async (error) => {
@@ -51,14 +51,15 @@ export async function findOrStartLocal(options: LocalOptions): Promise<Address[]
 async function findOrStart(home: Home, options: LocalOptions): Promise<Address[]> {
   const { host, autoStart, onStarting, advice = usualAdvice, explainsPorts = false } = options
   const count = chooseBrokerCount(options.brokers)
-  let answering = (await settledStatusOf(host, home)).flatMap(({ state, brokerProcess }) =>
-    state === 'running' ? brokerProcess! : [],
-  )
+  let current = await settledStatusOf(host, home)
+  const runningCount = current.filter(({ state }) => state === 'running').length
   // Another command may still be starting the other brokers, and holds the lock meanwhile.
-  if (answering.length > 0 && answering.length < count) {
-    answering = await withHome(host, home, () => answeringBrokers(host, home))
+  if (runningCount > 0 && runningCount < count) {
+    current = await withHome(host, home, () => statusOf(host, home))
   }
-  if (answering.length > 0) return answering.map(({ socket }) => ({ path: socket }))
+  const connected = listConnected(current)
+  if (connected.length > 0)
+    return connected.map(({ brokerProcess }) => ({ path: brokerProcess!.socket }))
   assertNotGone(host, home)
   const brokers = statusOf(host, home)
   const paused = brokers.filter(({ state }) => state === 'paused').map(({ id }) => id)

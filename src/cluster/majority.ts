@@ -8,6 +8,39 @@ export const listAbsent = (brokers: readonly BrokerStatus[]): AbsentBroker[] =>
     state === 'stopped' || state === 'paused' ? { id, state } : [],
   )
 
+/** The cuts that `jackdaw fail` has made between brokers, or between a broker and everybody. */
+const listCutIds = (running: readonly BrokerStatus[]): number[] =>
+  running
+    .flatMap(({ brokerProcess }) => brokerProcess?.faults?.network ?? [])
+    .flatMap(({ brokerId, cutFrom }) => (cutFrom === 'none' ? [] : brokerId))
+
+/**
+ * The running brokers that have lost a controller which others have, so that their metadata is
+ * outdated. An injected cut proves that before the broker has noticed.
+ */
+export function listIsolated(brokers: readonly BrokerStatus[]): number[] {
+  const running = brokers.filter(({ state }) => state === 'running')
+  const cutIds = listCutIds(running)
+  const isolated = running.filter(({ id, brokerProcess }) => {
+    const { standing, voters = [] } = brokerProcess ?? {}
+    if (standing !== undefined) return true
+    // The only voter stays the controller, so it's the others that lose it.
+    if (voters.length === 1)
+      return id !== voters[0] && [id, ...voters].some((at) => cutIds.includes(at))
+    return cutIds.includes(id)
+  })
+  return isolated.length === running.length ? [] : isolated.map(({ id }) => id)
+}
+
+/** The running nodes to take metadata from. If only controllers are left, any broker has to do. */
+export function listConnected(brokers: readonly BrokerStatus[]): BrokerStatus[] {
+  const isolated = listIsolated(brokers)
+  const running = brokers.filter(({ state }) => state === 'running')
+  const connected = running.filter(({ id }) => !isolated.includes(id))
+  const hasBroker = connected.some(({ brokerProcess }) => brokerProcess?.roles.includes('broker'))
+  return hasBroker ? connected : running
+}
+
 /**
  * Whether brokers run, but at least half of the voters that they name are stopped or paused. A
  * voter that is starting, or that isn't in this home, may vote. False doesn't prove a majority.

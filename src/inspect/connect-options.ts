@@ -17,7 +17,7 @@ export const isLocalCluster = (options: ConnectOptions): boolean =>
 export type Suggest = (words: readonly string[]) => string
 
 /** These commands take no address. */
-const localCommands = ['start', 'status', 'restart', 'resume', 'broker', 'doctor', 'clusters']
+const localCommands = 'start status restart resume fail broker doctor clusters'.split(' ')
 /** Like Kafka's, these tools only accept an address before their subcommand. */
 const toolsWithSubcommands = ['transactions', 'features', 'metadata-quorum']
 

@@ -1,22 +1,26 @@
-/** Judges the state of a cluster from the leaders and in-sync replicas that its brokers report. */
+/** Collects the evidence for `jackdaw status`, and turns its findings into the figures of its JSON. */
 
-import { describeLeaderless } from '../base/format.ts'
 import { groupBy } from '../base/group-by.ts'
 import { describeConfigs } from '../client/admin/configs.ts'
-import type { TopicDescription } from '../client/admin/describe-topics.ts'
 import { describeTopics } from '../client/admin/describe-topics.ts'
 import { replicaEnds } from '../client/admin/offsets.ts'
 import { describeQuorum, type Quorum } from '../client/admin/quorum.ts'
 import { listTopics } from '../client/admin/topics.ts'
 import { Cluster } from '../client/cluster.ts'
+import type { LocalEvidence } from '../client/local-evidence.ts'
 import { partitionKey, type TopicPartition } from '../client/topic-partition.ts'
 import type { BrokerStatus } from '../cluster/brokers.ts'
-import { isMajorityLost } from '../cluster/majority.ts'
+import { isMajorityLost, listAbsent, listConnected } from '../cluster/majority.ts'
 import { describeTimeline } from '../protocol/apis/describe-timeline.ts'
 import { KafkaError } from '../protocol/errors.ts'
-import { describeBrokerState, noQuorumLeader } from './judgment.ts'
+import { type Evidence, isFencedProcess, type TopicEvidence } from './findings/evidence.ts'
+import { type ClusterFinding, judge } from './findings/finding.ts'
+import { listOutOfSync } from './findings/partitions.ts'
+import { describeProcesses } from './findings/read-local.ts'
+import { addReplication, readReplication } from './findings/read-replication.ts'
+import { explainLostMajority } from './judgment.ts'
 import { isRefusedConnection } from './refused-connection.ts'
-import { Tally, Unknown } from './tally.ts'
+import { Unknown } from './tally.ts'
 
 export interface BrokerHealth {
   readonly id: number
@@ -53,7 +57,9 @@ export interface Health {
 export interface Answers {
   /** Null if the quorum has no leader. */
   readonly controllerId: number | Unknown | null
-  readonly topics: readonly TopicDescription[]
+  readonly topics: readonly TopicEvidence[]
+  /** The brokers that the metadata lists. */
+  readonly listed?: ReadonlySet<number>
   /**
    * The end offsets of each broker's replicas, by `partitionKey`. Brokers that do not answer are
    * missing.
@@ -99,7 +105,7 @@ async function listAddressNotes(
 
 async function listUncleanTopics(
   cluster: Cluster,
-  topics: readonly TopicDescription[],
+  topics: readonly TopicEvidence[],
   running: readonly BrokerStatus[],
 ): Promise<Set<string>> {
   const isRunning = (id: number) => running.some((broker) => broker.id === id)
@@ -122,13 +128,16 @@ export async function askCluster(brokers: readonly BrokerStatus[]): Promise<Answ
   return answers instanceof Unknown ? null : answers
 }
 
-/** Sends the requests to the running brokers. Null if there is none that accepts a connection. */
+/**
+ * Sends the requests to the running brokers. Null if there is none that accepts a connection.
+ * `isThorough` adds the advertised addresses, and what a missing replica means.
+ */
 export async function readAnswers(
   brokers: readonly BrokerStatus[],
-  { checksAddresses = false } = {},
+  { isThorough = false } = {},
 ): Promise<Answers | Unknown | null> {
   const running = brokers.filter(({ state }) => state === 'running')
-  const bootstrap = running.flatMap(({ brokerProcess }) =>
+  const bootstrap = listConnected(brokers).flatMap(({ brokerProcess }) =>
     brokerProcess !== null && brokerProcess.socket !== '' ? [{ path: brokerProcess.socket }] : [],
   )
   if (bootstrap.length === 0) return null
@@ -139,9 +148,15 @@ export async function readAnswers(
     requestTimeoutMs: isMajorityLost(brokers) ? askTimeoutMs : oneTimeoutMs,
     defaultApiTimeoutMs: askTimeoutMs,
     socketConnectionSetupTimeoutMs: oneTimeoutMs,
+    readLocalEvidence: async () => ({
+      ...{ target: {}, fullDisks: [], reports: [] },
+      ...describeProcesses(brokers),
+    }),
   })
   try {
+    await cluster.outages.readLocalEvidence()
     const names = (await listTopics(cluster)).map(({ name }) => name)
+    const listed = new Set(cluster.cache.brokers.keys())
     // Without a majority, a broker holds this request back, and those behind it.
     const [described, heard] = await Promise.all([
       describeTopics(cluster, names),
@@ -156,12 +171,17 @@ export async function readAnswers(
       if (!each.ok && !gone(each.error.error)) throw each.error
       return each.ok ? [each.value] : []
     })
-    const [ends, addressNotes, uncleanTopics] = await Promise.all([
+    const asksController = typeof controllerId === 'number'
+    const [ends, addressNotes, uncleanTopics, replication] = await Promise.all([
       readEnds(cluster, topics, running),
-      checksAddresses ? listAddressNotes(cluster, running) : [],
+      isThorough ? listAddressNotes(cluster, running) : [],
       listUncleanTopics(cluster, topics, running),
+      readReplication(cluster, isThorough ? topics : [], { asksController }),
     ])
-    return { controllerId, topics, quorum, ends, addressNotes, uncleanTopics }
+    return {
+      ...{ controllerId, listed, quorum, ends, addressNotes, uncleanTopics },
+      topics: topics.map((topic) => addReplication(topic, replication)),
+    }
   } catch (error) {
     const unknown = toUnknown(error)
     return cluster.cache.brokers.size === 0 && isRefusedConnection(error) ? null : unknown
@@ -180,7 +200,7 @@ function toUnknown(error: unknown): Unknown {
  */
 async function readEnds(
   cluster: Cluster,
-  topics: readonly TopicDescription[],
+  topics: readonly TopicEvidence[],
   running: readonly BrokerStatus[],
 ): Promise<Answers['ends']> {
   const copies = groupBy(
@@ -199,75 +219,50 @@ async function readEnds(
   return new Map(answers.flatMap((each) => (each.status === 'fulfilled' ? [each.value] : [])))
 }
 
-/**
- * Judges the health from the responses. `fullDisks` are the data directories without room for more
- * records.
- */
-export function healthOf(
+export function toEvidence(
   statuses: readonly BrokerStatus[],
+  local: LocalEvidence,
   answers: Answers | Unknown | null,
-  fullDisks: readonly string[] = [],
-  { hasLoss, hasUnloadedLog }: { hasLoss?: boolean; hasUnloadedLog?: boolean } = {},
+): Evidence {
+  const outage = isMajorityLost(statuses)
+    ? explainLostMajority(listAbsent(statuses), local.target)
+    : null
+  if (answers === null || answers instanceof Unknown) {
+    const contact = answers ?? { isSilent: true, message: '' }
+    const quorum = { controllerId: new Unknown('unasked'), outage }
+    return { local, contact, quorum, brokers: [], topics: [] }
+  }
+  const { controllerId, topics, listed } = answers
+  const brokers = local.brokers.map((broker) => ({
+    id: broker.id,
+    state: listed && isFencedProcess(broker, listed) ? ('fenced' as const) : broker.state,
+  }))
+  return { local, contact: 'answered', quorum: { controllerId, outage }, brokers, topics }
+}
+
+export function summarizeHealth(
+  findings: readonly ClusterFinding[],
+  ids: readonly number[],
+  answers: Answers | null,
 ): Health {
-  const obvious = [
-    ...statuses.filter(({ state }) => state !== 'running').map(describeBrokerState),
-    ...fullDisks.map((path) => `the disk that holds ${path} is full`),
-    ...(hasLoss ? ['data was lost'] : []),
-    ...(hasUnloadedLog ? ["a coordinator's log is damaged"] : []),
-  ]
-  if (answers === null) {
-    const isAnyUp = statuses.some(({ state }) => state === 'running')
-    const problems = isAnyUp ? [...obvious, 'no broker is reachable'] : obvious
-    return { verdict: 'down', problems, controllerId: null, partitions: null, brokers: [] }
-  }
-  const findings: Finding[] = obvious.map((problem) => ['degraded', problem])
-  const isLeaderless =
-    isMajorityLost(statuses) || (!(answers instanceof Unknown) && answers.controllerId === null)
-  if (isLeaderless) findings.push(['down', noQuorumLeader])
-  if (answers instanceof Unknown) {
-    findings.push([answers, describeUnknown('the running brokers', answers)])
-    return { ...judge(findings), controllerId: null, partitions: null, brokers: [] }
-  }
+  const { state: verdict, problems: found } = judge(findings)
+  // A home without a cluster has nothing to name.
+  const problems = ids.length === 0 ? [] : found.map(({ text }) => text)
+  if (answers === null)
+    return { verdict, problems, controllerId: null, partitions: null, brokers: [] }
   const { controllerId, topics } = answers
-  const partitions = counted(topics)
-  if (!isLeaderless && controllerId instanceof Unknown)
-    findings.push([controllerId, describeUnknown('the metadata quorum', controllerId)])
-  if (partitions.offline > 0) findings.push(['down', describeLeaderless(partitions.offline)])
-  if (partitions.underReplicated > 0) {
-    const { underReplicated, total } = partitions
-    findings.push(['degraded', `${underReplicated} of ${total} partitions are under-replicated`])
-  }
+  const count = (wanted: ClusterFinding['kind']) =>
+    findings.find(({ kind }) => kind === wanted)?.partitions?.length ?? 0
   return {
-    ...judge(findings),
+    verdict,
+    problems,
     controllerId: controllerId instanceof Unknown ? null : controllerId,
-    partitions,
-    brokers: statuses.map(({ id }) => brokerHealth(id, answers)),
-  }
-}
-
-type Finding = readonly [severity: 'degraded' | 'down' | Unknown, problem: string]
-
-function judge(findings: readonly Finding[]): Pick<Health, 'verdict' | 'problems'> {
-  const tally = new Tally(
-    findings.map(([severity]) => severity),
-    { isComplete: true },
-  )
-  const worst = (['down', 'degraded'] as const).find((severity) => tally.count(severity) > 0)
-  return {
-    verdict: tally.isNone('down', 'degraded') ? 'healthy' : (worst ?? 'unknown'),
-    problems: findings.map(([, problem]) => problem),
-  }
-}
-
-const describeUnknown = (subject: string, { reason }: Unknown): string =>
-  reason === 'late' ? `no answer yet from ${subject}` : `${subject} couldn't be asked`
-
-function counted(topics: readonly TopicDescription[]): Partitions {
-  const all = topics.flatMap(({ partitions }) => partitions)
-  return {
-    total: all.length,
-    offline: all.filter(({ leader }) => leader === null).length,
-    underReplicated: all.filter(({ isr, replicas }) => isr.length < replicas.length).length,
+    partitions: {
+      total: topics.reduce((sum, { partitions }) => sum + partitions.length, 0),
+      offline: count('no-leader'),
+      underReplicated: count('under-replicated'),
+    },
+    brokers: ids.map((id) => brokerHealth(id, answers)),
   }
 }
 
@@ -278,7 +273,7 @@ function brokerHealth(id: number, { topics, ends, quorum }: Answers): BrokerHeal
     id,
     leads: own.filter(({ leader }) => leader === id).length,
     replicas: own.length,
-    behind: own.filter(({ isr }) => !isr.includes(id)).length,
+    behind: own.filter((partition) => listOutOfSync(partition).includes(id)).length,
     lag: ends.has(id) ? lagging.reduce((sum, { lag }) => sum + lag, 0) : null,
     lagging,
     metadataLag: quorum === null ? null : metadataLag(id, quorum),

@@ -34,12 +34,15 @@ export const describeBrokerState = ({ id, state }: { id: number; state: string }
 const remedies = { stopped: 'start', paused: 'resume' }
 
 /** Paused brokers come first, because a broker can't finish starting without a majority. */
-export function listRemedies(absent: readonly AbsentBroker[], target: ConnectOptions): string[] {
+export function listRemedyWords(brokers: readonly { id: number; state: string }[]): string[][] {
   return (['paused', 'stopped'] as const).flatMap((wanted) => {
-    const ids = absent.flatMap(({ id, state }) => (state === wanted ? String(id) : []))
-    return ids.length === 0 ? [] : formatCommand([remedies[wanted], ...ids], target)
+    const ids = brokers.flatMap(({ id, state }) => (state === wanted ? String(id) : []))
+    return ids.length === 0 ? [] : [[remedies[wanted], ...ids]]
   })
 }
+
+export const listRemedies = (absent: readonly AbsentBroker[], target: ConnectOptions): string[] =>
+  listRemedyWords(absent).map((words) => formatCommand(words, target))
 
 export function explainLostMajority(
   absent: readonly AbsentBroker[],

@@ -5,6 +5,7 @@
  */
 
 import type { QuorumOutage } from '../client/quorum-outage.ts'
+import type { FindingView } from './findings/finding.ts'
 import type { Churn } from './groups/churn.ts'
 import type { Deliveries } from './groups/deliveries.ts'
 
@@ -38,7 +39,9 @@ export interface ClusterView {
   readonly isLoadingGroups?: boolean
   /** Whether the brokers may leave out topics and groups that the user may not describe. */
   readonly mayHide?: boolean
-  /** A sentence for each problem. Empty if there is none. */
+  /** The worst comes first. Every verdict is made from these, with `judge`. */
+  readonly findings: readonly FindingView[]
+  /** The sentences of the findings that make the cluster unhealthy. */
   readonly problems: readonly string[]
   /** The changes since the console was opened. The newest comes first. */
   readonly events: readonly ClusterEvent[]
@@ -89,6 +92,8 @@ export interface TopicView {
   readonly rates: readonly (number | null)[]
   /** The number of partitions with a replica that is not in sync. */
   readonly underReplicated: number
+  /** The number of partitions that reject writes with `acks=all`. */
+  readonly belowMinIsr?: number
   /** The number of partitions without a leader. */
   readonly offline: number
   /** The number of partitions whose leader doesn't respond. */
@@ -105,6 +110,8 @@ export interface PartitionView {
   readonly leaderEpoch: number
   readonly replicas: readonly number[]
   readonly isr: readonly number[]
+  /** Absent unless a reassignment is adding replicas. */
+  readonly reassignment?: { readonly adding: readonly number[] }
   /** Set while the metadata can't change, so that `isr` may be outdated. */
   readonly isUnconfirmed?: boolean
   readonly start: bigint | null

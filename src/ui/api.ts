@@ -45,6 +45,8 @@ export interface Place {
   readonly leader: number | null
   readonly replicas: readonly number[]
   readonly isr: readonly number[]
+  /** Absent unless a reassignment is adding replicas. */
+  readonly reassignment?: { readonly adding: readonly number[] }
 }
 
 /** The call `watch` answers with these until the page leaves. */

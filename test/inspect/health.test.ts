@@ -1,6 +1,8 @@
 import { expect, test } from 'vitest'
 import type { BrokerProcess, BrokerStatus } from '../../src/cluster/brokers.ts'
-import { healthOf } from '../../src/inspect/health.ts'
+import { listFindings } from '../../src/inspect/findings/list-findings.ts'
+import { describeProcesses } from '../../src/inspect/findings/read-local.ts'
+import { type Answers, summarizeHealth, toEvidence } from '../../src/inspect/health.ts'
 import { Unknown } from '../../src/inspect/tally.ts'
 import { topic } from '../support/topic-description.ts'
 
@@ -13,6 +15,18 @@ const broker = (
   state,
   brokerProcess: state === 'stopped' ? null : ({ voters } as BrokerProcess),
 })
+
+function healthOf(
+  brokers: readonly BrokerStatus[],
+  answers: Answers | Unknown | null,
+  fullPaths: readonly string[] = [],
+) {
+  const fullDisks = fullPaths.map((path) => ({ brokerId: 1, path }))
+  const local = { ...describeProcesses(brokers), target: {}, reports: [], fullDisks }
+  const findings = listFindings(toEvidence(brokers, local, answers))
+  const ids = brokers.map(({ id }) => id)
+  return summarizeHealth(findings, ids, answers instanceof Unknown ? null : answers)
+}
 
 const all = [broker(1), broker(2), broker(3)]
 const inSync = topic('t', '1: 1,2,3 / 1,2,3')

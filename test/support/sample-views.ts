@@ -102,6 +102,7 @@ export function sampleViews({ brokers = 3, topics, groups = [] }: Sample): Watch
       brokers: brokerViews,
       topics: topicViews,
       groups: groupViews,
+      findings: [],
       problems: [],
       events: [],
       stepMs: 5000,

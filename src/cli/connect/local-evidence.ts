@@ -9,7 +9,7 @@ export function offerLocalEvidence(
   machine: Machine,
   home: string | undefined,
   { bootstrap, isLocal }: { readonly bootstrap: readonly Address[]; readonly isLocal: boolean },
-): Pick<ClientSettings, 'findLostMajority' | 'findLocalCluster'> {
+): Pick<ClientSettings, 'findLostMajority' | 'findLocalCluster' | 'readLocalEvidence'> {
   const addresses = bootstrap.map(addressText)
   const isLoopback = addresses.some((text) => /^(localhost:|127\.|\[::1\])/i.test(text))
   if (isKafkaScript(machine) || !(isLocal || isLoopback)) return {}
@@ -18,5 +18,6 @@ export function offerLocalEvidence(
   return {
     findLostMajority: async () => (await load()).findLostMajority(client),
     findLocalCluster: async () => (await load()).findLocalCluster(client),
+    readLocalEvidence: async () => (await load()).findLocalEvidence(client),
   }
 }

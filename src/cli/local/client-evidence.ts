@@ -1,4 +1,5 @@
 /** What the files and processes of the local cluster tell a client that may be using it. */
+import type { LocalEvidence } from '../../client/local-evidence.ts'
 import type { QuorumOutage } from '../../client/quorum-outage.ts'
 import { normalizeAddress } from '../../cluster/addresses.ts'
 import { type BrokerStatus, brokerIds, statusOf } from '../../cluster/brokers.ts'
@@ -6,6 +7,7 @@ import { findHome } from '../../cluster/home.ts'
 import { clusterHost } from '../../cluster/system-host.ts'
 import type { Machine } from '../run/machine.ts'
 import { judgeProcesses } from './absent-brokers.ts'
+import { findHomeOption } from './local-command.ts'
 
 interface Client {
   readonly machine: Machine
@@ -37,6 +39,15 @@ export function findLostMajority(client: Client): QuorumOutage | null {
   const brokers = listBrokers(client, 2)
   if (brokers.length === 0) return null
   return judgeProcesses({ machine, home: findHome(root, machine.env) }, brokers)
+}
+
+export async function findLocalEvidence(client: Client): Promise<LocalEvidence | null> {
+  const { machine, root } = client
+  const brokers = listBrokers(client, 1)
+  if (brokers.length === 0) return null
+  const { readLocalEvidence } = await import('../../inspect/findings/read-local.ts')
+  const home = findHome(root, machine.env)
+  return readLocalEvidence({ host: clusterHost, home }, brokers, findHomeOption({ home, machine }))
 }
 
 export function findLocalCluster(client: Client): { hasAuthorizer: boolean } | null {

@@ -1,4 +1,5 @@
 import { clockTime } from '../../base/clock-time.ts'
+import { judge } from '../../inspect/findings/finding.ts'
 import type { BrokerView } from '../../inspect/types.ts'
 import { brokerColumns } from '../../inspect/watch/columns.ts'
 import type { Area, Grid } from './grid.ts'
@@ -44,20 +45,21 @@ export class BrokersView extends ListView<BrokerView> {
   }
 
   override draw(grid: Grid, area: Area): void {
-    const { brokers, events, problems } = this.console.watch.view
+    const { brokers, events, findings } = this.console.watch.view
     const height = Math.min(brokers.length + 1, Math.ceil(area.height / 2))
     super.draw(grid, { ...area, height })
     let y = area.y + height + 1
     const end = area.y + area.height
-    for (const problem of problems.slice(0, end - y - 3)) {
-      grid.put(area.x, y++, problem, { tone: 'bad' }, area.width)
+    for (const { severity, text } of findings.slice(0, end - y - 3)) {
+      const tone = severity === 'note' ? 'dim' : severity === 'fault' ? 'warning' : 'bad'
+      grid.put(area.x, y++, text, { tone }, area.width)
     }
-    if (problems.length > 0) y++
+    if (findings.length > 0) y++
     if (y >= end - 1) return
     grid.put(area.x, y++, 'EVENTS', { isBold: true, tone: 'dim' })
     if (events.length === 0) {
       const text =
-        this.console.local === null || problems.length > 0
+        this.console.local === null || !judge(findings).isAllClear
           ? 'No events since top started.'
           : 'No events yet. Press x to kill the selected broker and watch the failover.'
       grid.put(area.x, y, text, { tone: 'dim' }, area.width)

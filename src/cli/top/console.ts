@@ -7,6 +7,7 @@ import { plural, timeText } from '../../base/format.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import type { Clock } from '../../host/clock.ts'
 import type { ConnectOptions } from '../../inspect/connect-options.ts'
+import { describeFaultCount, formatFindingView, judge } from '../../inspect/findings/finding.ts'
 import { formatGroupCount } from '../../inspect/hidden.ts'
 import { formatOutage } from '../../inspect/judgment.ts'
 import type { ClusterView, LocalBrokers } from '../../inspect/types.ts'
@@ -273,11 +274,16 @@ export class TopConsole implements Console {
     this.#targets = []
     const cutProblem = this.#drawHead(grid)
     this.#drawTabs(grid)
-    const { outage } = this.watch.view
+    const { outage, findings } = this.watch.view
     const sentence = outage ? formatOutage(outage) : cutProblem
-    const alarm = sentence === null ? [] : [...wrapProse(sentence, width), '']
-    for (const [i, line] of alarm.entries()) grid.put(0, headRows + i, line, { tone: 'bad' })
-    const y = headRows + alarm.length
+    const { faults } = judge(findings)
+    const fold = (text: string | null, tone: 'bad' | 'warning') =>
+      (text === null ? [] : wrapProse(text, width)).map((line) => ({ line, tone }))
+    const more = faults.length > 1 ? ` (+${faults.length - 1})` : ''
+    const fault = faults[0] && formatFindingView({ ...faults[0], text: faults[0].text + more })
+    const lines = [...fold(sentence, 'bad'), ...fold(fault ?? null, 'warning')]
+    for (const [i, { line, tone }] of lines.entries()) grid.put(0, headRows + i, line, { tone })
+    const y = headRows + (lines.length === 0 ? 0 : lines.length + 1)
     const area: Area = { x: 0, y, width, height: Math.max(1, height - y - 1) }
     if (this.watch.isReady) this.#view.draw(grid, area)
     else drawWaiting(grid, area, this.watch.view)
@@ -290,13 +296,14 @@ export class TopConsole implements Console {
 
   /** Returns the worst problem if it doesn't fit, so that it needs lines of its own. */
   #drawHead(grid: Grid): string | null {
-    const { name, brokers, problems, isSilent, at: measuredAt } = this.watch.view
+    const { name, brokers, findings, isSilent, at: measuredAt } = this.watch.view
+    const { isAllClear, problems, faults } = judge(findings)
     const running = brokers.filter(({ state }) => state === 'running').length
     const count =
       running === brokers.length
         ? plural(running, 'broker')
         : `${running} of ${brokers.length} brokers`
-    const [first] = problems
+    const first = problems[0]?.text
     const age = timeText(Math.max(1000, this.clock.now() - measuredAt))
     const more =
       isSilent && this.watch.isReady
@@ -307,9 +314,11 @@ export class TopConsole implements Console {
     const state: [string, Style] =
       (!this.watch.isReady || this.watch.view.isChecking) && first === undefined
         ? ['connecting …', { tone: 'dim' }]
-        : first === undefined
+        : isAllClear
           ? ['healthy', { tone: 'good' }]
-          : [first, { tone: 'bad', isBold: true }]
+          : first === undefined
+            ? [describeFaultCount(faults.length), { tone: 'warning', isBold: true }]
+            : [first, { tone: 'bad', isBold: true }]
     const lead = this.watch.isReady ? `${name}  ${count}` : name
     const start = grid.put(0, 0, 'jackdaw top', { isBold: true }) + 2
     const room = grid.width - grid.put(start, 0, lead, {}, grid.width - start) - 3

@@ -29,8 +29,8 @@ export class GroupFindings {
     // The head of the screen already reports a cluster that doesn't respond.
     const answer = await explain(this.#cluster, this.#group, where).catch(() => null)
     if (this.#isClosed) return
-    const { causes = [], notes = [] } = answer === null ? {} : selectForGroup(answer)
-    this.texts = [...causes, ...notes].map(({ text }) => text)
+    const { faults = [], causes = [], notes = [] } = answer === null ? {} : selectForGroup(answer)
+    this.texts = [...faults, ...causes, ...notes].map(({ text }) => text)
     redraw()
     this.#cancel = clock.schedule(choosePauseMs(answer), () => void this.#diagnose())
   }

@@ -1,6 +1,6 @@
 /** The answer of `jackdaw why` for a topic, a group or the whole cluster. */
 import { timeText } from '../../base/format.ts'
-import type { Answer } from '../../inspect/why/cause.ts'
+import type { Answer, ShownFinding } from '../../inspect/why/cause.ts'
 import { listDetailLines } from '../../inspect/why/finding-lines.ts'
 import { folded } from '../output/characters.ts'
 import { errorText } from './form.ts'
@@ -50,21 +50,25 @@ export class WhyView implements View {
     }
     const age = timeText(Math.max(1000, this.#console.clock.now() - this.#at))
     const command = (given: string) => text(given, { tone: 'good' }, '   ')
+    const describe = (finding: ShownFinding, mark = ''): Line[] => [
+      ...text(mark + finding.text, { isBold: true }),
+      ...listDetailLines(finding).flatMap((line) => text(line, {}, '   ')),
+      ...command(finding.command),
+      [],
+    ]
+    const newsTone = answer.gaps.length > 0 ? 'bad' : answer.faults.length > 0 ? 'warning' : 'good'
     this.#pages.draw(grid, area, [
       ...text(`${about}, ${age} ago`, { tone: 'dim' }),
+      ...answer.faults.flatMap((fault) => describe(fault)),
       ...(answer.causes.length === 0 || answer.gaps.length > 0
         ? [
-            ...text(answer.news, { tone: answer.gaps.length === 0 ? 'good' : 'bad' }),
+            ...text(answer.news, { tone: newsTone }),
             ...(answer.checked === undefined ? [] : text(answer.checked, { tone: 'dim' })),
             [],
           ]
         : []),
-      ...[...answer.causes, ...answer.notes].flatMap((finding, index) => [
-        ...text(`${index < answer.causes.length ? '' : 'Note: '}${finding.text}`, { isBold: true }),
-        ...listDetailLines(finding).flatMap((line) => text(line, {}, '   ')),
-        ...command(finding.command),
-        [],
-      ]),
+      ...answer.causes.flatMap((cause) => describe(cause)),
+      ...answer.notes.flatMap((note) => describe(note, 'Note: ')),
       ...answer.limits.flatMap((limit) => [...text(limit, { tone: 'dim' }), []]),
       ...(answer.possible.length === 0 ? [] : text("Causes that a broker can't detect:")),
       ...answer.possible.flatMap((each) => [

@@ -146,10 +146,19 @@ export type Reassignment = TopicPartition & {
 export async function listPartitionReassignments(
   cluster: Cluster,
   topics: ReadonlyMap<string, readonly number[]> | null = null,
-  { timeoutMs, signal }: TimeoutOption & { signal?: AbortSignal } = {},
+  {
+    timeoutMs,
+    signal,
+    isAside = false,
+  }: TimeoutOption & {
+    signal?: AbortSignal
+    /** Whether to use a connection of its own. Without a controller, a broker holds the request. */
+    isAside?: boolean
+  } = {},
 ): Promise<Reassignment[]> {
-  return cluster.atController(
+  return cluster.withConnection(
     { callName: 'listPartitionReassignments', timeoutMs },
+    () => (isAside ? cluster.controllerFor('reassignments') : cluster.controller()),
     async (connection) => {
       signal?.throwIfAborted()
       if (connection.version(listReassignmentsApi) === null) return []

@@ -32,7 +32,8 @@ export async function findController(
   const { cache, outages } = cluster
   const { clock } = cluster.settings.host
   if (cache.brokers.size === 0) await cluster.locateLeaders([])
-  const rank = (id: number) => Number(cluster.openConnection(id) === null)
+  const rank = (id: number) =>
+    outages.isSuspect(id) ? 2 : Number(cluster.openConnection(id) === null)
   const ids = [...cache.brokers.keys()]
     .filter((id) => outages.isResponsive(id))
     .sort((a, b) => rank(a) - rank(b))

@@ -49,6 +49,7 @@ export class Brokers {
     for (const id of this.#cluster.cache.brokers.keys()) {
       const connection = this.#cluster.openConnection(id)
       if (connection === null || this.#busy.has(id) || this.findOutage(id) !== null) continue
+      if (this.#cluster.outages.isSuspect(id)) continue
       try {
         return await request(connection)
       } catch (error) {

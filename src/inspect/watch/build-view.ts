@@ -1,16 +1,21 @@
 /** Turns the measurements of a Watch into the view that `top` and the web UI display. */
 import type { Cluster } from '../../client/cluster.ts'
+import type { LocalEvidence } from '../../client/local-evidence.ts'
 import type { KafkaError } from '../../protocol/errors.ts'
 import { offsetsTopic } from '../../protocol/names.ts'
+import { type DiskEvidence, type Evidence, isFencedProcess } from '../findings/evidence.ts'
+import { judge, sortWorstFirst, toView } from '../findings/finding.ts'
+import { listFindings } from '../findings/list-findings.ts'
+import { listOutOfSync } from '../findings/partitions.ts'
 import { type Judgment, judgeContact } from '../judgment.ts'
 import { Unknown } from '../tally.ts'
 import type { BrokerView, ClusterView, GroupView, LocalBroker, TopicView } from '../types.ts'
 import type { Brokers } from './brokers.ts'
 import type { Events } from './events.ts'
 import type { GroupSamples } from './group-samples.ts'
-import { isSilence, problemsOf } from './problems.ts'
+import { isSilence } from './problems.ts'
 import { stepMs } from './series.ts'
-import { isInternalTopic, type TopicSamples } from './topic-samples.ts'
+import type { TopicSamples } from './topic-samples.ts'
 
 interface Measurements {
   readonly name: string
@@ -22,6 +27,8 @@ interface Measurements {
   /** Replica sizes by broker, topic and partition. */
   readonly sizes: ReadonlyMap<number, ReadonlyMap<string, ReadonlyMap<number, bigint>>>
   readonly local: readonly LocalBroker[]
+  readonly localEvidence: LocalEvidence | null
+  readonly disks: readonly DiskEvidence[]
   readonly connections: Brokers
   readonly listingErrors: ReadonlyMap<number, KafkaError | null>
   /** Building a view records broker and controller changes here. */
@@ -48,13 +55,9 @@ export function buildView(measured: Measurements): ClusterView {
   measured.events.brokers(now, brokers)
   if (!(leaderId instanceof Unknown)) measured.events.controller(now, leaderId)
   const ids = [...cache.brokers.keys()]
-  const refusals = ids.flatMap((id) => {
-    const error = isDown(id) ? undefined : measured.listingErrors.get(id)
-    return error == null ? [] : `broker ${id} didn't list its groups: ${error.message}`
-  })
-  const late = ids.flatMap((id) =>
-    findContact(id) instanceof Unknown ? `broker ${id} didn't answer a request` : [],
-  )
+  const evidence = toEvidence(measured, brokers)
+  const findings = sortWorstFirst(listFindings(evidence, { isConsole: true }))
+  const hasRefused = evidence.brokers.some(({ listingError }) => listingError !== undefined)
   const hasOfflineGroups = topics.some(({ name, offline }) => name === offsetsTopic && offline > 0)
   return {
     at: isSilent ? measured.answeredAt : now,
@@ -71,16 +74,41 @@ export function buildView(measured: Measurements): ClusterView {
     groups: sortedViews<GroupView>(measured.groups.values(), ({ id }) => id),
     mayHide: measured.mayHide,
     isLoadingGroups: ids.some((id) => !isDown(id) && !measured.listingErrors.has(id)),
-    hasUnlistedGroups: ids.some(isDown) || refusals.length > 0 || hasOfflineGroups,
-    problems: problemsOf({
-      brokers,
-      topics,
-      judgment,
-      failure: measured.failure,
-      isReady: cache.clusterId !== null,
-    }).concat(isSilent ? [] : [...late, ...refusals]),
+    hasUnlistedGroups: ids.some(isDown) || hasRefused || hasOfflineGroups,
+    findings: findings.map((finding) => toView(finding, measured.localEvidence?.target ?? {})),
+    problems: judge(findings).problems.map(({ text }) => text),
     events: measured.events.latest,
     stepMs,
+  }
+}
+
+function toEvidence(measured: Measurements, brokers: readonly BrokerView[]): Evidence {
+  const { cache, connections, failure, localEvidence: local } = measured
+  const isSilent = failure !== null && isSilence(failure)
+  const hasMetadata = cache.clusterId !== null
+  const isLocal = measured.local.length > 0
+  const processes = isLocal && hasMetadata && failure === null ? (local?.brokers ?? []) : []
+  const fenced = processes.filter((broker) => isFencedProcess(broker, cache.brokers))
+  return {
+    local,
+    contact:
+      failure === null
+        ? 'answered'
+        : { isSilent, message: isSilent && isLocal ? '' : failure.message },
+    brokers: brokers.map(({ id, state }) => {
+      if (!cache.brokers.has(id))
+        return { id, state: fenced.some((broker) => broker.id === id) ? 'fenced' : state }
+      const isDown = connections.findOutage(id) !== null
+      return {
+        id,
+        state,
+        isLate: connections.findContact(id) instanceof Unknown,
+        listingError: isDown ? undefined : measured.listingErrors.get(id)?.message,
+      }
+    }),
+    quorum: measured.judgment,
+    topics: [...measured.topics.values()].map(({ evidence }) => evidence),
+    disks: measured.disks,
   }
 }
 
@@ -96,15 +124,12 @@ function buildBrokerViews(measured: Measurements, controllerId: number | null): 
   }
   const { brokers } = measured.cache
   for (const id of [...brokers.keys(), ...measured.local.map((each) => each.id)]) countOf(id)
-  for (const { metadata } of measured.topics.values()) {
-    if (isInternalTopic(metadata)) continue
-    for (const { leaderId, replicas, isr } of metadata.partitions) {
-      if (leaderId >= 0) countOf(leaderId).leads++
-      for (const id of replicas) {
-        const count = countOf(id)
-        count.replicas++
-        if (!isr.includes(id)) count.behind++
-      }
+  for (const { evidence } of measured.topics.values()) {
+    if (evidence.isInternal) continue
+    for (const partition of evidence.partitions) {
+      if (partition.leader !== null) countOf(partition.leader).leads++
+      for (const id of partition.replicas) countOf(id).replicas++
+      for (const id of listOutOfSync(partition)) countOf(id).behind++
     }
   }
   return [...counts]

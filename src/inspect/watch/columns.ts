@@ -2,6 +2,7 @@
 
 import { compareNames } from '../../base/compare-names.ts'
 import { bytesText, countText, exactText, noValue, rateText, timeText } from '../../base/format.ts'
+import { listCopying, listOutOfSync } from '../findings/partitions.ts'
 import {
   type GivenUp,
   type InFlight,
@@ -71,28 +72,35 @@ const sumOf = (values: readonly (number | null)[]) =>
 
 export type TopicHealth = Pick<
   TopicView,
-  'offline' | 'unreachable' | 'underReplicated' | 'unconfirmed'
+  'offline' | 'unreachable' | 'belowMinIsr' | 'underReplicated' | 'unconfirmed'
 >
 
 function formatTopicState(health: TopicHealth): string {
-  const { offline, unreachable, underReplicated, unconfirmed } = health
+  const { offline, unreachable, belowMinIsr, underReplicated, unconfirmed } = health
   if (offline > 0) return `${offline} without a leader`
   if (unreachable) return `${unreachable} unreachable`
+  if (belowMinIsr) return `${belowMinIsr} below min ISR`
   if (underReplicated > 0) return `${underReplicated} under-replicated`
   return unconfirmed ? `${unconfirmed} unconfirmed` : 'ok'
 }
 
 export const topicStateColumn: Column<TopicHealth> = text('STATE', formatTopicState, {
   help: 'Whether every partition has a leader and all replicas are in sync.',
-  piped: (health) =>
-    formatTopicState(health)
-      .replace('without a leader', 'offline')
-      .replace('under-replicated', 'behind'),
-  value: ({ offline, unreachable = 0, underReplicated, unconfirmed = 0 }) =>
-    (offline + unreachable) * 1_000_000 + underReplicated + unconfirmed,
+  piped: ({ offline, unreachable, underReplicated, unconfirmed = 0 }) => {
+    if (offline > 0) return `${offline} offline`
+    if (!unreachable && underReplicated > 0) return `${underReplicated} behind`
+    return formatTopicState({
+      offline,
+      unreachable: unreachable ?? 0,
+      underReplicated,
+      unconfirmed,
+    })
+  },
+  value: ({ offline, unreachable = 0, belowMinIsr = 0, underReplicated, unconfirmed = 0 }) =>
+    (offline + unreachable + belowMinIsr) * 1_000_000 + underReplicated + unconfirmed,
   isNumber: false,
-  tone: ({ offline, unreachable, underReplicated }) =>
-    offline > 0 || unreachable ? 'bad' : underReplicated > 0 ? 'warning' : 'dim',
+  tone: ({ offline, unreachable, belowMinIsr, underReplicated }) =>
+    offline > 0 || unreachable || belowMinIsr ? 'bad' : underReplicated > 0 ? 'warning' : 'dim',
   rank: 2,
 })
 
@@ -299,8 +307,6 @@ export const brokerColumns: readonly Column<BrokerView>[] = [
   }),
 ]
 
-const outOfSync = ({ replicas, isr }: PartitionView) => replicas.filter((id) => !isr.includes(id))
-
 export const partitionColumns: readonly Column<PartitionView>[] = [
   number('PARTITION', ({ partition }) => partition, {
     help: 'The partition number.',
@@ -325,7 +331,7 @@ export const partitionColumns: readonly Column<PartitionView>[] = [
   ),
   text('BEHIND', (row) => behindText(row), {
     help: 'The out-of-sync replicas, and how many records each is behind.',
-    tone: (row) => (outOfSync(row).length > 0 ? 'warning' : 'dim'),
+    tone: (row) => (listOutOfSync(row).length > 0 ? 'warning' : 'dim'),
     rank: 1,
   }),
   number('FIRST', ({ start }) => start, {
@@ -353,9 +359,11 @@ export const partitionColumns: readonly Column<PartitionView>[] = [
 
 function behindText(row: PartitionView): string {
   const lags = new Map(row.lagOfReplicas.map(({ broker, lag }) => [broker, lag]))
-  return outOfSync(row)
+  const copying = listCopying(row)
+  return [...listOutOfSync(row), ...copying]
     .map((id) => {
       const lag = lags.get(id)
+      if (copying.includes(id)) return `${id} (being added)`
       return lag === undefined ? String(id) : `${id} (${countText(lag)} behind)`
     })
     .join(' ')

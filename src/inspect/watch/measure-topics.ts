@@ -108,7 +108,7 @@ async function measureBroker(
       for (const [name, ends] of found) topics.get(name)?.setEnds(0, ends, { isDetailed: false })
     }),
     readSizesOn(connection, wanted).then((found) => {
-      if (found !== null) sizes.set(id, found)
+      if (found !== null) sizes.set(id, found.sizes)
       contacts.set(id, 'answered')
     }),
   ]

@@ -1,6 +1,10 @@
 /** The measurements of one topic. */
 
+import { memoizeLast } from '../../base/memoize-last.ts'
 import type { TopicMetadata } from '../../client/metadata-cache.ts'
+import type { TopicEvidence } from '../findings/evidence.ts'
+import { countReplicas, isBelowMinIsr, isUnderReplicated } from '../findings/partitions.ts'
+import { addReplication, noReplication, toTopicEvidence } from '../findings/read-replication.ts'
 import { countOffsets } from '../lag/compute.ts'
 import { type Contact, Unknown } from '../tally.ts'
 import type { PartitionView, TopicView } from '../types.ts'
@@ -19,6 +23,7 @@ export const isInternalTopic = ({
 
 export class TopicSamples {
   metadata: TopicMetadata
+  replication = noReplication
   readonly ends: (bigint | null)[] = []
   readonly starts: (bigint | null)[] = []
   /** The size of the largest replica of each partition. */
@@ -31,9 +36,21 @@ export class TopicSamples {
   #unreachable = 0
   #unconfirmed = 0
   #view: TopicView | null = null
+  readonly #describe = memoizeLast((metadata: TopicMetadata) =>
+    toTopicEvidence(metadata, isInternalTopic(metadata)),
+  )
 
   constructor(metadata: TopicMetadata) {
     this.metadata = metadata
+  }
+
+  /** What the metadata alone says. */
+  get listed(): TopicEvidence {
+    return this.#describe(this.metadata)
+  }
+
+  get evidence(): TopicEvidence {
+    return addReplication(this.listed, this.replication)
   }
 
   /** Records the end offsets from one broker. */
@@ -88,19 +105,19 @@ export class TopicSamples {
 
   /** Returns the same object as before if nothing has changed. */
   view(): TopicView {
-    const { name, partitions } = this.metadata
+    const { name, isInternal, minIsr, partitions } = this.evidence
     const next: TopicView = {
       name,
-      isInternal: isInternalTopic(this.metadata),
+      isInternal,
       partitions: partitions.length,
-      replicationFactor: partitions[0]?.replicas.length || null,
+      replicationFactor: (partitions[0] && countReplicas(partitions[0])) || null,
       records: this.#records(),
       bytes: this.bytes,
       recordsPerSecond: this.written.perSecond,
       rates: this.written.steps,
-      underReplicated: partitions.filter(({ isr, replicas }) => isr.length < replicas.length)
-        .length,
-      offline: partitions.filter(({ leaderId }) => leaderId < 0).length,
+      underReplicated: partitions.filter(isUnderReplicated).length,
+      belowMinIsr: partitions.filter((partition) => isBelowMinIsr(partition, minIsr)).length,
+      offline: partitions.filter(({ leader }) => leader === null).length,
       unreachable: this.#unreachable,
       unconfirmed: this.#unconfirmed,
       groups: this.groups,
@@ -120,8 +137,10 @@ export class TopicSamples {
   }
 
   partitionViews(ends: ReadonlyMap<number, ReadonlyMap<number, bigint>>): PartitionView[] {
+    const { partitions } = this.evidence
     return this.metadata.partitions.map(
-      ({ partition, leaderId, leaderEpoch, replicas, isr }): PartitionView => {
+      ({ partition, leaderId, leaderEpoch }, index): PartitionView => {
+        const { replicas, isr, reassignment } = partitions[index]!
         const leaderEnd = ends.get(leaderId)?.get(partition)
         return {
           partition,
@@ -129,6 +148,7 @@ export class TopicSamples {
           leaderEpoch,
           replicas,
           isr,
+          ...(reassignment && { reassignment }),
           start: this.starts[partition] ?? null,
           end: this.ends[partition] ?? null,
           bytes: this.sizes[partition] ?? null,

@@ -14,6 +14,9 @@ import { debuggingConsumer } from '../../protocol/replica-ids.ts'
 import type { Connection } from '../../wire/connection.ts'
 import { checkQuorum, quorumTimeoutsMs } from '../check-quorum.ts'
 import { Denials } from '../denials.ts'
+import { type DiskEvidence, listUnusableDisks } from '../findings/evidence.ts'
+import { describeHalt } from '../findings/list-findings.ts'
+import { noReplication, readReplication } from '../findings/read-replication.ts'
 import { mayHideNames } from '../hidden.ts'
 import type { Judgment } from '../judgment.ts'
 import { LagSampler } from '../lag/sampler.ts'
@@ -31,7 +34,6 @@ import { buildView } from './build-view.ts'
 import { Events } from './events.ts'
 import { GroupSamples } from './group-samples.ts'
 import { readPast } from './past.ts'
-import { outageOf } from './problems.ts'
 import { earliest, latest, ledBy, readOffsetsOn, requestTimeoutMs } from './read-offsets.ts'
 import { readSizesOn } from './read-sizes.ts'
 import { TopicSamples } from './topic-samples.ts'
@@ -66,6 +68,8 @@ export class Watch {
   readonly #groups = new Map<string, GroupSamples>()
   /** The sizes of each broker's replicas, by topic and partition. */
   readonly #sizes = new Map<number, ReadonlyMap<string, ReadonlyMap<number, bigint>>>()
+  /** The unusable log directories of each broker. */
+  readonly #disks = new Map<number, readonly DiskEvidence[]>()
   /** The end offset of each replica of the topic in focus, by broker and partition. */
   readonly #replicaEnds = new Map<number, ReadonlyMap<number, bigint>>()
   /** Why a broker's last listing of its groups failed, or null if it succeeded. */
@@ -77,13 +81,16 @@ export class Watch {
   #sampling: Promise<void> | null = null
   #groupPasses = 0
   #hasPast = false
-  readonly #due = { metadata: 0, sizes: 0, starts: 0 }
+  readonly #due = { metadata: 0, sizes: 0, starts: 0, minIsrs: 0 }
   readonly #events = new Events()
   #local: readonly LocalBroker[] = []
   /** Null until the first check of the quorum has ended. */
   #judgment: Judgment | null = null
   /** The check that is still running. */
   #checking: Promise<void> | null = null
+  #replication = noReplication
+  /** The request for it that is still running. */
+  #replicating: Promise<void> | null = null
   /** The brokers that haven't answered the last request for sizes. */
   readonly #sizing = new Set<number>()
   #focus: Focus = {}
@@ -162,6 +169,7 @@ export class Watch {
   refresh(): void {
     // Records may have been deleted, or a permission granted.
     this.#due.starts = 0
+    this.#due.minIsrs = 0
     this.#denials.clear()
     this.#measureNow()
   }
@@ -230,11 +238,13 @@ export class Watch {
 
   async #measureRound(): Promise<void> {
     this.#readLocal()
-    const outage = outageOf(this.#local)
+    await this.#cluster.outages.readLocalEvidence()
+    const outage = describeHalt(this.#local)
     if (outage !== null) throw new KafkaError('BROKER_NOT_AVAILABLE', outage)
     const isFirst = !this.isReady
-    await this.#readMetadata()
+    const isUpdated = await this.#readMetadata()
     const checking = this.#checkQuorum()
+    if (isUpdated) await this.#explainMissingReplicas()
     if (isFirst) this.#publish()
     const ids = [...this.#cluster.cache.brokers.keys()]
     const sizing = this.#readSizes(ids)
@@ -285,9 +295,10 @@ export class Watch {
     this.#brokers.stopped = new Set(stopped.map(({ id }) => id))
   }
 
-  async #readMetadata(): Promise<void> {
+  /** Returns false if it isn't due. */
+  async #readMetadata(): Promise<boolean> {
     const now = this.#clock.monotonic()
-    if (now < this.#due.metadata) return
+    if (now < this.#due.metadata) return false
     await this.#brokers.any((on) => this.#cluster.metadata(null, { on }))
     const { topics } = this.#cluster.cache
     const before = new Map([...this.#topics].map(([name, { metadata }]) => [name, metadata]))
@@ -301,6 +312,29 @@ export class Watch {
     }
     for (const name of this.#topics.keys()) if (!topics.has(name)) this.#topics.delete(name)
     this.#due.metadata = now + (partitionCount / partitionsPerRound) * roundMs
+    return true
+  }
+
+  /** A request can outlast several rounds, and only its first one waits for it. */
+  async #explainMissingReplicas(): Promise<void> {
+    if (this.#replicating !== null) return
+    this.#replicating = this.#readReplication().finally(() => {
+      this.#replicating = null
+    })
+    await this.#brokers.awaitBriefly(this.#replicating)
+  }
+
+  async #readReplication(): Promise<void> {
+    const now = this.#clock.monotonic()
+    const isDue = now >= this.#due.minIsrs
+    if (isDue) this.#due.minIsrs = now + slowMs
+    const topics = [...this.#topics.values()].map(({ listed }) => listed)
+    this.#replication = await readReplication(this.#cluster, topics, {
+      asksController: !this.#judgment?.outage,
+      denials: this.#denials,
+      ...(!isDue && { minIsrs: this.#replication.minIsrs }),
+    })
+    for (const topic of this.#topics.values()) topic.replication = this.#replication
   }
 
   /** A check can outlast several rounds, and only its first one waits for it. */
@@ -455,9 +489,10 @@ export class Watch {
   async #readSizesOf(id: number): Promise<void> {
     this.#sizing.add(id)
     try {
-      const sizes = await readSizesOn(await this.#cluster.broker(id, 'sizes'))
-      if (sizes === null) this.#denials.noteClusterDenial('sizes')
-      else this.#sizes.set(id, sizes)
+      const found = await readSizesOn(await this.#cluster.broker(id, 'sizes'))
+      if (found === null) this.#denials.noteClusterDenial('sizes')
+      else this.#sizes.set(id, found.sizes)
+      this.#disks.set(id, listUnusableDisks(id, found?.directories ?? []))
     } catch (error) {
       if (!(error instanceof KafkaError)) throw error
     } finally {
@@ -485,6 +520,8 @@ export class Watch {
       groups: this.#groups,
       sizes: this.#sizes,
       local: this.#local,
+      localEvidence: this.#cluster.outages.localEvidence,
+      disks: [...this.#disks].flatMap(([id, disks]) => (this.#brokers.findOutage(id) ? [] : disks)),
       connections: this.#brokers,
       listingErrors: this.#listingErrors,
       events: this.#events,

@@ -5,7 +5,9 @@ import type { Gap } from './facts.ts'
 /** The most likely cause comes first. */
 export const kinds = [
   'unreachable',
+  'fault',
   'no-majority',
+  'cut-off',
   'data-lost',
   'recovery',
   'other-build',
@@ -40,6 +42,7 @@ export const kinds = [
   'expired',
   'unsubscribed',
   'behind',
+  'moving',
   'not-written',
   'no-group',
 ] as const
@@ -105,6 +108,8 @@ export type ShownFinding = Omit<
 
 /** What `jackdaw why`, `top` and the web UI show. */
 export interface Answer {
+  /** The injected faults that can affect what was asked about. They come before the causes. */
+  readonly faults: readonly ShownFinding[]
   readonly causes: readonly ShownFinding[]
   readonly notes: readonly ShownFinding[]
   /** A sentence for the case that there is no cause. */

@@ -10,6 +10,7 @@ import { coordinatorPartition } from '../../protocol/names.ts'
 import { withSafeAdvice } from './advice.ts'
 import { type Finding, type Kind, kinds } from './cause.ts'
 import { Clients, describeClient, isOpen, type Refusal } from './clients.ts'
+import { diagnoseCluster } from './cluster-causes.ts'
 import { findExpiry } from './expiry-causes.ts'
 import type { Facts, Gap } from './facts.ts'
 import { findFetchCauses } from './fetch-causes.ts'
@@ -29,15 +30,10 @@ import {
   isTooOld,
 } from './refusals.ts'
 import { findRepeats } from './repeat-causes.ts'
-import {
-  findFullDisks,
-  findReplicaCauses,
-  findSilence,
-  findTopicCauses,
-  isWrittenTo,
-} from './topic-causes.ts'
+import { findSilence, findTopicCauses, isWrittenTo } from './topic-causes.ts'
 
 export interface Diagnosis {
+  readonly faults: readonly Finding[]
   /** The most likely one comes first. */
   readonly causes: readonly Finding[]
   readonly notes: readonly Finding[]
@@ -55,9 +51,12 @@ export function diagnose(facts: Facts): Diagnosis {
   const missing = describeGaps(gaps)
   const isComplete = missing.length === 0
   const headline = `The diagnosis is incomplete. ${missing[0]}`
+  const cluster = diagnoseCluster(facts)
+  const { faults } = cluster
   if (facts.brokers.length === 0) {
-    const causes = findListenerCauses(facts.listeners, null)
-    return { causes, notes: [], news: isComplete ? '' : headline, gaps, limits: missing }
+    const causes = [...cluster.findings, ...findListenerCauses(facts.listeners, null)]
+    const news = isComplete ? '' : headline
+    return { faults, causes, notes: cluster.asides, news, gaps, limits: missing }
   }
   const clients = facts.timelines === null ? null : new Clients(facts.timelines)
   const allRefusals = clients === null ? [] : findRefusals(facts, clients)
@@ -83,9 +82,8 @@ export function diagnose(facts: Facts): Diagnosis {
   const found = [
     ...findListenerCauses(facts.listeners, clients),
     ...findMissing(facts, clients),
-    ...findReplicaCauses(facts),
+    ...cluster.findings,
     ...mergeTopics(facts.topics.flatMap((topic) => findTopicCauses(topic, facts, clients))),
-    ...findFullDisks(facts),
     ...findExpiry(facts, clients),
     ...refusals,
     ...findNoCoordinator(facts.silentGroups, facts),
@@ -109,14 +107,15 @@ export function diagnose(facts: Facts): Diagnosis {
   const notes = findings.filter(
     (finding) => finding.isNote && (!isIdle(finding) || findings.every(isIdle)),
   )
-  const verdict = summarize(facts, findings, groups, clients)
+  const verdict = cluster.allowsAllClear ? summarize(facts, findings, groups, clients) : null
   const news = isComplete
-    ? `${verdict ?? 'No definite problem found.'}${describeDownBrokers(facts)}`
+    ? `${verdict ?? 'No definite problem found.'}${cluster.reservations}`
     : headline
   const isAllClear = isComplete && verdict !== null
   return {
+    faults,
     causes: findings.filter(({ isNote }) => !isNote),
-    notes,
+    notes: [...cluster.asides, ...notes],
     news,
     ...(isAllClear && { checked: describeChecks(facts) }),
     gaps,
@@ -277,6 +276,8 @@ function explains(cause: Finding, symptom: Finding, clients: Clients | null): bo
       return isSameGroup && kind === 'read-twice'
     case 'expired':
       return isAskedMissing(symptom)
+    case 'data-lost':
+      return isSameTopic && isNotProduced(kind)
     case 'disk-full':
       return isNotProduced(kind) || findRefusal(symptom)?.error === 'KAFKA_STORAGE_ERROR'
     case 'no-partition':
@@ -430,6 +431,7 @@ function findNoCoordinator(ids: readonly string[], { topics }: Facts): Finding[]
 const harmless: readonly Kind[] = [
   'not-written',
   'behind',
+  'moving',
   'expiring',
   'expired',
   'advertised-address',
@@ -451,12 +453,6 @@ function describeChecks({ brokers, groups, timelines }: Facts): string {
     return `Checked: ${joinWords([...ofCluster, ...ofClients])}.`
   const seen = nameBrokers(timelines.map(({ brokerId }) => brokerId))
   return `Checked: ${joinWords(ofCluster)}, and on ${seen} also ${joinWords(ofClients)}.`
-}
-
-function describeDownBrokers({ brokers }: Facts): string {
-  const down = brokers.flatMap(({ id, isRunning }) => (isRunning ? [] : id))
-  if (down.length === 0) return ''
-  return ` The cluster is running without ${nameBrokers(down)}, which ${down.length === 1 ? 'is' : 'are'} down.`
 }
 
 /** "No problems found" needs proof for every group, and each of its clauses has its own. */

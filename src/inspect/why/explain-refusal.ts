@@ -248,7 +248,10 @@ function explainTopicError(refusal: Refusal, facts: Facts): Explained | null {
       // Fault injection causes this error with all replicas in sync.
       const isResolved = isInSync === true && facts.now - refusal.lastAt > persistent.agoMs
       return {
-        why: `${topic} ${isResolved ? 'had' : 'has'} too few in-sync replicas for acks=all`,
+        why:
+          isInSync && !isResolved
+            ? `it reported too few in-sync replicas for acks=all, although ${topic} has enough now`
+            : `${topic} ${isResolved ? 'had' : 'has'} too few in-sync replicas for acks=all`,
         command: describe,
         isResolved,
       }

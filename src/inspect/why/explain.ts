@@ -1,12 +1,10 @@
-import { capitalize } from '../../base/format.ts'
 import { Cluster } from '../../client/cluster.ts'
-import type { QuorumOutage } from '../../client/quorum-outage.ts'
 import { findOutageDuring } from '../check-quorum.ts'
 import type { ConnectOptions } from '../connect-options.ts'
 import { formatCommand } from '../connect-options.ts'
-import { outageEffects } from '../judgment.ts'
 import type { Answer, Finding, ShownFinding } from './cause.ts'
 import { diagnose } from './diagnose.ts'
+import type { Facts } from './facts.ts'
 import { readFacts } from './read-facts.ts'
 
 /** Long enough to see two commits of a consumer, if the brokers have no history. */
@@ -24,6 +22,7 @@ export async function explain(
 ): Promise<Answer> {
   const { watchMs = defaultWatchMs, asksQuorum = false } = options
   await cluster.outages.beginReport()
+  await cluster.outages.readLocalEvidence()
   const reading = readFacts(cluster, asked, {
     watchMs: cluster.outages.isWaitingFutile ? 0 : watchMs,
   })
@@ -31,8 +30,14 @@ export async function explain(
     reading,
     findOutageDuring(cluster, reading, { mustAsk: asksQuorum }),
   ])
+  // Watching the groups can take longer than a fault lasts.
+  const local = await cluster.outages.readLocalEvidence()
+  return toAnswer({ ...facts, outage, local }, options)
+}
+
+export function toAnswer(facts: Facts, options: ConnectOptions): Answer {
   const topic = facts.topics.find(({ isInternal }) => !isInternal)?.name ?? null
-  const { causes, notes, news, checked, gaps, limits } = diagnose(facts)
+  const { faults, causes, notes, news, checked, gaps, limits } = diagnose(facts)
   const show = ({
     kind,
     topic,
@@ -51,30 +56,14 @@ export async function explain(
     command: formatCommand(command, options),
   })
   return {
-    causes: [...(outage === null ? [] : [showOutage(outage, options)]), ...causes.map(show)],
+    faults: faults.map(show),
+    causes: causes.map(show),
     notes: notes.map(show),
     news,
     checked,
     gaps,
     limits,
-    possible: asked === null ? [] : possibilities(topic, options),
-  }
-}
-
-function showOutage({ text, commands }: QuorumOutage, options: ConnectOptions): ShownFinding {
-  const [command = formatCommand(['top'], options), ...later] = commands
-  return {
-    kind: 'no-majority',
-    topic: null,
-    group: null,
-    text: `${capitalize(text)}.`,
-    evidence: [
-      outageEffects,
-      ...(commands.length === 0 ? ['Check that most of its controllers are running.'] : []),
-      ...later.map((next) => `After the command below, run "${next}".`),
-    ],
-    candidates: [],
-    command,
+    possible: facts.asked === null ? [] : possibilities(topic, options),
   }
 }
 
@@ -93,7 +82,7 @@ export async function explainInConsole(
 }
 
 /** What no broker can see, and the commands that check it. */
-export function possibilities(topic: string | null, options: ConnectOptions): Answer['possible'] {
+function possibilities(topic: string | null, options: ConnectOptions): Answer['possible'] {
   return [
     {
       text: 'a producer or consumer that is connected to a different cluster',

@@ -4,10 +4,13 @@
  */
 
 import type { BrokerTimeline } from '../../client/admin/timeline.ts'
+import type { LocalEvidence } from '../../client/local-evidence.ts'
+import type { QuorumOutage } from '../../client/quorum-outage.ts'
 import type { TopicPartition } from '../../client/topic-partition.ts'
 import type { Gap as Unanswered } from '../../client/unavailable.ts'
 import type { Acl } from '../../protocol/acls.ts'
 import type { Expiry } from '../expiry.ts'
+import type { TopicEvidence } from '../findings/evidence.ts'
 import type { MemberEvent } from '../groups/churn.ts'
 import type { DeadLetterTopic } from '../groups/dead-letters.ts'
 import type { Reverted } from '../lag/reverted.ts'
@@ -30,6 +33,8 @@ export interface Facts {
   readonly topicNames: readonly string[]
   /** Also the internal topics, since groups and transactions depend on them. */
   readonly topics: readonly TopicFacts[]
+  /** The topics of the whole cluster that lack a leader or an in-sync replica. */
+  readonly impaired?: readonly TopicEvidence[]
   readonly groups: readonly GroupFacts[]
   /** Groups with members that nobody has asked for, if the one that was asked for has none. */
   readonly otherGroups?: readonly GroupView[]
@@ -45,6 +50,8 @@ export interface Facts {
   readonly acls?: readonly Acl[]
   /** Only local brokers report it. */
   readonly expiry?: Expiry
+  readonly local?: LocalEvidence | null
+  readonly outage?: QuorumOutage | null
 }
 
 /** Something that couldn't be read. */

@@ -18,7 +18,12 @@ const omitCounts = (finding: ShownFinding): ShownFinding => ({
 })
 
 /** What a group's page shows of `jackdaw why GROUP`: every cause, and the notes on the group. */
-export const selectForGroup = ({ causes, notes }: Answer): Pick<Answer, 'causes' | 'notes'> => ({
+export const selectForGroup = ({
+  faults,
+  causes,
+  notes,
+}: Answer): Pick<Answer, 'faults' | 'causes' | 'notes'> => ({
+  faults,
   causes: causes.map(omitCounts),
   notes: notes.filter(({ group }) => group !== null).map(omitCounts),
 })

@@ -16,6 +16,9 @@ import { everyAcl } from '../../protocol/acls.ts'
 import { isErrorIn } from '../../protocol/errors.ts'
 import { topicNameFault } from '../../protocol/names.ts'
 import { readExpiry } from '../expiry.ts'
+import { listUnusableDisks } from '../findings/evidence.ts'
+import { lacksReplica } from '../findings/partitions.ts'
+import { addReplication, readReplication } from '../findings/read-replication.ts'
 import { readDeadLetterTopic } from '../groups/dead-letters.ts'
 import { readCommitted } from '../lag/sampler.ts'
 import { checkBrokers, checkListeners } from './check-listeners.ts'
@@ -36,8 +39,6 @@ import { findSimilarName } from './similar-name.ts'
 
 /** How long a connection to an advertised address may take. */
 const connectMs = 4000
-/** A disk with less room than the largest batch that a topic accepts by default counts as full. */
-const roomMinBytes = 1n << 20n
 const otherGroupsMax = 100
 
 /** `watchMs` limits the time for groups whose speed is not known yet. */
@@ -51,7 +52,7 @@ export async function readFacts(
   return { ...facts, gaps: gaps.list() }
 }
 
-const knowNothing = (
+export const knowNothing = (
   now: number,
   asked: string | null,
   listeners: readonly ListenerFacts[],
@@ -83,7 +84,11 @@ async function readAll(
   const descriptions = await describeTopics(cluster, names)
   const described = [...descriptions.values()].flatMap((each) => (each.ok ? [each.value] : []))
   const offsets = prepareOffsets(cluster, described, gaps)
-  const { groups, otherGroups, silentGroups } = await readGroups(cluster, overview, reading)
+  // The groups may be watched for longer than a reassignment takes.
+  const [{ groups, otherGroups, silentGroups }, replication] = await Promise.all([
+    readGroups(cluster, overview, reading),
+    readReplication(cluster, described, { asksController: !cluster.outages.isWaitingFutile }),
+  ])
   const subscribed = hasTimeline && isGroup ? await readSubscriptions(cluster, groups) : []
   const ofGroups = new Set([...groups.flatMap(({ group }) => group.topics), ...subscribed])
   const relevant = described.filter(
@@ -135,6 +140,9 @@ async function readAll(
     listeners,
     topicNames: names,
     topics,
+    impaired: described
+      .filter(({ partitions }) => partitions.some((at) => at.leader === null || lacksReplica(at)))
+      .map((topic) => addReplication(topic, replication)),
     groups: await Promise.all(
       groups.map((group) =>
         withShareConfigs(cluster, group, (topic) => countRecords(topic, described, offsets)),
@@ -312,12 +320,7 @@ async function fullDirectories(cluster: Cluster, id: number, gaps: Gaps): Promis
     { subject: 'disks', isDetail: true },
     describeLogDirs(cluster, id, { of: [] }),
   )
-  return (directories ?? [])
-    .filter(
-      ({ error, usableBytes }) =>
-        error !== null || (usableBytes !== null && usableBytes < roomMinBytes),
-    )
-    .map(({ path }) => path)
+  return listUnusableDisks(id, directories ?? []).map(({ path }) => path)
 }
 
 const entityTypes = { 'client-id': 'clients', user: 'users' } as const

@@ -1,11 +1,10 @@
-/** Causes in a topic's replicas, transactions and producers. */
-import { plural } from '../../base/format.ts'
+/** Causes in a topic's transactions and producers. */
 import { groupBy } from '../../base/group-by.ts'
 import { keyOf, type TopicPartition } from '../../client/topic-partition.ts'
 import { describeTopicConfigs, type Finding, recordsText, secondsText, waitText } from './cause.ts'
 import { type Clients, describeClient, findAppendTime, isOpen } from './clients.ts'
 import { selectCandidates } from './explanation.ts'
-import type { Facts, OpenTransaction, PartitionFacts, TopicFacts } from './facts.ts'
+import type { Facts, OpenTransaction, TopicFacts } from './facts.ts'
 import { findSimilarName } from './similar-name.ts'
 import { namesOf } from './why-lag.ts'
 
@@ -24,78 +23,6 @@ export function findTopicCauses(
   clients: Clients | null,
 ): Finding[] {
   return [...findOpenTransactions(topic, facts, clients), ...findAborts(topic, facts, clients)]
-}
-
-type Replicated = PartitionFacts & { readonly topic: string; readonly inSyncMin: number }
-
-/** One finding for each kind of damage, however many topics the brokers had. */
-export function findReplicaCauses({ brokers, timelines, topics }: Facts): Finding[] {
-  const partitions = topics.flatMap(({ name: topic, inSyncMin, partitions }) =>
-    partitions.map((partition): Replicated => ({ ...partition, topic, inSyncMin })),
-  )
-  const isDown = (id: number) => !brokers.some((broker) => broker.id === id && broker.isRunning)
-  const describe = (some: readonly Replicated[], what: string, evidence: string[] = []) => {
-    const names = [...new Set(some.map(({ topic }) => topic))]
-    const down = [...new Set(some.flatMap(({ replicas }) => replicas.filter(isDown)))].sort(
-      (a, b) => a - b,
-    )
-    const isOne = down.length === 1
-    return {
-      topic: names.length === 1 ? names[0]! : null,
-      topics: names,
-      group: null,
-      text: `${namesOf(some)} ${some.length === 1 ? 'has' : 'have'} ${what}`,
-      evidence: [
-        ...evidence,
-        ...(names.length > 1
-          ? [`That is ${plural(some.length, 'partition')} in ${names.length} topics.`]
-          : []),
-        ...(down.length === 0
-          ? []
-          : [
-              `Broker ${down.join(' and ')}, which ${isOne ? 'has' : 'have'} a replica, ${isOne ? 'is' : 'are'} offline: stopped, paused or cut off.`,
-            ]),
-      ],
-      // Only local brokers have a timeline, and only those can be started from here.
-      command:
-        down.length > 0 && timelines !== null
-          ? ['start', ...down.map(String)]
-          : ['topics', '--describe', '--topic', names[0]!],
-    }
-  }
-  const findings: Finding[] = []
-  const leaderless = partitions.filter(({ leader }) => leader === null)
-  if (leaderless.length > 0) {
-    const what = "no leader, so clients can't produce or consume there."
-    findings.push({ kind: 'no-leader', stage: 'no-leader', ...describe(leaderless, what) })
-  }
-  const belowMin = partitions.filter(
-    // Azure Event Hubs names a leader, but no replicas.
-    ({ leader, isr, replicas, inSyncMin }) =>
-      leader !== null && replicas.length > 0 && isr.length < inSyncMin,
-  )
-  // Brokers cap min.insync.replicas at the replication factor.
-  const few = belowMin.filter(({ isr, replicas }) => isr.length < replicas.length)
-  if (few.length > 0) {
-    const { isr, replicas, inSyncMin } = few[0]!
-    findings.push({
-      kind: 'too-few-in-sync',
-      stage: 'write-rejected',
-      ...describe(few, 'too few in-sync replicas, so writes with acks=all are rejected.', [
-        `${few.length > 1 ? `In ${namesOf(few.slice(0, 1))}, ` : ''}${isr.length} of ${replicas.length} replicas ${isr.length === 1 ? 'is' : 'are'} in sync, and min.insync.replicas is ${inSyncMin}.`,
-        "Consumers don't get records that are written with acks=1 in the meantime, either.",
-      ]),
-    })
-  } else if (belowMin.length > 0 && timelines === null) {
-    findings.push({
-      kind: 'too-few-in-sync',
-      ...describe(belowMin, 'fewer replicas than min.insync.replicas.', [
-        'Kafka 4 accepts writes with acks=all anyway, but older versions may not.',
-      ]),
-      isNote: true,
-    })
-  }
-  return findings
 }
 
 const listReaders = (topic: string, clients: Clients | null) =>
@@ -276,18 +203,6 @@ function findAborts(
     },
   ]
 }
-
-export const findFullDisks = ({ brokers }: Facts): Finding[] =>
-  brokers
-    .filter(({ fullDirectories }) => fullDirectories.length > 0)
-    .map(({ id, fullDirectories }) => ({
-      kind: 'disk-full',
-      topic: null,
-      group: null,
-      text: `The disk of broker ${id} is full or has failed, so the broker is rejecting writes.`,
-      evidence: [`Its data is in ${fullDirectories.join(', ')}.`],
-      command: ['log-dirs', '--describe', '--broker-list', String(id)],
-    }))
 
 const listAppends = (name: string, clients: Clients | null) =>
   clients?.list('produce').filter(({ topic }) => topic === name) ?? []

@@ -67,12 +67,13 @@ export class Updates {
     if (total > placesMax) return null
     return topics.flatMap(({ name }) =>
       (this.#watched.topic(name)?.partitions ?? []).map(
-        ({ partition, leader, replicas, isr }): Place => ({
+        ({ partition, leader, replicas, isr, reassignment }): Place => ({
           topic: name,
           partition,
           leader,
           replicas,
           isr,
+          ...(reassignment && { reassignment }),
         }),
       ),
     )

@@ -87,6 +87,16 @@ const longNames: Sample = {
   groups: ['com.example.checkout.orders.confirmed.by-warehouse.reader-of-the-second-kind'],
 }
 
+const withProblems = (...problems: string[]): Partial<ClusterView> => ({
+  problems,
+  findings: problems.map((text) => ({
+    kind: 'no-contact',
+    severity: 'problem',
+    text,
+    commands: [],
+  })),
+})
+
 const failover = ({ brokers }: ClusterView): Partial<ClusterView> => ({
   controllerId: 3,
   brokers: brokers.map((each) =>
@@ -94,7 +104,7 @@ const failover = ({ brokers }: ClusterView): Partial<ClusterView> => ({
       ? { ...each, state: 'stopped', leads: 0, behind: 71, isController: false }
       : { ...each, leads: 35 + (each.id === 3 ? 1 : 0), isController: each.id === 3 },
   ),
-  problems: ['broker 2 is stopped', '71 of 71 partitions are under-replicated'],
+  ...withProblems('broker 2 is stopped', '71 of 71 partitions are under-replicated'),
   events: [
     { at: 2000, kind: 'in-sync', text: 'broker 2 fell out of sync on 71 partitions' },
     {
@@ -111,7 +121,7 @@ const stopped = ({ brokers }: ClusterView): Partial<ClusterView> => ({
   ...{
     at: new SimClock().now() - 95_000,
     isSilent: true,
-    problems: ['the cluster is stopped'],
+    ...withProblems('the cluster is stopped'),
     controllerId: null,
   },
   brokers: brokers.map((each) => ({ ...each, state: 'stopped', isController: false })),
@@ -119,7 +129,9 @@ const stopped = ({ brokers }: ClusterView): Partial<ClusterView> => ({
 
 const unreachable = (): Partial<ClusterView> => ({
   ...{ clusterId: '', controllerId: null, brokers: [], topics: [], groups: [] },
-  problems: ['no broker is reachable: connecting to localhost:9092 failed: connect ECONNREFUSED'],
+  ...withProblems(
+    'no broker is reachable: connecting to localhost:9092 failed: connect ECONNREFUSED',
+  ),
 })
 
 test.each<[string, Given, string[]]>([
@@ -214,7 +226,7 @@ describe('keys', () => {
 
 test("an alarm that doesn't fit beside the cluster's name is shown whole", () => {
   const problem = '6 of 128 partitions and 17 of 50 internal partitions are offline'
-  const { lines } = begin({ change: () => ({ problems: [problem] }) })
+  const { lines } = begin({ change: () => withProblems(problem) })
   expect(lines().join('\n')).toContain(problem)
 })
 

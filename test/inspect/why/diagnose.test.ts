@@ -1214,7 +1214,7 @@ test('a thousand groups that could not be read are one sentence in the headline'
   )
   const sentence = "Couldn't check groups g0, g1, g2 and 997 more: broker 2 doesn't respond."
   expect(diagnose(facts({ asked: null, groups: [], silentGroups, gaps }))).toEqual({
-    ...{ causes: [], notes: [], gaps, limits: [sentence] },
+    ...{ faults: [], causes: [], notes: [], gaps, limits: [sentence] },
     news: `The diagnosis is incomplete. ${sentence}`,
   })
 })
@@ -1527,4 +1527,51 @@ test("the all-clear of a cluster without groups doesn't claim to have checked an
   expect(diagnose(facts({ asked: null, groups: [] })).checked).toBe(
     'Checked: leaders, transactions, errors, fetches and repeated reads.',
   )
+})
+
+const local = (more: Partial<NonNullable<Facts['local']>>): NonNullable<Facts['local']> => ({
+  ...{ target: {}, brokers: [], isolated: [], fullDisks: [], reports: [], faults: [] },
+  ...more,
+})
+
+const holdOn = (name: string | null) => ({
+  ...{ id: 'f', type: 'request' as const, effect: 'Produce requests are held', brokers: [1] },
+  ...{ api: 'Produce', error: null, topic: name, client: null },
+})
+
+test.each([
+  ['any topic', null, /^No definite problem found. An injected fault is active.$/, 1],
+  ['the topic', 'orders', /^No definite problem found/, 1],
+  ['another topic', 'audit', /^No problems found/, 0],
+])('an injected fault on %s is named, and is no cause', (_, name, news, count) => {
+  const found = diagnose(facts({ asked: 'orders', local: local({ faults: [holdOn(name)] }) }))
+  expect(found).toMatchObject({ causes: [], news: expect.stringMatching(news) })
+  expect(found.faults).toHaveLength(count)
+  expect([...found.faults, ...found.notes]).toMatchObject([{ command: ['fail', '--end'] }])
+})
+
+test.each([
+  ['orders', ['data-lost'], []],
+  ['audit', ['never-written'], ['recovery']],
+])('if %s has lost its records, and orders is empty', (name, causes, notes) => {
+  const reports = [{ kind: 'loss' as const, topic: name, text: 'its directory was replaced' }]
+  const found = diagnose(
+    facts({
+      asked: 'orders',
+      topics: [topic({ end: 0n, stable: 0n, writtenAt: null })],
+      groups: [group({ partition: { committed: 0n, end: 0n } })],
+      local: local({ reports }),
+    }),
+  )
+  expect(found.causes.map(({ kind }) => kind)).toEqual(causes)
+  expect(found.notes.map(({ kind }) => kind)).toEqual(notes)
+})
+
+test('a partition of another topic that has no leader is only a note', () => {
+  const impaired = [topic({ leader: null, replicas: [2], isr: [] }, { name: 'audit' })]
+  expect(diagnose(facts({ asked: 'orders', impaired }))).toMatchObject({
+    causes: [],
+    notes: [{ kind: 'no-leader', topic: 'audit', command: ['why', 'audit'] }],
+    news: expect.stringMatching(/^No problems found/),
+  })
 })

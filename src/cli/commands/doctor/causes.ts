@@ -35,7 +35,9 @@ export async function describeCauses(
     if (count > diagnosedPartitionsMax)
       return formatNotes([`To check the topics and groups too, run "${why}".`], machine)
     const { explain } = await import('../../../inspect/why/explain.ts')
-    const { causes } = await explain(cluster, null, { ...options, watchMs: 0 })
+    const answer = await explain(cluster, null, { ...options, watchMs: 0 })
+    // A loss already has its line, as the only finding about the cluster that is a cause here.
+    const causes = answer.causes.filter(({ kind }) => kind !== 'data-lost')
     if (shows('layout', machine)) return summarize(causes, why).map(format).join('')
     const lines = causes
       .slice(0, shownCausesMax)

@@ -1,16 +1,17 @@
 import { plural } from '../../../base/format.ts'
 import { addressText, parseBootstrap } from '../../../client/bootstrap.ts'
 import { Cluster } from '../../../client/cluster.ts'
-import type { QuorumOutage } from '../../../client/quorum-outage.ts'
 import type { ClientOptions } from '../../../client/settings.ts'
-import { answeringBrokers, ClusterError, statusOf } from '../../../cluster/brokers.ts'
+import { answeringBrokers, ClusterError } from '../../../cluster/brokers.ts'
 import { findHome } from '../../../cluster/home.ts'
-import { listReports } from '../../../cluster/incidents.ts'
 import { findOrStartLocal } from '../../../cluster/local.ts'
 import { listRestartAdvice } from '../../../cluster/other-builds.ts'
 import { clusterHost } from '../../../cluster/system-host.ts'
 import type { Address } from '../../../host/net.ts'
 import type { ConnectOptions } from '../../../inspect/connect-options.ts'
+import type { Evidence } from '../../../inspect/findings/evidence.ts'
+import type { ClusterFinding } from '../../../inspect/findings/finding.ts'
+import { listFindings } from '../../../inspect/findings/list-findings.ts'
 import { parseAddresses } from '../../connect/addresses.ts'
 import { offerLocalEvidence } from '../../connect/local-evidence.ts'
 import { rejectOtherCredentials } from '../../connect/other-cluster.ts'
@@ -29,9 +30,10 @@ import { formatNotes } from '../../output/table.ts'
 import type { Machine } from '../../run/machine.ts'
 import { describeCauses } from './causes.ts'
 import { examine } from './examine.ts'
-import { examineCluster } from './examine-cluster.ts'
+import { examineCluster, knowOnlyLocal } from './examine-cluster.ts'
 import type { Access } from './examine-login.ts'
 import { listTokenWarnings } from './examine-tokens.ts'
+import { describeUsability, toChecks } from './show-findings.ts'
 
 /** Checks an address or the local cluster step by step. Exits with 0 if a client can use it. */
 export async function doctor(
@@ -60,36 +62,34 @@ export async function doctor(
   const isBrief = shows('layout', machine) && settings === null
   const isLocal = named === undefined
   let client: Cluster | undefined
+  let findings: readonly ClusterFinding[] = []
   async function* examineAll(): AsyncGenerator<Finding> {
     const reached = yield* examineAddresses(addresses, settings, {
       route,
       flags: profile?.login,
       isBrief,
     })
-    if (reached !== null) {
+    const offered = route
+      ? {}
+      : offerLocalEvidence(machine, home, { bootstrap: addresses, isLocal })
+    let evidence: Evidence
+    if (reached === null) evidence = knowOnlyLocal((await offered.readLocalEvidence?.()) ?? null)
+    else {
       client = new Cluster({
         ...reached,
         caller: 'command',
         userTimeoutMs: 0,
         retries: 5,
         isReadOnly: true,
-        ...(!route && offerLocalEvidence(machine, home, { ...reached, isLocal })),
+        ...offered,
       })
       const examined = new Set(addresses.map(addressText))
-      const outage = yield* examineCluster(client, {
-        examined,
-        isPlain: settings === null,
-        isLocal,
-      })
-      if (outage !== null) yield toFinding(outage)
+      evidence = yield* examineCluster(client, { examined, isPlain: settings === null, isLocal })
     }
+    findings = listFindings(evidence)
+    yield* toChecks(findings, evidence, client)
     if (isLocal) {
-      const local = findHome(home, machine.env)
-      const running = statusOf(clusterHost, local).filter(({ state }) => state === 'running')
-      for (const { kind, text } of listReports(clusterHost.disk, local, running)) {
-        if (kind === 'damage') yield { verdict: 'bad', text }
-      }
-      for (const text of listRestartAdvice(clusterHost, local)) {
+      for (const text of listRestartAdvice(clusterHost, findHome(home, machine.env))) {
         yield { verdict: 'good', isWarning: true, text }
       }
     }
@@ -119,13 +119,8 @@ export async function doctor(
   const target = cluster === undefined ? named && { bootstrapServer: named } : { cluster }
   const options = { ...(home && { home }), ...target, ...(commandConfig && { commandConfig }) }
   machine.stdout.write(await describeCauses(machine, client, options))
-  announce({ machine }, 'Clients can use this cluster.')
+  announce({ machine }, describeUsability(findings))
   return 0
-}
-
-function toFinding({ text, commands }: QuorumOutage): Finding {
-  const steps = commands.map((command) => `run "${command}"`).join(', then ')
-  return { verdict: 'bad', text, advice: steps || 'check that most of its controllers are running' }
 }
 
 /** `--ssh` and `--proxy` replace each other, and `--connect-to` leaves them alone. */

@@ -1,11 +1,22 @@
 /** The checks that follow the first connection, with or without a login. */
 import { plural } from '../../../base/format.ts'
 import { describeCluster } from '../../../client/admin/cluster.ts'
+import { describeLogDirs } from '../../../client/admin/log-dirs.ts'
 import { listTopics } from '../../../client/admin/topics.ts'
 import type { Cluster } from '../../../client/cluster.ts'
-import type { QuorumOutage } from '../../../client/quorum-outage.ts'
-import { listLeaderless } from '../../../client/unavailable.ts'
+import { within } from '../../../client/within.ts'
 import { checkQuorum, quorumTimeoutsMs } from '../../../inspect/check-quorum.ts'
+import {
+  type DiskEvidence,
+  type Evidence,
+  listUnusableDisks,
+} from '../../../inspect/findings/evidence.ts'
+import {
+  addReplication,
+  readReplication,
+  toTopicEvidence,
+} from '../../../inspect/findings/read-replication.ts'
+import { Unknown } from '../../../inspect/tally.ts'
 import { describeError } from '../../../protocol/describe-error.ts'
 import { KafkaError } from '../../../protocol/errors.ts'
 import { addressText } from '../../../wire/address.ts'
@@ -30,12 +41,13 @@ interface Earlier {
   readonly isLocal?: boolean
 }
 
-/** Returns the outage of the metadata quorum, if there is one. */
+/** Yields the checks of the connections, and returns the evidence about the cluster's state. */
 export async function* examineCluster(
   cluster: Cluster,
   earlier: Earlier,
-): AsyncGenerator<Finding, QuorumOutage | null> {
+): AsyncGenerator<Finding, Evidence> {
   await cluster.outages.beginReport()
+  const local = await cluster.outages.readLocalEvidence()
   try {
     // A stalled broker takes four seconds to detect, and then another one is asked.
     const limit = { timeoutMs: 2 * timeoutMs }
@@ -46,22 +58,28 @@ export async function* examineCluster(
     const unfenced = nodes.filter(
       ({ id, isFenced }) => !isFenced && !cluster.outages.findAbsence(id),
     )
-    const [checks, { controllerId, outage }] = await Promise.all([
+    const [checks, quorum] = await Promise.all([
       examineBrokers(cluster, unfenced, timeoutMs, earlier),
       checkQuorum(cluster, { mustAsk: true, timeoutMs: quorumTimeoutsMs.diagnosis }),
     ])
+    const { controllerId, outage } = quorum
     const controller = typeof controllerId === 'number' ? `, controller ${controllerId}` : ''
     yield good(
       `cluster ${clusterId ?? 'without id'}: ${plural(nodes.length, 'broker')}${controller}`,
     )
-    for (const { id } of nodes.filter(({ isFenced }) => isFenced)) {
-      const advice = 'it is registered, but is not running or cannot reach the controller'
-      yield { verdict: 'bad', text: `broker ${id} is fenced`, advice }
-    }
     yield* await describeBrokers(checks, earlier)
-    await listTopics(cluster)
-    yield* findLeaderless(cluster)
-    return outage
+    const reachable = checks.flatMap(({ id, fault }) => (fault === null ? id : []))
+    const [disks] = await Promise.all([readDisks(cluster, reachable), listTopics(cluster)])
+    const topics = [...cluster.cache.topics.values()].map((topic) =>
+      toTopicEvidence(topic, topic.isInternal),
+    )
+    const replication = await readReplication(cluster, topics, { asksController: outage === null })
+    return {
+      ...{ local, quorum, disks },
+      contact: 'answered',
+      brokers: nodes.map(({ id, isFenced }) => ({ id, state: isFenced ? 'fenced' : 'running' })),
+      topics: topics.map((topic) => addReplication(topic, replication)),
+    }
   } catch (error) {
     yield {
       verdict: 'bad',
@@ -72,8 +90,28 @@ export async function* examineCluster(
             '(security.protocol=SASL_PLAINTEXT)'
           : describeError(error),
     }
-    return cluster.outages.checkMajority()
+    const outage = await cluster.outages.checkMajority()
+    return { ...knowOnlyLocal(local), quorum: { controllerId: new Unknown('unasked'), outage } }
   }
+}
+
+/** For a cluster that has failed a check before it could be asked. That check says so itself. */
+export const knowOnlyLocal = (local: Evidence['local']): Evidence => ({
+  local,
+  contact: 'answered',
+  quorum: null,
+  brokers: [],
+  topics: [],
+})
+
+/** A broker that is late, or doesn't tell this user, adds nothing. */
+async function readDisks(cluster: Cluster, ids: readonly number[]): Promise<DiskEvidence[]> {
+  const disks: DiskEvidence[] = []
+  const asked = ids.map(async (id) => {
+    disks.push(...listUnusableDisks(id, await describeLogDirs(cluster, id, { of: [], timeoutMs })))
+  })
+  await within(cluster.settings.host.clock, timeoutMs, Promise.allSettled(asked))
+  return disks.toSorted((a, b) => a.brokerId - b.brokerId)
 }
 
 const good = (text: string): Finding => ({ verdict: 'good', text })
@@ -107,11 +145,4 @@ async function describeBrokers(
     return [{ verdict: 'bad', text, advice }]
   })
   return [...lines, ...(await Promise.all(faults)).flat()]
-}
-
-function findLeaderless({ cache }: Cluster): Finding[] {
-  const outages = listLeaderless(cache)
-  if (outages.length === 0) return []
-  const others = outages.length > 1 ? ` (and ${outages.length - 1} more)` : ''
-  return [{ verdict: 'bad', text: `${outages[0]!.message}${others}` }]
 }

@@ -2,10 +2,15 @@
 import { sep } from 'node:path'
 import { bytesText, capitalize, exactText, plural } from '../../../base/format.ts'
 import { terminalText } from '../../../base/terminal-text.ts'
-import type { QuorumOutage } from '../../../client/quorum-outage.ts'
+import { formatRemedies, type QuorumOutage } from '../../../client/quorum-outage.ts'
+import { formatCommand } from '../../../inspect/connect-options.ts'
+import {
+  type ClusterFinding,
+  describeFaultCount,
+  type Verdict,
+} from '../../../inspect/findings/finding.ts'
 import type { BrokerHealth, Health } from '../../../inspect/health.ts'
-import { describeBrokerState, formatOutage } from '../../../inspect/judgment.ts'
-import { describeRemedies } from '../../local/absent-brokers.ts'
+import { formatOutage, listRemedyWords } from '../../../inspect/judgment.ts'
 import { findHomeOption } from '../../local/local-command.ts'
 import { shows } from '../../output/display.ts'
 import { type SheetColumn, sheetOf, toned } from '../../output/sheet.ts'
@@ -28,6 +33,7 @@ export interface BrokerRow {
 interface Facts {
   readonly brokers: readonly BrokerRow[]
   readonly health: Health
+  readonly verdict: Verdict<ClusterFinding>
   readonly outage: QuorumOutage | null
   /** How many of the partitions belong to internal topics. */
   readonly internal: number
@@ -52,7 +58,8 @@ export function formatStatus(facts: Facts, context: Context): string {
       health.brokers.find(({ id }) => id === row.id)?.[field]?.toString() ??
       (isLaidOut && row.state === 'running' ? '?' : null),
   ]
-  const verdict = isLaidOut ? describeHealth(facts, context) : formatPipedVerdict(health)
+  const { faults, isAllClear, state } = facts.verdict
+  const verdict = isLaidOut ? describeHealth(facts, context) : formatPipedVerdict(facts, context)
   const sheet = sheetOf(
     brokers,
     [
@@ -77,45 +84,65 @@ export function formatStatus(facts: Facts, context: Context): string {
         ...(registryUrl === null ? [] : [`schemas on ${registryUrl}`]),
         ...(moving?.split('\n') ?? []),
         ...notes.map((note) => toned(`note: ${terminalText(note)}`, 'warning')),
-        toned(verdict, tones[health.verdict]),
+        ...faults.map(({ text }) => toned(terminalText(text), 'warning')),
+        toned(verdict, state === 'healthy' && !isAllClear ? 'warning' : tones[state]),
       ],
     },
   )
   return formatTable(sheet, machine)
 }
 
-function formatPipedVerdict({ verdict, problems, controllerId, partitions }: Health): string {
+/** The commands that end these findings. Brokers that need the same one share it. */
+function listCommands(
+  findings: readonly ClusterFinding[],
+  brokers: readonly BrokerRow[],
+  context: Context,
+): string[] {
+  const others = findings.filter(({ kind }) => kind !== 'absent-broker' && kind !== 'no-majority')
+  const remedies = [...listRemedyWords(brokers), ...others.flatMap(({ remedies }) => remedies)]
+  return [...new Set(remedies.map((words) => formatCommand(words, findHomeOption(context))))]
+}
+
+function formatPipedVerdict({ health, verdict: { faults } }: Facts, context: Context): string {
+  const { verdict, problems, controllerId, partitions } = health
+  const [command] = listCommands(faults, [], context)
   const facts = [
     ...(controllerId === null ? [] : [`controller ${controllerId}`]),
     ...(partitions === null ? [] : [`${partitions.total} partitions`]),
+    ...(faults.length === 0 ? [] : [`${describeFaultCount(faults.length)}; run "${command}"`]),
   ]
   return `${verdict}: ${[...problems, ...facts].join(', ')}`
 }
 
 function describeHealth(
-  { brokers, health, internal, outage }: Facts,
-  { machine, home }: Context,
+  { brokers, health, internal, outage, verdict }: Facts,
+  context: Context,
 ): string {
-  const { verdict, problems, controllerId, partitions } = health
+  const { controllerId, partitions } = health
+  const { state, problems, faults } = verdict
+  const listRemedies = (absent: readonly BrokerRow[]) =>
+    formatRemedies(listCommands([...problems, ...faults], absent, context))
   if (outage !== null) {
-    const said = [outage.problem, ...outage.absent.map(describeBrokerState)]
-    const others = problems.filter((problem) => !said.includes(problem))
-    return [...others.map((problem) => `${capitalize(problem)}.`), formatOutage(outage)].join(' ')
+    const isSaid = ({ kind, brokerId }: ClusterFinding) =>
+      kind === 'no-majority' ||
+      (kind === 'absent-broker' && outage.absent.some(({ id }) => id === brokerId))
+    const others = problems.flatMap((found) => (isSaid(found) ? [] : `${capitalize(found.text)}.`))
+    return [...others, formatOutage(outage), ...listRemedies([])].join(' ')
   }
   if (problems.length > 0 || partitions === null) {
-    const remedies = describeRemedies(
-      new Set(brokers.map(({ id }) => id)),
-      machine,
-      findHomeOption({ home, machine }).home,
-    )
-    const state = verdict === 'down' && controllerId !== null ? 'partly down' : verdict
-    const subject = verdict === 'unknown' ? "The cluster's health" : 'The cluster'
-    return [`${subject} is ${state}: ${problems.join(', ')}.`, ...remedies].join(' ')
+    const word = state === 'down' && controllerId !== null ? 'partly down' : state
+    const subject = state === 'unknown' ? "The cluster's health" : 'The cluster'
+    const reasons = problems.map(({ text }) => text).join(', ')
+    return [`${subject} is ${word}: ${reasons}.`, ...listRemedies(brokers)].join(' ')
   }
   const total = plural(partitions.total, 'partition')
   const own = internal > 0 ? ` (${exactText(internal)} internal)` : ''
-  const facts = `${total}${own}, controller ${controllerId}.`
+  const facts = `${total}${own}, controller ${controllerId}`
+  if (!verdict.isAllClear) {
+    const sentence = `The metadata shows no problem (${total}, controller ${controllerId}), but ${describeFaultCount(faults.length)}.`
+    return [sentence, ...listRemedies([])].join(' ')
+  }
   const late = health.brokers.flatMap(({ id, lag }) => (lag === null ? String(id) : []))
-  if (late.length === 0) return `The cluster is ${verdict}: ${facts}`
-  return `The metadata shows no problem: ${facts} No answer yet from broker ${late.join(', ')}.`
+  if (late.length === 0) return `The cluster is ${state}: ${facts}.`
+  return `The metadata shows no problem: ${facts}. No answer yet from broker ${late.join(', ')}.`
 }

@@ -1,16 +1,19 @@
 /** `jackdaw why`: explains why no records arrive. */
 
 import { terminalText } from '../../../base/terminal-text.ts'
+import type { LocalEvidence } from '../../../client/local-evidence.ts'
 import { ClusterError, statusOf } from '../../../cluster/brokers.ts'
-import { listReports, type Report } from '../../../cluster/incidents.ts'
 import { describeOtherBuilds } from '../../../cluster/other-builds.ts'
 import type { ConnectOptions } from '../../../inspect/connect-options.ts'
-import { formatCommand } from '../../../inspect/connect-options.ts'
+import { formatCommand, isLocalCluster } from '../../../inspect/connect-options.ts'
+import { readLocalEvidence } from '../../../inspect/findings/read-local.ts'
 import type { Tone } from '../../../inspect/watch/columns.ts'
-import type { Answer, Kind, ShownFinding } from '../../../inspect/why/cause.ts'
-import { explain, possibilities } from '../../../inspect/why/explain.ts'
+import type { Answer, ShownFinding } from '../../../inspect/why/cause.ts'
+import { explain, toAnswer } from '../../../inspect/why/explain.ts'
+import { knowNothing } from '../../../inspect/why/read-facts.ts'
 import { withReadOnlyCluster } from '../../connect/cluster.ts'
-import { abridgeReports, findAwaited } from '../../local/recovery-notes.ts'
+import { findHomeOption } from '../../local/local-command.ts'
+import { findAwaited } from '../../local/recovery-notes.ts'
 import { causeLines } from '../../output/cause-lines.ts'
 import { colours, paint } from '../../output/colours.ts'
 import { shows } from '../../output/display.ts'
@@ -29,18 +32,20 @@ export async function why(
   { json = false, ...options }: ConnectOptions & { readonly json?: boolean },
 ): Promise<number> {
   const { machine } = context
-  const answer = await examine(context, asked ?? null, options)
-  const { news, gaps, limits, possible } = answer
+  const { answer, local } = await examine(context, asked ?? null, options)
+  const { faults, news, gaps, limits, possible } = answer
   const isComplete = gaps.length === 0
-  const isLocal = options.bootstrapServer === undefined && options.cluster === undefined
-  const { causes, notes: found } = isLocal
-    ? await addRecovery(context, answer, { asked, options })
-    : answer
-  const notes = [...(isLocal ? findOtherBuilds(context, options) : []), ...found]
+  const isLocal = isLocalCluster(options)
+  const causes = isLocal ? await addAwaited(context, answer.causes) : answer.causes
+  const notes = [...(isLocal ? findOtherBuilds(context, options) : []), ...answer.notes]
   const exitCode = causes.length > 0 ? 1 : isComplete ? 0 : 2
   if (json) {
     const name = ({ kind, ...finding }: ShownFinding) => ({ cause: kind, ...finding })
-    const findings = { causes: causes.map(name), notes: notes.map(name) }
+    const findings = {
+      causes: causes.map(name),
+      notes: notes.filter(({ kind }) => kind !== 'fault').map(name),
+      faults: local?.faults ?? [],
+    }
     machine.stdout.write(
       jsonLine({
         version: 1,
@@ -60,7 +65,8 @@ export async function why(
     causeLines(cause, { mark: causes.length > 1 ? `${i + 1}. ` : '', machine }),
   )
   if (!isComplete) lines.unshift(...wrap(news, 'warning'), ...(lines.length > 0 ? [''] : []))
-  else if (causes.length === 0) lines.push(...wrap(news, 'good'))
+  else if (causes.length === 0) lines.push(...wrap(news, faults.length > 0 ? 'warning' : 'good'))
+  lines.unshift(...faults.flatMap((fault) => [...causeLines(fault, { mark: '', machine }), '']))
   if (causes.length === 0 && answer.checked !== undefined)
     lines.push(...wrap(answer.checked, 'dim'))
   for (const note of notes.slice(0, notesMax))
@@ -87,49 +93,16 @@ export async function why(
   return exitCode
 }
 
-/** Adds what only the local cluster's files tell. A loss in another topic is only a note. */
-async function addRecovery(
-  context: Context,
-  answer: Answer,
-  { asked, options }: { asked: string | undefined; options: ConnectOptions },
-): Promise<Pick<Answer, 'causes' | 'notes'>> {
-  const { host, home } = context
-  const brokers = statusOf(host, home)
-  const reports = listReports(host.disk, home, brokers)
-  const losses = reports.filter(
-    ({ kind, topic }) => kind === 'loss' && (asked === undefined || topic === asked),
-  )
-  const others = reports.filter((report) => !losses.includes(report))
-  const show = (kind: Kind, text: string, some: Report[], words: string[]): ShownFinding[] => {
-    if (some.length === 0) return []
-    const evidence = abridgeReports(some)
-    const command = formatCommand(words, options)
-    return [{ kind, topic: null, group: null, text, evidence, candidates: [], command }]
-  }
+/** Says which stopped broker a partition without a leader is waiting for. */
+async function addAwaited(context: Context, causes: Answer['causes']): Promise<Answer['causes']> {
   const isLeaderless = ({ kind }: ShownFinding) => kind === 'no-leader'
-  const awaited = answer.causes.some(isLeaderless) ? await findAwaited(context, brokers) : null
-  return {
-    causes: [
-      ...answer.causes.map((cause) =>
-        awaited !== null && isLeaderless(cause)
-          ? { ...cause, evidence: [...cause.evidence, `${awaited}.`] }
-          : cause,
-      ),
-      ...show('data-lost', 'Data was lost.', losses, ['status', '--dismiss-losses']).map(
-        (cause) => ({
-          ...cause,
-          evidence: [
-            ...cause.evidence,
-            'The command below recovers nothing, and dismisses all loss reports.',
-          ],
-        }),
-      ),
-    ],
-    notes: [
-      ...show('recovery', 'A broker has failed or found damage.', others, ['status']),
-      ...answer.notes,
-    ],
-  }
+  if (!causes.some(isLeaderless)) return causes
+  const awaited = await findAwaited(context, statusOf(context.host, context.home))
+  return causes.map((cause) =>
+    awaited !== null && isLeaderless(cause)
+      ? { ...cause, evidence: [...cause.evidence, `${awaited}.`] }
+      : cause,
+  )
 }
 
 function findOtherBuilds({ host, home }: Context, options: ConnectOptions): ShownFinding[] {
@@ -148,26 +121,27 @@ async function examine(
   { machine, host, home }: Context,
   asked: string | null,
   options: ConnectOptions,
-): Promise<Answer> {
+): Promise<{ answer: Answer; local: LocalEvidence | null }> {
   try {
-    return await withReadOnlyCluster(withoutStart(machine), options, (cluster) =>
-      explain(cluster, asked, { ...options, asksQuorum: true }),
-    )
+    return await withReadOnlyCluster(withoutStart(machine), options, async (cluster) => ({
+      answer: await explain(cluster, asked, { ...options, asksQuorum: true }),
+      local: cluster.outages.localEvidence,
+    }))
   } catch (error) {
     if (!(error instanceof ClusterError)) throw error
     const { bootstrapServer, cluster: name } = options
-    const paused = statusOf(host, home).filter(({ state }) => state === 'paused')
+    const brokers = statusOf(host, home)
+    const paused = brokers.filter(({ state }) => state === 'paused')
     const mend = paused.length > 0 ? ['resume', ...paused.map(({ id }) => `${id}`)] : ['start']
     const check = bootstrapServer === undefined ? mend : ['doctor', bootstrapServer]
     const command = formatCommand(name === undefined ? check : ['clusters'], options)
     const about = { topic: null, group: null, evidence: [], candidates: [], command }
-    return {
-      causes: [{ kind: 'unreachable', text: error.message, ...about }],
-      notes: [],
-      news: '',
-      gaps: [],
-      limits: [],
-      possible: asked === null ? [] : possibilities(null, options),
-    }
+    const local = isLocalCluster(options)
+      ? readLocalEvidence({ host, home }, brokers, findHomeOption({ home, machine }))
+      : null
+    // The files still tell of losses and faults.
+    const known = toAnswer({ ...knowNothing(host.clock.now(), asked, []), local }, options)
+    const unreachable: ShownFinding = { kind: 'unreachable', text: error.message, ...about }
+    return { answer: { ...known, causes: [unreachable, ...known.causes] }, local }
   }
 }

@@ -1,17 +1,18 @@
 /** `topics describe` as tables. */
 import { durationText } from '../../../base/duration.ts'
 import { bytesText, exactText, plural } from '../../../base/format.ts'
+import { listOutOfSync, type Signs } from '../../../inspect/findings/partitions.ts'
 import { formatOutage } from '../../../inspect/judgment.ts'
 import { topicStateColumn } from '../../../inspect/watch/columns.ts'
 import type { Measurement } from '../../../inspect/watch/measure-topics.ts'
 import { isInternalTopic } from '../../../inspect/watch/topic-samples.ts'
 import { formatConfigValue } from '../../output/config-value.ts'
-import { type Cell, type Sheet, type SheetColumn, sheetOf, toned } from '../../output/sheet.ts'
+import { type Sheet, type SheetColumn, sheetOf, toned } from '../../output/sheet.ts'
 import { formatNotes, formatTable } from '../../output/table.ts'
 import type { Run } from '../../run/admin-tool.ts'
 import type { TopicsOption } from './declaration.ts'
 import { explainFigures, formatRecords, formatSize, readAmounts } from './figures.ts'
-import { countProblems, judgeHealth, listOutOfSync, readSigns, type Signs } from './health.ts'
+import { countProblems, describeReplication, judgeHealth, lateNote, readSigns } from './health.ts'
 import { compareTopics } from './list-table.ts'
 import { internalTopics } from './selection.ts'
 import {
@@ -70,10 +71,10 @@ export async function formatDescriptions(
   const partitions = all.flatMap((topic) => topic.partitions)
   const notes = [
     ...(amounts === null ? [] : explainFigures(amounts, listedNames)),
-    ...(isLate && signs.outage === null
-      ? ["The controller hasn't listed the reassignments yet."]
-      : []),
-    ...describeRefusedWrites(all),
+    ...(isLate && signs.outage === null ? [lateNote] : []),
+    ...describeReplication(
+      all.map((topic) => ({ ...topic, isInternal: false, minIsr: minIsrOf(topic) })),
+    ),
     await judgeHealth(partitions, { signs, isComplete }, run),
   ]
   return blocks.filter((block) => block !== '').join('\n') + formatNotes(notes, machine)
@@ -83,7 +84,7 @@ const formatPartitionCount = ({ partitions, total }: Topic): string =>
   `${partitions.length < total ? `${exactText(partitions.length)} of ` : ''}${plural(total, 'partition')}`
 
 function foldTopic(topic: Topic, signs: Signs): Sheet {
-  const problems = countProblems(topic.partitions, signs)
+  const problems = countProblems({ ...topic, minIsr: minIsrOf(topic) }, signs)
   const details = `${formatPartitionCount(topic)}, ${topicStateColumn.text(problems)}`
   return { title: { name: topic.name, details }, head: [], rows: [], shapes: [] }
 }
@@ -162,19 +163,6 @@ function describeRetention({ configs }: TopicView): string {
     policy.includes('delete') && limits.length > 0 && `kept ${limits.join(' or ')}`,
   ]
   return parts.filter(Boolean).join(', ') || 'kept forever'
-}
-
-/** A broker never requires more in-sync replicas than a partition has replicas. */
-function describeRefusedWrites(topics: readonly TopicView[]): Cell[] {
-  const count = topics.flatMap((topic) =>
-    topic.partitions.filter(
-      ({ leader, isr, replicas }) =>
-        leader !== null && isr.length < Math.min(minIsrOf(topic), replicas.length),
-    ),
-  ).length
-  if (count === 0) return []
-  const subject = `${plural(count, 'partition')} ${count === 1 ? 'is' : 'are'}`
-  return [toned(`${subject} below min.insync.replicas, so writes with acks=all fail there.`, 'bad')]
 }
 
 /** `--output table` in a pipe, where scripts rely on these rows, columns and words. */

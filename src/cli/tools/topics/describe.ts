@@ -32,6 +32,7 @@ export async function describe(run: Run<TopicsOption>): Promise<void> {
     return runReport(cluster, () => describeKey(run, key))
   }
   await cluster.outages.beginReport({ hasVerdict: isScreen(form, machine) })
+  if (isScreen(form, machine)) await cluster.outages.readLocalEvidence()
   const views = await chooseTopics(options, cluster, { gaps, isScreen: isScreen(form, machine) })
   await print(views, run)
   // A screen has it in its verdict.

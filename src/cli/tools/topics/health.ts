@@ -1,29 +1,24 @@
 /** Says in words whether partitions are healthy, and why they aren't. */
-import { exactText, joinWords, plural } from '../../../base/format.ts'
+import { capitalize, exactText, joinWords, plural } from '../../../base/format.ts'
 import type { Cluster } from '../../../client/cluster.ts'
-import type { QuorumOutage } from '../../../client/quorum-outage.ts'
+import { formatRemedies } from '../../../client/quorum-outage.ts'
 import { checkQuorum } from '../../../inspect/check-quorum.ts'
-import { formatOutage, judgeContact } from '../../../inspect/judgment.ts'
-import { Tally, Unknown } from '../../../inspect/tally.ts'
+import type { TopicEvidence } from '../../../inspect/findings/evidence.ts'
+import { toView } from '../../../inspect/findings/finding.ts'
+import { findCuts, listPartitionFindings } from '../../../inspect/findings/list-findings.ts'
+import {
+  isBelowMinIsr,
+  listOutOfSync,
+  type PartitionState,
+  type Replicas,
+  type Signs,
+  tallyPartitions,
+} from '../../../inspect/findings/partitions.ts'
+import { formatOutage } from '../../../inspect/judgment.ts'
+import { type Tally, Unknown } from '../../../inspect/tally.ts'
 import type { TopicHealth } from '../../../inspect/watch/columns.ts'
-import type { Measurement } from '../../../inspect/watch/measure-topics.ts'
 import { type Cell, toned } from '../../output/sheet.ts'
 import type { Run } from '../../run/admin-tool.ts'
-import type { PartitionView } from './topic-view.ts'
-
-export type Replicas = Pick<PartitionView, 'leader' | 'replicas' | 'isr' | 'reassignment'>
-
-/** A replica that a reassignment is still adding isn't expected to be in sync. */
-export const listOutOfSync = ({ replicas, isr, reassignment }: Replicas): number[] =>
-  replicas.filter((id) => !isr.includes(id) && !reassignment?.adding.includes(id))
-
-type State = 'offline' | 'unreachable' | 'underReplicated' | 'healthy'
-
-export interface Signs {
-  /** Empty if no broker was asked, so that the metadata alone decides. */
-  readonly contacts: Measurement['contacts']
-  readonly outage: QuorumOutage | null
-}
 
 /** `isLate` says that another answer is missing, which is a reason to ask the quorum too. */
 export async function readSigns(
@@ -32,32 +27,28 @@ export async function readSigns(
   isLate = false,
 ): Promise<Signs> {
   const mustAsk = isLate || [...contacts.values()].some((contact) => contact !== 'answered')
-  return { contacts, outage: (await checkQuorum(cluster, { mustAsk })).outage }
+  const { outage } = await checkQuorum(cluster, { mustAsk })
+  const cuts = findCuts(cluster.outages.localEvidence, outage)
+  return { contacts, outage, cutOff: cuts.map(({ brokerId }) => brokerId!) }
 }
 
-/** Each partition counts for its worst problem. A frozen leader stays in the metadata for a while. */
-function classify(partition: Replicas, { contacts, outage }: Signs): State | Unknown {
-  if (partition.leader === null) return 'offline'
-  const contact = judgeContact(contacts.get(partition.leader) ?? 'answered', outage)
-  if (contact === 'unreachable') return 'unreachable'
-  if (listOutOfSync(partition).length > 0) return 'underReplicated'
-  return contact instanceof Unknown ? contact : 'healthy'
-}
+export const lateNote = "The controller hasn't listed the reassignments yet."
 
-const tallyPartitions = (partitions: readonly Replicas[], signs: Signs, isComplete = true) =>
-  new Tally(
-    partitions.map((partition) => classify(partition, signs)),
-    { isComplete },
-  )
+/** The lines before the verdict, for what its counts don't say. */
+export const describeReplication = (topics: readonly TopicEvidence[]): Cell[] =>
+  listPartitionFindings(topics)
+    .filter(({ kind }) => kind === 'too-few-in-sync' || kind === 'moving')
+    .map(({ severity, text }) => toned(`${capitalize(text)}.`, severity === 'note' ? 'dim' : 'bad'))
 
 export function countProblems(
-  partitions: readonly Replicas[],
+  { partitions, minIsr }: Pick<TopicEvidence, 'partitions' | 'minIsr'>,
   signs: Signs,
 ): Required<TopicHealth> {
   const tally = tallyPartitions(partitions, signs)
   return {
     offline: tally.count('offline'),
     unreachable: tally.count('unreachable'),
+    belowMinIsr: partitions.filter((partition) => isBelowMinIsr(partition, minIsr)).length,
     underReplicated: tally.count('underReplicated'),
     unconfirmed: tally.unknownCount,
   }
@@ -77,11 +68,12 @@ export async function judgeHealth(
   run: Run,
 ): Promise<Cell> {
   const tally = tallyPartitions(partitions, signs, isComplete)
-  const { contacts, outage } = signs
+  const { contacts, outage, cutOff } = signs
   if (outage !== null)
     return toned([...lead, ...describeCounts(tally), formatOutage(outage)].join(' '), 'bad')
   const outOfSync = new Set(partitions.flatMap(listOutOfSync))
   const findTrouble = (id: number): Trouble | null => {
+    if (cutOff.includes(id)) return 'cutOff'
     if (!run.cluster.cache.brokers.has(id)) return 'offline'
     const contact = contacts.get(id)
     if (contact === 'unreachable') return 'refusing'
@@ -108,6 +100,7 @@ export async function judgeHealth(
     ),
     ...(isComplete ? [] : ["Some topics couldn't be described."]),
     ...(await listRemedies(troubled, run)),
+    ...listCutRemedies(troubled, run.cluster),
   ]
   const isBad = tally.count('offline', 'unreachable') > 0
   const isImpaired = tally.count('underReplicated') > 0
@@ -119,6 +112,7 @@ type Predicate = readonly [one: string, many: string]
 
 const troubles = {
   offline: ['is offline', 'are offline'],
+  cutOff: ['is cut off', 'are cut off'],
   refusing: ['refuses connections', 'refuse connections'],
   late: ["hasn't answered yet", "haven't answered yet"],
   failed: ["couldn't be asked", "couldn't be asked"],
@@ -127,7 +121,7 @@ const troubles = {
 
 type Trouble = keyof typeof troubles
 
-function describeCounts(tally: Tally<State>): string[] {
+function describeCounts(tally: Tally<PartitionState>): string[] {
   const counts: [number, Predicate][] = [
     [tally.count('offline'), ['has no leader', 'have no leader']],
     [tally.count('unreachable'), ['is unreachable', 'are unreachable']],
@@ -143,7 +137,7 @@ function describeCounts(tally: Tally<State>): string[] {
   return clauses.length === 0 ? [] : [`${clauses.join(', and ')}.`]
 }
 
-function formatShare(count: number, { total, isComplete }: Tally<State>): string {
+function formatShare(count: number, { total, isComplete }: Tally<PartitionState>): string {
   if (count < total || !isComplete) return `${exactText(count)} of ${plural(total, 'partition')}`
   return total === 1 ? 'The partition' : `All ${plural(total, 'partition')}`
 }
@@ -155,6 +149,12 @@ function describeBrokers(ids: readonly number[], [one, many]: Predicate): string
       ? `Broker ${ids[0]} ${one}.`
       : `Brokers ${joinWords(ids.map(String))} ${many}.`,
   ]
+}
+
+function listCutRemedies(ids: readonly number[], { outages }: Cluster): string[] {
+  const local = outages.localEvidence
+  const cuts = findCuts(local, null).filter(({ brokerId }) => ids.includes(brokerId!))
+  return formatRemedies([...new Set(cuts.flatMap((cut) => toView(cut, local!.target).commands))])
 }
 
 async function listRemedies(ids: readonly number[], run: Run): Promise<string[]> {

@@ -1,6 +1,12 @@
 /** `topics list` at a terminal: how much each topic holds, and whether it is healthy. */
 import { compareNames } from '../../../base/compare-names.ts'
 import { bytesText, plural } from '../../../base/format.ts'
+import { countReplicas } from '../../../inspect/findings/partitions.ts'
+import {
+  addReplication,
+  readReplication,
+  toTopicEvidence,
+} from '../../../inspect/findings/read-replication.ts'
 import { formatBound, sumFigure } from '../../../inspect/lag/figure.ts'
 import { isMinorTopic, topicStateColumn } from '../../../inspect/watch/columns.ts'
 import type { Measurement } from '../../../inspect/watch/measure-topics.ts'
@@ -9,7 +15,10 @@ import { shareColumn, sheetOf, toned } from '../../output/sheet.ts'
 import { formatTable } from '../../output/table.ts'
 import type { Run } from '../../run/admin-tool.ts'
 import { explainFigures, formatRecords, formatSize, readAmounts } from './figures.ts'
-import { countProblems, judgeHealth, readSigns } from './health.ts'
+import { countProblems, describeReplication, judgeHealth, lateNote, readSigns } from './health.ts'
+
+/** As long as `topics describe` waits for the reassignments. */
+const replicationTimeoutMs = 1500
 
 type Named = { readonly name: string; readonly isInternal: boolean }
 
@@ -20,26 +29,27 @@ export const compareTopics = (a: Named, b: Named): number =>
 export async function formatTopicList(names: readonly string[], run: Run): Promise<string> {
   const { cluster, machine } = run
   // The requests for the figures may refresh the cache.
-  const known = new Map(cluster.cache.topics)
-  const amounts = await readAmounts(cluster, names)
-  const signs = await readSigns(cluster, amounts.contacts)
-  const topics = names
-    .map((name) => {
-      const { isInternal = false, partitions: listed = [] } = known.get(name) ?? {}
-      const partitions = listed.map(({ leaderId, replicas, isr }) => ({
-        leader: leaderId < 0 ? null : leaderId,
-        replicas,
-        isr,
-      }))
-      return {
-        name,
-        isInternal: isInternalTopic({ name, isInternal }),
-        partitions,
-        records: formatRecords(amounts, name),
-        size: formatSize(amounts, name),
-        ...countProblems(partitions, signs),
-      }
-    })
+  const listed = names.map((name) => {
+    const metadata = cluster.cache.topics.get(name)
+    const isInternal = isInternalTopic({ name, isInternal: metadata?.isInternal ?? false })
+    return metadata ? toTopicEvidence(metadata, isInternal) : { name, isInternal, partitions: [] }
+  })
+  const [amounts, replication] = await Promise.all([
+    readAmounts(cluster, names),
+    readReplication(cluster, listed, {
+      asksController: !cluster.outages.isWaitingFutile,
+      timeoutMs: replicationTimeoutMs,
+    }),
+  ])
+  const signs = await readSigns(cluster, amounts.contacts, replication.isLate)
+  const topics = listed
+    .map((topic) => addReplication(topic, replication))
+    .map((topic) => ({
+      ...topic,
+      records: formatRecords(amounts, topic.name),
+      size: formatSize(amounts, topic.name),
+      ...countProblems(topic, signs),
+    }))
     .sort(compareTopics)
   const own = topics.filter(({ isInternal }) => !isInternal).map(({ name }) => name)
   const lead = own.length === 0 ? [] : [describeTotal(own, amounts)]
@@ -50,14 +60,18 @@ export async function formatTopicList(names: readonly string[], run: Run): Promi
     [
       ['TOPIC', 'left', (topic) => toned(topic.name, isMinorTopic(topic) ? 'dim' : 'plain')],
       ['PARTITIONS', 'count', (topic) => topic.partitions.length || '?'],
-      ['REPLICAS', 'count', (topic) => topic.partitions[0]?.replicas.length || '?'],
+      ['REPLICAS', 'count', ({ partitions: [first] }) => (first && countReplicas(first)) || '?'],
       ['RECORDS', 'right', ({ records }) => records],
       ['SIZE', 'right', ({ size }) => size],
       topics.some((topic) => topicStateColumn.value(topic) !== 0) && shareColumn(topicStateColumn),
     ],
     {
       expendable: ['REPLICAS', 'SIZE', 'PARTITIONS'],
-      notes: explainFigures(amounts, names, own),
+      notes: [
+        ...explainFigures(amounts, names, own),
+        ...(replication.isLate && signs.outage === null ? [lateNote] : []),
+        ...describeReplication(topics),
+      ],
       verdict: await judgeHealth(partitions, { lead, signs, isComplete }, run),
     },
   )

@@ -12,6 +12,7 @@ import { explainWildcard, findTopics } from './selection.ts'
 export async function list(run: Run<TopicsOption>): Promise<void> {
   const { options, cluster, machine, form } = run
   await cluster.outages.beginReport({ hasVerdict: isScreen(form, machine) })
+  if (isScreen(form, machine)) await cluster.outages.readLocalEvidence()
   const found = await findTopics(options, cluster)
   if (found.length > 0 && isScreen(form, machine)) {
     const { formatTopicList } = await import('./list-table.ts')

@@ -6,6 +6,7 @@ import { describeTopicsById, type TopicDescription } from '../../../client/admin
 import type { Cluster } from '../../../client/cluster.ts'
 import { orThrow } from '../../../client/result.ts'
 import { keyOf, partitionKey } from '../../../client/topic-partition.ts'
+import { countReplicas } from '../../../inspect/findings/partitions.ts'
 import { javaHashMapOrder } from '../../../protocol/java-hash-map.ts'
 import { javaHashCode } from '../../../protocol/names.ts'
 import type { Gaps, Missing } from '../../output/gaps.ts'
@@ -47,11 +48,6 @@ export type PartitionView = {
   }
 }
 
-/** Replicas that a reassignment adds do not count. */
-function replicationFactorOf({ replicas, reassignment }: PartitionView): number {
-  return replicas.length - (reassignment?.adding.length ?? 0)
-}
-
 export type Report = {
   readonly underReplicated: boolean
   readonly unavailable: boolean
@@ -89,7 +85,7 @@ function isReported(
 ): boolean {
   const { leader, isr } = partition
   return (
-    (report.underReplicated && replicationFactorOf(partition) > isr.length) ||
+    (report.underReplicated && countReplicas(partition) > isr.length) ||
     (report.unavailable && (leader === null || !liveBrokers.has(leader))) ||
     (report.underMinIsr && (leader === null || isr.length < minIsr)) ||
     (report.atMinIsr && isr.length === minIsr)
@@ -156,7 +152,7 @@ function joinViews(
     return {
       name,
       topicId: topicId ?? zeroUuid,
-      replicationFactor: views[0] === undefined ? 0 : replicationFactorOf(views[0]),
+      replicationFactor: views[0] === undefined ? 0 : countReplicas(views[0]),
       configs: [],
       ...configs.get(name),
       partitions: views,

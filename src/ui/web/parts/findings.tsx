@@ -1,13 +1,22 @@
-/** The causes and notes of `jackdaw why`. */
+/** The faults, causes and notes of `jackdaw why`. */
 import type { Answer } from '../../../inspect/why/cause.ts'
 import { addressOf } from '../address.ts'
 import { plain } from '../plain.ts'
 
-type FindingsOptions = Pick<Answer, 'causes' | 'notes'> & { readonly hasLinks?: boolean }
+type FindingsOptions = Pick<Answer, 'faults' | 'causes' | 'notes'> & { readonly hasLinks?: boolean }
 
-export function Findings({ causes, notes, hasLinks = false }: FindingsOptions) {
+export function Findings({ faults, causes, notes, hasLinks = false }: FindingsOptions) {
   return (
     <>
+      {faults.map(({ text, evidence, command }, index) => (
+        <section key={index} class="finding problems" aria-label={`Fault ${index + 1}`}>
+          <strong>{plain(text)}</strong>
+          {evidence.map((line) => (
+            <p key={line}>{line}</p>
+          ))}
+          <code class="command">{command}</code>
+        </section>
+      ))}
       {[...causes, ...notes].map(({ text, evidence, candidates, command, topic, group }, index) => {
         const isNote = index >= causes.length
         const link =

@@ -3,10 +3,11 @@ import { useSignal } from '@preact/signals'
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { bytesText, capitalize, countText, plural, rateText } from '../../../base/format.ts'
 import { groupBy } from '../../../base/group-by.ts'
+import { type FindingView, judge } from '../../../inspect/findings/finding.ts'
+import { listCopying, listOutOfSync } from '../../../inspect/findings/partitions.ts'
 import { describeNone, explainGroupList } from '../../../inspect/hidden.ts'
 import type { BrokerView } from '../../../inspect/types.ts'
 import { formatGroupBehind, formatGroupLag } from '../../../inspect/watch/columns.ts'
-import { isOutage } from '../../../inspect/watch/problems.ts'
 import type { Place } from '../../api.ts'
 import { addressOf, changeQuery, query } from '../address.ts'
 import { clockTime, sentence } from '../format.ts'
@@ -25,7 +26,7 @@ const namedMax = 60
 const listedReplicasMax = 40
 
 export function ClusterPage() {
-  const { brokers, problems, isSilent, events, at, stepMs, controllerId } = cluster.value!
+  const { brokers, findings, isSilent, events, at, stepMs, controllerId } = cluster.value!
   const noted = groups.value.filter(({ notes }) => notes?.length).length
   const noController = cluster.value!.isControllerUnknown ? 'unknown' : 'none'
   const running = brokers.filter(({ state }) => state === 'running').length
@@ -72,15 +73,7 @@ export function ClusterPage() {
             : [['Bootstrap servers', <Copied text={bootstrap} />] as const]),
         ]}
       />
-      {!isSilent && problems.length > 0 && (
-        <ul class={problems.some(isOutage) ? 'problems urgent' : 'problems'} aria-label="Problems">
-          {problems.map((problem) => (
-            <li key={problem} class={isOutage(problem) ? 'outage' : undefined}>
-              {plain(sentence(problem))}
-            </li>
-          ))}
-        </ul>
-      )}
+      {!isSilent && <ClusterFindings findings={findings} />}
       {own.length === 0 && <NoTopic />}
       <div class="columns">
         <section>
@@ -100,7 +93,7 @@ export function ClusterPage() {
               No events yet.
               {mayChange.value &&
                 brokers.length > 1 &&
-                problems.length === 0 &&
+                judge(findings).isAllClear &&
                 ' Kill a broker to watch the failover.'}
             </p>
           ) : (
@@ -127,6 +120,38 @@ export function ClusterPage() {
         format={rateText}
       />
     </div>
+  )
+}
+
+function ClusterFindings({ findings }: { findings: readonly FindingView[] }) {
+  const { problems, faults, notes } = judge(findings)
+  const shown = [...problems, ...faults]
+  const isUrgent = ({ severity }: FindingView) => severity === 'outage'
+  // A broker's box has buttons to bring it back, and the banner has the commands for a majority.
+  const listCommands = ({ kind, commands }: FindingView) =>
+    kind === 'absent-broker' || kind === 'no-majority' ? [] : commands
+  return (
+    <>
+      {shown.length > 0 && (
+        <ul class={shown.some(isUrgent) ? 'problems urgent' : 'problems'} aria-label="Problems">
+          {shown.map((finding) => (
+            <li key={finding.text} class={isUrgent(finding) ? 'outage' : undefined}>
+              {plain(sentence(finding.text))}
+              {listCommands(finding).map((command) => (
+                <span key={command}>
+                  . Run <code>{command}</code>.
+                </span>
+              ))}
+            </li>
+          ))}
+        </ul>
+      )}
+      {notes.map(({ text }) => (
+        <p key={text} class="quiet">
+          {plain(sentence(text))}.
+        </p>
+      ))}
+    </>
   )
 }
 
@@ -260,7 +285,9 @@ function Broker({
   const led = places?.filter(({ leader }) => leader === id) ?? []
   const copied = places?.filter((each) => each.leader !== id && each.replicas.includes(id)) ?? []
   const behind =
-    places === null ? broker.behind : copied.filter(({ isr }) => !isr.includes(id)).length
+    places === null
+      ? broker.behind
+      : copied.filter((place) => listOutOfSync(place).includes(id)).length
   const isNamed = (places?.length ?? 0) <= namedMax
   return (
     <section class={`broker ${state}`} aria-label={`Broker ${id}, ${stateTitles[state]}`}>
@@ -306,16 +333,20 @@ function Partitions({
 }) {
   return (
     <ul class={isNamed ? 'partitions named' : 'partitions'} aria-hidden={!isNamed}>
-      {list.map(({ topic, partition, isr, leader }) => {
+      {list.map((place) => {
+        const { topic, partition, leader } = place
         const name = `${topic} ${partition}`
-        const isBehind = broker !== undefined && !isr.includes(broker)
+        const isBehind = broker !== undefined && listOutOfSync(place).includes(broker)
+        const isCopying = broker !== undefined && listCopying(place).includes(broker)
+        const state =
+          leader === null ? 'offline' : isBehind ? 'out of sync' : isCopying && 'being added'
         const fault = leader === null ? 'offline' : isBehind ? 'behind' : ''
         return (
           <li
             key={name}
             class={broker === undefined ? 'leader' : `copy ${fault}`.trim()}
             data-leader={broker === undefined ? name : undefined}
-            title={fault === '' ? name : `${name}, ${leader === null ? 'offline' : 'out of sync'}`}
+            title={state ? `${name}, ${state}` : name}
           >
             {isNamed && (
               <>

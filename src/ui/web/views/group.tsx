@@ -173,8 +173,9 @@ export function GroupPage() {
 /** The findings of `jackdaw why`, or a description of the lag if there are none. */
 function Reasons({ group, detail }: { group: GroupView; detail: GroupDetail | null }) {
   const { value } = useRepeatedAnswer<Answer>('why', { asked: group.id }, choosePauseMs)
-  const { causes = [], notes = [] } = value === undefined ? {} : selectForGroup(value)
-  if (causes.length + notes.length > 0) return <Findings causes={causes} notes={notes} />
+  const { faults = [], causes = [], notes = [] } = value === undefined ? {} : selectForGroup(value)
+  if (faults.length + causes.length + notes.length > 0)
+    return <Findings faults={faults} causes={causes} notes={notes} />
   if (detail === null) return null
   return (
     <section class="reasons" aria-label="Why the group is lagging">

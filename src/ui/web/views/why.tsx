@@ -38,7 +38,7 @@ export function WhyPage() {
 }
 
 function Causes({
-  answer: { causes, notes, news, checked, limits, possible },
+  answer: { faults, causes, notes, news, checked, limits, possible },
 }: {
   answer: Answer
 }) {
@@ -46,7 +46,7 @@ function Causes({
     <>
       {causes.length === 0 && <p class="reasons">{plain(news)}</p>}
       {checked != null && <p class="quiet">{checked}</p>}
-      <Findings causes={causes} notes={notes} hasLinks />
+      <Findings faults={faults} causes={causes} notes={notes} hasLinks />
       {limits.map((limit) => (
         <p key={limit} class="quiet">
           {limit}
