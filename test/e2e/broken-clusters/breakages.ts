@@ -74,6 +74,14 @@ const move = [
   'jackdaw reassign-partitions --execute --reassignment-json-file move.json --throttle 1024',
 ].join(' && ')
 
+/** A broker only measures its disk again after a few megabytes, so those have to be written. */
+const fillDisk = [
+  'jackdaw topics --create --topic ballast --replica-assignment $VICTIM',
+  // Records are refused below 8 MiB, and the brokers need some of the rest for their own state.
+  `fallocate -l $(( $(df -k --output=avail "$JACKDAW_HOME" | tail -1) - 7500 ))KiB "$JACKDAW_HOME/filler"`,
+  'while printf %0900000d 0 | jackdaw produce ballast --producer-property retries=0; do :; done',
+].join(' && ')
+
 export const breakages: readonly Breakage[] = [
   harmless('nothing is broken', ''),
   harmless('a client is disconnected', 'jackdaw fail --disconnect $CLIENT'),
@@ -139,8 +147,7 @@ export const breakages: readonly Breakage[] = [
   },
   {
     name: 'the disk is full',
-    // The brokers refuse records while 8 MiB are left, and need some of that for their own state.
-    line: `fallocate -l $(( $(df -k --output=avail "$JACKDAW_HOME" | tail -1) - 6000 ))KiB "$JACKDAW_HOME/filler"`,
+    line: fillDisk,
     named: /disk.* is full/,
     failsStatus: true,
     needsSmallDisk: true,
