@@ -7,6 +7,7 @@ import { type BrokerProcess, type BrokerStatus, statusOf } from '../../cluster/b
 import { listReports, type Report } from '../../cluster/incidents.ts'
 import { takeMachineCrashNote } from '../../cluster/machine-crash.ts'
 import { describeQuorumPlan, findQuorumPlan } from '../../cluster/quorum-recovery.ts'
+import { abridgeReports } from '../../inspect/findings/reports.ts'
 import type { Answers } from '../../inspect/health.ts'
 import type { Context } from '../run/context.ts'
 import { warnOfExpiringData } from './expiring-data.ts'
@@ -14,21 +15,12 @@ import { findHomeOption } from './local-command.ts'
 
 type Local = Pick<Context, 'machine' | 'home'>
 
-/** For each kind. A wiped broker has a report for every replica. */
+/** More topics are only counted. */
 const shownMax = 5
 
 function formatCommand({ machine, home }: Local, words: string): string {
   const isUsual = findHomeOption({ home, machine }).home === undefined
   return `jackdaw ${words}${isUsual ? '' : ` --home ${plainWord(home.root)}`}`
-}
-
-export function abridgeReports(reports: readonly Report[]): string[] {
-  return [...groupBy(reports, ({ kind }) => kind)].flatMap(([kind, ofKind]) => {
-    const { length } = ofKind
-    const shown = ofKind.slice(0, shownMax)
-    const more = `the brokers' logs have ${plural(length - shownMax, `more ${kind} report`)}`
-    return [...shown.map(({ text }) => text), ...(length > shownMax ? [more] : [])]
-  })
 }
 
 export function describeReports(local: Local, reports: readonly Report[]): string[] {
