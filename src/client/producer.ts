@@ -72,6 +72,11 @@ export class Producer {
     return this.#buffer.bytes
   }
 
+  /** How long ago the oldest finished batch without an outcome was begun. 0 if there is none. */
+  get oldestBatchAgeMs(): number {
+    return this.#buffer.oldestBatchAgeMs
+  }
+
   /** The numbers of the records that are neither delivered nor failed, in no particular order. */
   listUnconfirmed(): RecordRange[] {
     return this.#buffer.listUnconfirmed()

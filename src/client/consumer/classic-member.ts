@@ -46,6 +46,8 @@ export class ClassicMember implements Membership {
   #isFenced = false
   #error: KafkaError | null = null
   #polledAt: number
+  /** When the last successful heartbeat was sent, or the last join ended. */
+  #confirmedAt = Number.NEGATIVE_INFINITY
   #joinFailures = 0
   /** Grows with each join. Errors of heartbeats from before the last join are ignored. */
   #joinCount = 0
@@ -75,6 +77,13 @@ export class ClassicMember implements Membership {
 
   get needsUpdate(): boolean {
     return this.#joinReason !== null || this.#isFenced || this.#error !== null
+  }
+
+  get mayHaveExpired(): boolean {
+    const { sessionTimeoutMs, maxPollIntervalMs, heartbeatIntervalMs } = this.#settings
+    // A rebalance goes on without a member that hasn't joined within `max.poll.interval.ms`.
+    const rebalanceMs = Math.max(maxPollIntervalMs, 2 * heartbeatIntervalMs)
+    return this.#now() - this.#confirmedAt >= Math.min(sessionTimeoutMs, rebalanceMs)
   }
 
   polled(): void {
@@ -173,6 +182,7 @@ export class ClassicMember implements Membership {
   async #takeAssignment(joined: Joined): Promise<void> {
     this.#joined = joined
     this.#generation = joined.generation
+    this.#confirmedAt = this.#now()
     this.#polledAt = this.#now()
     this.#heartbeats.start(this.#settings.heartbeatIntervalMs)
     const { added, removed } = assignmentChange(this.#callbacks.owned(), joined.assignment)
@@ -224,6 +234,7 @@ export class ClassicMember implements Membership {
     const joinCount = this.#joinCount
     try {
       const connection = await this.#coordinator.connection()
+      const sentAt = this.#now()
       const response = await connection.call(
         heartbeat,
         {
@@ -235,6 +246,8 @@ export class ClassicMember implements Membership {
         { timeoutMs: Math.min(requestTimeoutMs, sessionTimeoutMs) },
       )
       ensureNone(response.errorCode)
+      if (this.mayHaveExpired) this.#callbacks.wake()
+      this.#confirmedAt = Math.max(this.#confirmedAt, sentAt)
       return heartbeatIntervalMs
     } catch (error) {
       if (!(error instanceof KafkaError)) throw error

@@ -31,6 +31,9 @@ const protocolUnsupported = () =>
 /** A static member may come back before its session ends (KIP-345). */
 const staticLeaveEpoch = -2
 
+/** The coordinator keeps its session timeout to itself, so a member assumes a short one. */
+const assumedSession = { heartbeats: 3, msMin: 3000 }
+
 const fencingErrors: readonly ErrorName[] = ['FENCED_MEMBER_EPOCH', 'UNKNOWN_MEMBER_ID']
 
 type HeartbeatResponse = ResponseOf<typeof consumerGroupHeartbeat>
@@ -53,6 +56,8 @@ export class ConsumerMember implements Membership {
   #hasStarted = false
   #error: KafkaError | null = null
   #polledAt: number
+  /** When the last successful heartbeat was sent. */
+  #confirmedAt = Number.NEGATIVE_INFINITY
   #sentTopics = ''
   #sentOwned = ''
   /**
@@ -80,6 +85,11 @@ export class ConsumerMember implements Membership {
 
   get needsUpdate(): boolean {
     return !this.#hasStarted || this.#target !== null || this.#isFenced || this.#error !== null
+  }
+
+  get mayHaveExpired(): boolean {
+    const sessionMs = Math.max(assumedSession.heartbeats * this.#intervalMs, assumedSession.msMin)
+    return this.#now() - this.#confirmedAt >= sessionMs + 2 * this.#cluster.longestRoundTripMs
   }
 
   polled(): void {
@@ -169,8 +179,11 @@ export class ConsumerMember implements Membership {
       return this.#leaveAfterTimeout()
     try {
       const connection = await this.#coordinator.connection()
+      const sentAt = this.#now()
       const response = await this.#send(connection)
       ensureNone(response.errorCode, response.errorMessage)
+      if (this.mayHaveExpired) this.#callbacks.wake()
+      this.#confirmedAt = sentAt
       this.#handleResponse(response)
       return this.#intervalMs
     } catch (error) {

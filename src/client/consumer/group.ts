@@ -23,6 +23,8 @@ export type MemberCallbacks = {
 export interface Membership {
   /** Whether `update` has to run before the consumer returns records. */
   readonly needsUpdate: boolean
+  /** Whether the coordinator hasn't confirmed this member for as long as a session lasts. */
+  readonly mayHaveExpired: boolean
   /** Joins the group and takes part in rebalances. Throws errors that no retry can solve. */
   update(): Promise<void>
   /** Restarts the time of `max.poll.interval.ms`. */

@@ -20,6 +20,15 @@ test.each([
   ['partition orders user-7', 'topics describe orders --key user-7'],
   ['partition orders', 'topics describe orders'],
   ['console-producer --topic t --linger-ms 5', 'console-producer --topic t --timeout 5'],
+  ['produce t --throughput 5', 'produce t --rate 5'],
+  ['produce t --throughput -1', 'produce t'],
+  ['consume t --throughput 5', 'consume t --rate 5'],
+  ['console-producer --topic t --throughput 5', 'console-producer --topic t --rate 5'],
+  ['console-consumer --topic t --throughput 5', 'console-consumer --topic t --rate 5'],
+  [
+    'produce t --round-robin',
+    'produce t --command-property partitioner.class=org.apache.kafka.clients.producer.RoundRobinPartitioner',
+  ],
   ['segments orders -p 1', 'dump-log --topic orders --partition 1'],
   ['segments', 'dump-log --topic TOPIC'],
   ['segments orders 1', 'dump-log --topic orders --partition 1'],
@@ -224,4 +233,15 @@ test.each(['dump', 'dump orders'])('jackdaw %s mentions dump-log', async (line) 
   expect(formatCorrection((await correct(line.split(' '), machine))!)).toContain(
     'jackdaw dump-log --topic',
   )
+})
+
+test.each([
+  'produce t --delay 200ms',
+  'produce t --delay',
+  'consume t --delay 1',
+  'consume t --throughput 0.5',
+  'console-producer --topic t --delay 1s',
+  'console-consumer --topic t --delay 1s',
+])('%s leads to --rate', async (line) => {
+  expect(JSON.stringify(await correct(line.split(' '), machine))).toContain('to --rate')
 })

@@ -19,7 +19,19 @@ const print = (property: string) => `--formatter-property print.${property}=true
 const decoding = 'Records with a schema are decoded in a terminal. In a pipe, pass --registry URL.'
 const regex = 'takes a regular expression that must match the whole name.'
 
+const pacing: readonly Flag[] = [
+  ['--throughput 0|-1', '', 'Without --rate, there is no limit.'],
+  ['--throughput N', '--rate N'],
+  [
+    '--delay|--sleep|--interval TEXT',
+    null,
+    'To slow down, pass the records per second to --rate: --rate 5 is a record every 200ms, and --rate 0.5 one every 2s.',
+  ],
+  ['--throughput|--delay', null, 'To slow down, pass the records per second to --rate.'],
+]
+
 const consume: readonly Flag[] = [
+  ...pacing,
   ['!-b LONE_TOPIC', 'LONE_TOPIC --from-beginning'],
   [
     '-b|--begin|--beginning|--earliest|--oldest|--from-start|--from-earliest|--all',
@@ -117,7 +129,13 @@ const consume: readonly Flag[] = [
   ['-C|-u|--print-value|--print-values|--pretty-print', ''],
 ]
 
-const batching: readonly Flag[] = [
+const sending: readonly Flag[] = [
+  ...pacing,
+  [
+    '--round-robin|--roundrobin',
+    '--command-property partitioner.class=org.apache.kafka.clients.producer.RoundRobinPartitioner',
+    'That partitioner also spreads the records of one key.',
+  ],
   ['--compression|--compression-type|--compression.type|--codec TEXT', '--compression-codec TEXT'],
   [
     '--compression|--compress',
@@ -151,7 +169,7 @@ const produce: readonly Flag[] = [
   ['!-H|--header HEADER:VALUE', '--header HEADER=VALUE'],
   ['--headers HEADERS', '--header HEADERS'],
   ['--headers TEXT', null, 'Repeat --header NAME=VALUE for each header.'],
-  ...batching,
+  ...sending,
   ['--acks|--required-acks N', '--request-required-acks N'],
   ['--acks|--required-acks all|WaitForAll', '--request-required-acks all'],
   ['--retries N', '--message-send-max-retries N'],
@@ -263,7 +281,8 @@ export const flags: { readonly [command: string]: readonly Flag[] } = {
   'consume TOPIC --tail': [['!-n|--lines N', '--tail N']],
   consume,
   produce,
-  'console-producer': batching,
+  'console-producer': sending,
+  'console-consumer': pacing,
   'dump-log': [['-p PARTITION', '--partition PARTITION']],
   find: [
     ['--grep|--text|--contains WORDS', 'WORDS'],

@@ -187,6 +187,13 @@ export const consoleConsumerDeclaration = {
       ours: true,
     },
     {
+      name: 'rate',
+      description:
+        'Print at most this many records per second, evenly spaced, such as 10 or 0.5. A group commits only what has been printed.',
+      argument: { type: 'String', name: 'records' },
+      ours: true,
+    },
+    {
       name: 'latest-per-key',
       description:
         'Read to the current end, and print only the last committed record of each key, without deleted keys. Filters apply afterwards.',

@@ -14,6 +14,7 @@ import { isForPerson, standsInForKafka } from '../../run/audience.ts'
 import type { Invocation } from '../../run/invocation.ts'
 import { follows } from '../../run/own-command-rules.ts'
 import { applies } from '../../run/terminal-rules.ts'
+import { parseRate } from '../../time/pace.ts'
 import type { ConsoleConsumerOption } from './declaration.ts'
 import { parseFilters } from './select/conditions.ts'
 import { findOwnStart, hasSelection, parseSelection, type Selection } from './select/selection.ts'
@@ -41,6 +42,8 @@ export interface ConsumePlan {
   readonly timeoutMs: bigint
   /** How long the whole read may take. */
   readonly deadlineMs: number | undefined
+  /** The most records to print per second. */
+  readonly rate: number | undefined
   readonly formatter: FormatterChoice
   /**
    * The part of the topic to read. With null, the group and its offsets decide, as in Kafka's tool.
@@ -123,6 +126,7 @@ export function planConsume(
     hasResetPolicy: properties.merged.has('auto.offset.reset'),
     timeoutMs: options.long('timeout-ms') ?? -1n,
     deadlineMs: parseDeadline(options.text('timeout')),
+    rate: parseRate(options.text('rate')),
     formatter,
     selection,
     filters: parseFilters(options, given),

@@ -11,6 +11,8 @@ export type Run = RecordView &
 export interface RunSource<R extends Run = Run> {
   /** Whether fetched records are waiting to be printed. */
   readonly isHolding: boolean
+  /** A run that was left unfinished, and that no poll would return again. */
+  readonly rest: R | null
   /** Takes the result of a poll. Null if there is nothing to print. */
   take(fetched: RecordRun | null): R | null
   /** The first offset of the run that must not be printed, or null. */
@@ -26,6 +28,7 @@ export interface RunSource<R extends Run = Run> {
 /** Each fetched run, in the order of arrival. */
 export class FetchedRuns implements RunSource<RecordRun> {
   readonly isHolding = false
+  readonly rest = null
   readonly #consumer: Consumer
   readonly #bounds: Bounds | null
 

@@ -58,6 +58,10 @@ export class TailMerge implements RunSource<TailMerge> {
     return this.#heads.length > 0
   }
 
+  get rest(): TailMerge | null {
+    return this.#current === null ? null : this
+  }
+
   take(fetched: RecordRun | null): TailMerge | null {
     if (fetched === null && !this.isHolding) return null
     this.size = fetched?.size ?? 0

@@ -8,6 +8,8 @@ export const pieceBytes = 256 * 1024
 /** Writes formatted records to standard output, with one write in progress at a time. */
 export class RecordWriter {
   readonly buffer = new OutputBuffer()
+  /** The size of all writes that have begun. */
+  passedBytes = 0
   readonly #output: Output
   /** The memory of the last write. The buffer takes it when that write has ended. */
   #spare: Buffer = Buffer.allocUnsafe(pieceBytes)
@@ -33,6 +35,7 @@ export class RecordWriter {
     const { bytes } = this.buffer
     const piece = this.buffer.take(this.#spare)
     this.#spare = bytes
+    this.passedBytes += piece.length
     this.#underWay = this.#output.writeLater(piece).catch((error) => {
       this.#failure = error
     })

@@ -19,6 +19,9 @@ export interface Checked {
   readonly createTopic: (() => Promise<void>) | undefined
 }
 
+/** A slow write would hold a larger head in memory for hours. */
+const pacedHeadBytes = 1024 * 1024
+
 export async function check(job: Job): Promise<Checked> {
   const { plan, invocation, producer, doubts } = job
   const { topic, partition } = plan
@@ -69,7 +72,7 @@ async function checkSource(job: Job): Promise<{ source: Source; highestPartition
   const check = await createCheck()
   const head = new CheckedHead({ cutter, parts, readAt: job.readAt }, (taken) => check.take(taken))
   try {
-    const end = await input.handOver(plan.isSync ? 0 : heldBytesMax, (chunk) => head.push(chunk))
+    const end = await input.handOver(limitHead(plan), (chunk) => head.push(chunk))
     ensureReadable(end)
     // If the whole input is known, a record that is too large is reported with its size.
     if (end.isComplete) head.finish()
@@ -80,6 +83,11 @@ async function checkSource(job: Job): Promise<{ source: Source; highestPartition
   input.putBack(head.chunks)
   const { highestPartition } = check
   return { source: { ...source, cutter: head.createCutter(), held: head.groups }, highestPartition }
+}
+
+function limitHead({ isSync, rate }: Job['plan']): number {
+  if (isSync) return 0
+  return rate === undefined ? heldBytesMax : pacedHeadBytes
 }
 
 function ensureReadable({ cause }: { cause?: Error | undefined }): void {

@@ -248,6 +248,12 @@ export const consoleProducerDeclaration = {
       ours: true,
     },
     {
+      name: 'rate',
+      description: 'Send at most this many records per second, evenly spaced, such as 10 or 0.5.',
+      argument: { type: 'String', name: 'records' },
+      ours: true,
+    },
+    {
       name: 'schema',
       description:
         'Serialize JSON input with this schema: a file (.avsc, .proto or .json) to register for the topic, or "latest" for the topic’s latest version.',

@@ -29,7 +29,7 @@ export interface Encoding {
 
 /**
  * Nothing is registered or sent before the whole input fits, except from a terminal and with
- * --sync, which send each record at once.
+ * --sync or --rate, which send the records as they come.
  */
 export async function encodeSource(
   given: Input,
@@ -43,7 +43,7 @@ export async function encodeSource(
 ): Promise<Encoding> {
   const { options, machine, target, presentation } = job.invocation
   const { cluster, recordBytesMax } = job
-  const { topic, input: request, isTyped, isSync } = job.plan
+  const { topic, input: request, isTyped, isSync, rate } = job.plan
   const value = { schema: options.text('schema'), message: options.text('message') }
   const key = { schema: options.text('key-schema'), message: options.text('key-message') }
   const registry = await findRegistryForWrites(cluster, target.options, machine)
@@ -70,7 +70,7 @@ export async function encodeSource(
     const source: Source = { ...(await createParser({ ...setup, schema })), input }
     return { source, encoder: schema.encoder }
   }
-  if ((isTyped || isSync) && !isSingle)
+  if ((isTyped || isSync || rate !== undefined) && !isSingle)
     return { source: (await encode(given, await plan.register())).source }
   const encodeAll = async (input: Input, targets: Targets) =>
     holdRecords((await encode(input, targets)).source, recordBytesMax)
