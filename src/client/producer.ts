@@ -20,7 +20,7 @@ import {
   type ProducerOptions,
   type ProducerSettings,
   producerSettings,
-  type RecordRange,
+  type Unconfirmed,
 } from './producer/settings.ts'
 import { requestIdentity, Transaction } from './producer/transaction.ts'
 import type { ClientOptions } from './settings.ts'
@@ -77,8 +77,8 @@ export class Producer {
     return this.#buffer.oldestBatchAgeMs
   }
 
-  /** The numbers of the records that are neither delivered nor failed, in no particular order. */
-  listUnconfirmed(): RecordRange[] {
+  /** The batches that are neither delivered nor failed, in no particular order. */
+  listUnconfirmed(): Unconfirmed[] {
     return this.#buffer.listUnconfirmed()
   }
 

@@ -227,3 +227,9 @@ const irregular: { readonly [name in ErrorName]?: string } = {
   FETCH_SESSION_TOPIC_ID_ERROR: 'FetchSessionTopicIdException',
   INVALID_REGULAR_EXPRESSION: 'InvalidRegularExpression',
 }
+
+/**
+ * The message of KAFKA_STORAGE_ERROR if nothing was appended for lack of space. Clients of other
+ * releases recognize it, so don't reword it.
+ */
+export const diskFullText = 'The disk of the broker is full.'

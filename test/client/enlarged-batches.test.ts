@@ -98,7 +98,7 @@ describe('a producer with enlarged batches', () => {
     }
     const { written, failures } = await send(cluster, { maxInFlight: 1 })
     expect(written).toEqual(values)
-    expect(new Set(failures.map(({ mayBeAppended }) => mayBeAppended))).toEqual(new Set([true]))
+    expect(new Set(failures.map(({ fate }) => fate))).toEqual(new Set(['unknown']))
   })
 
   test.each([3, 8, 15])(
@@ -129,7 +129,7 @@ describe('a producer with enlarged batches', () => {
     cluster.produceFault = (_, bytes) => (bytes > 8 * batchSize ? { kind: 'lose-response' } : null)
     const { written, failures } = await send(cluster)
     expect(written).toEqual(values)
-    expect(new Set(failures.map(({ mayBeAppended }) => mayBeAppended))).toEqual(new Set([true]))
+    expect(new Set(failures.map(({ fate }) => fate))).toEqual(new Set(['unknown']))
   })
 
   test.each(Array.from({ length: Number(process.env.JACKDAW_BATCH_SEEDS ?? 12) }, (_, n) => n))(

@@ -7,6 +7,7 @@ import {
   producerEpochOf,
   producerIdOf,
 } from '../../protocol/batch/layout.ts'
+import { diskFullText } from '../../protocol/error-texts.ts'
 import { code, type ErrorName, errorName } from '../../protocol/errors.ts'
 import { isInternalTopic } from '../../protocol/names.ts'
 import { refusalPrefixes } from '../../protocol/reasons.ts'
@@ -235,8 +236,6 @@ function afterHandOver(
   return ready === null ? response : ready.then(() => response)
 }
 
-const diskFull = 'The disk of the broker is full.'
-
 function refused(index: number, outcome: AppendOutcome & { ok: false }): PartitionResponse {
   const { error, message, recordErrors, logStartOffset } = outcome
   return {
@@ -249,7 +248,7 @@ function refused(index: number, outcome: AppendOutcome & { ok: false }): Partiti
       batchIndexErrorMessage: text,
     })),
     // Kafka only sends a message for errors of single records (KIP-467).
-    errorMessage: recordErrors.length > 0 ? message : outcome.isDiskFull ? diskFull : null,
+    errorMessage: recordErrors.length > 0 ? message : outcome.isDiskFull ? diskFullText : null,
   }
 }
 

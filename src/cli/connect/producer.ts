@@ -24,6 +24,11 @@ import { warnOfIgnoredConfigs } from './settings/ignored-configs.ts'
 /** A producer and its configurations. */
 export type OpenProducer = { readonly producer: Producer; readonly configs: ProducerConfigs }
 
+interface ProducerEvents extends Partial<Pick<ProducerSettings, 'onDelivered' | 'onFailure'>> {
+  /** Called before the client warns of trouble with the cluster. */
+  readonly onWarning?: () => void
+}
+
 /**
  * Creates a producer from properties. It does not connect yet. `sized` says which buffer sizes the
  * user has set. The others are increased for pipes.
@@ -36,7 +41,7 @@ export async function openProducer(
     machine,
   }: { tool: string; server: Server; options: Options; machine: Machine },
   properties: ReadonlyMap<string, string>,
-  events: Partial<Pick<ProducerSettings, 'onDelivered' | 'onFailure'>>,
+  { onWarning, ...events }: ProducerEvents,
   { sized = { batch: true, memory: true }, hasDefaultRetries = false } = {},
 ): Promise<OpenProducer> {
   ensureAddressText(server)
@@ -44,7 +49,12 @@ export async function openProducer(
   const configs = producerConfigsOf(withSettingsOf(server, properties), machine)
   await warnOfIgnoredConfigs(configs, 'producer.ProducerConfig', machine)
   const bootstrap = await findAddresses(server, options, machine).catch(throwProducerConstruction)
-  const contact = contactSettings(tool, machine)
+  const usual = contactSettings(tool, machine)
+  const warn: typeof usual.warn = (...warning) => {
+    onWarning?.()
+    usual.warn(...warning)
+  }
+  const contact = { ...usual, warn }
   const context = { bootstrap, contact, machine, server, home: options.text('home') }
   const connecting = await clusterOptions(configs, context).catch(throwProducerConstruction)
   const producer = new Producer(new Cluster(connecting), {

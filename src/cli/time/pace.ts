@@ -13,6 +13,7 @@ export class Pace {
   readonly #intervalMs: number
   /** When the next record may pass, on the monotonic clock. */
   #dueAt = Number.NEGATIVE_INFINITY
+  #admittedAt = Number.POSITIVE_INFINITY
 
   constructor(clock: Clock, perSecond: number) {
     this.#clock = clock
@@ -31,7 +32,14 @@ export class Pace {
     const dueCount = Math.floor((now - this.#dueAt) / this.#intervalMs) + 1
     const count = Math.max(1, Math.min(countMax, dueCount))
     this.#dueAt += count * this.#intervalMs
+    this.#admittedAt = now
     return count
+  }
+
+  /** Says that the admitted records have only left now. If that is late, the next one waits too. */
+  noteDeparture(): void {
+    const now = this.#clock.monotonic()
+    if (now - this.#admittedAt > latenessMsMax) this.#dueAt = now + this.#intervalMs
   }
 }
 

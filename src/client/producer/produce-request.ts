@@ -3,7 +3,7 @@ import { zeroUuid } from '../../base/uuid.ts'
 import { produce } from '../../protocol/apis/produce.ts'
 import { RecordCursor } from '../../protocol/batch/cursor.ts'
 import { headerSize } from '../../protocol/batch/layout.ts'
-import { errorTexts } from '../../protocol/error-texts.ts'
+import { diskFullText, errorTexts } from '../../protocol/error-texts.ts'
 import { type ErrorName, fateOf, KafkaError } from '../../protocol/errors.ts'
 import type { RequestOf, ResponseOf } from '../../protocol/schema.ts'
 import type { Cluster } from '../cluster.ts'
@@ -102,6 +102,22 @@ export function outcomeOf(
     default:
       return fateOf(error) === 'final' ? 'failed' : 'retry'
   }
+}
+
+/** With these errors, a broker may have appended the batch, or may still do so. */
+const inconclusiveErrors: readonly ErrorName[] = [
+  'REQUEST_TIMED_OUT',
+  'NOT_ENOUGH_REPLICAS_AFTER_APPEND',
+  'NETWORK_EXCEPTION',
+  'KAFKA_STORAGE_ERROR',
+  'UNKNOWN_SERVER_ERROR',
+]
+
+/** Whether a response with this error leaves it open if the batch is stored. */
+export function isInconclusive(error: ErrorName, response: PartitionResponse): boolean {
+  if (inconclusiveErrors.includes(error)) return response.errorMessage !== diskFullText
+  // A leader that loses the partition while it waits for its followers still reports the offset.
+  return fateOf(error) === 'refresh' && response.baseOffset >= 0n
 }
 
 type RecordError = Pick<FailedRecord, 'error' | 'isBystander'>

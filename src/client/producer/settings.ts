@@ -50,10 +50,26 @@ export type ProducerSettings = {
 /** A record's number is its place among all records that were appended to this producer, from 0. */
 export type RecordRange = { readonly first: number; readonly count: number }
 
+/**
+ * What is known of a record. It's `unknown` if any attempt may have stored it, and `refused` if
+ * brokers have turned down every attempt.
+ */
+export type Fate = 'acknowledged' | 'refused' | 'unknown' | 'not sent'
+
+/** A batch that is neither delivered nor failed, with its fate if the producer ended now. */
+export type Unconfirmed = {
+  readonly fate: Exclude<Fate, 'acknowledged'>
+  readonly count: number
+  /** Listing these takes an object for each keyed record. */
+  listRanges(): RecordRange[]
+}
+
 export type Delivery = {
   readonly topic: string
   readonly partition: number
   readonly baseOffset: bigint
+  /** With acks = 0, a batch counts as delivered once it's sent, whatever its fate. */
+  readonly fate: Fate
   readonly count: number
   /** Listing these takes an object for each keyed record. */
   readonly ranges: readonly RecordRange[]
@@ -76,8 +92,7 @@ export type DeliveryFailure = {
   readonly ranges: readonly RecordRange[]
   readonly count: number
   readonly error: KafkaError
-  /** The leader may have the records all the same. */
-  readonly mayBeAppended?: boolean
+  readonly fate: Unconfirmed['fate']
   records(): Iterable<FailedRecord>
 }
 

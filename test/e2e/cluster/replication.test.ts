@@ -99,7 +99,7 @@ test('without a majority the cluster refuses changes, and continues when there i
   const unwritten = await sh(`echo lost | console-producer --topic orders ${soon}`)
   expect(unwritten).toMatchObject({
     code: 1,
-    stderr: expect.stringMatching(/not delivered.*Timeout/),
+    stderr: expect.stringMatching(/not acknowledged, but may have been stored.*Timeout/),
   })
   expect((await sh('topics --list')).stdout).toContain('orders')
   writeFileSync(join(session.folder, 'short.properties'), 'default.api.timeout.ms=2000\n')

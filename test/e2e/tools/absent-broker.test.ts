@@ -36,7 +36,7 @@ test.skipIf(!hasTerminals)('after Ctrl-C, produce says what it is waiting for', 
     { prompt: '>', keys: '\x03' },
     { prompt: 'Press Ctrl-C again', keys: '\x03' },
   ])
-  expect(text).toContain('1 more were not acknowledged')
+  expect(text).toContain('Stopped waiting for the brokers. Nothing was sent.')
   expect(code).toBe(130)
 })
 
@@ -52,5 +52,6 @@ test('after SIGTERM, produce names the unacknowledged lines and still delivers t
   )
   await session.sh('jackdaw start 3')
   expect(await producer.finished).toMatchObject({ code: 143 })
+  expect(String(producer.stderr())).toMatch(/\nWrote 2 records to t\.\n$/)
   expect((await session.sh('jackdaw consume t --to end --output plain')).stdout).toBe('a\nb\nc\n')
 })

@@ -308,7 +308,7 @@ test('produce sends the lines of a stream that has not ended', async () => {
   running.child.stdin!.write('a\n')
   await session.until('jackdaw consume stream -e', (stdout) => stdout.includes('"a"'))
   running.child.stdin!.end('b\n{"value":1}\n')
-  expect((await running.finished).stderr.toString()).toMatch(/Line 3.*2 records were sent/s)
+  expect((await running.finished).stderr.toString()).toMatch(/Line 3.*Wrote 2 records/s)
   expect(await readTopic('stream')).toEqual(values('a', 'b'))
 })
 

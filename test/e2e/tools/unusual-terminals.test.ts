@@ -168,7 +168,9 @@ test('a line of 100 MB is reported as too large, and the lines around it arrive'
   await sh(`{ echo before; head -c 100000000 /dev/zero | tr '\\0' x; echo; echo after; } > in.txt`)
   const { code, stderr } = await sh('console-producer --topic t < in.txt')
   expect(code).toBe(1)
-  expect(stderr).toMatch(/^line 2 was not delivered: .* \(RecordTooLarge\)\n$/)
+  expect(stderr).toMatch(
+    /^line 2 was not delivered: .* \(RecordTooLarge\)\nWrote 2 of 3 records to t; 1 was not sent\.\n$/,
+  )
   expect((await sh(`${whole} --max-messages 2`)).stdout).toBe('before\nafter\n')
   expect(readFileSync(join(folder, 'in.txt')).length).toBe(100000014)
 }, 60_000)

@@ -1,6 +1,7 @@
-import type { Delivery, DeliveryFailure, RecordRange } from '../../../client/producer/settings.ts'
+import type { DeliveryFailure, Unconfirmed } from '../../../client/producer/settings.ts'
 import { javaText } from '../../../compat/exceptions.ts'
 import { ToolError } from '../../../compat/tool-error.ts'
+import type { Cancel } from '../../../host/clock.ts'
 import type { Suggest } from '../../../inspect/connect-options.ts'
 import { KafkaError } from '../../../protocol/errors.ts'
 import { kafkaException } from '../../../record-input/reader.ts'
@@ -8,14 +9,23 @@ import { type Writer, writeRefusal } from '../../connect/write-refusal.ts'
 import { clientTopicsRefusedEvent, logEvent } from '../../output/log.ts'
 import { explainsFailures, isKafkaScript } from '../../run/audience.ts'
 import type { Machine } from '../../run/machine.ts'
+import type { WriteLedger } from './ledger.ts'
+import { LineSet } from './line-set.ts'
 
-type Run = {
+type Failure = KafkaError | ToolError
+type FailedLine = { topic: string; line: number; keySize: number; valueSize: number }
+
+/** The lines that have failed for one reason, and haven't been reported yet. */
+interface Cause {
   readonly topic: string
-  first: number
-  count: number
-  readonly error: KafkaError | ToolError
-  readonly mayBeAppended?: boolean
+  readonly error: Failure
+  readonly isUnknown: boolean
+  lines: LineSet
+  isExplained: boolean
 }
+
+/** The time until repeated failures are counted. It doubles with each count. */
+const countAfterMs = { first: 10_000, max: 600_000 }
 
 export type FailureStyle = {
   /** The client id in Kafka's log. */
@@ -27,40 +37,42 @@ export type FailureStyle = {
   readonly suggest: Suggest
 }
 
-/** Whether the second run follows the first one immediately, with the same error. */
-const isContinued = (run: Run, next: Run): boolean =>
-  run.topic === next.topic &&
-  run.first + run.count === next.first &&
-  run.mayBeAppended === next.mayBeAppended &&
-  run.error.message === next.error.message
+interface Setting {
+  /** Whether the caller reports the first error itself, as with `--sync`. */
+  readonly isQuiet: boolean
+  /** Whether a person types the records, and needs to hear of each failure at once. */
+  readonly isTyped?: boolean
+  readonly ledger: Pick<WriteLedger, 'noteFailure'>
+  readonly clearProgress?: () => void
+}
 
-/** Reports records that were not delivered, and determines the exit code. */
+/**
+ * Reports records that were not delivered, and determines the exit code. Each cause is explained
+ * once, and then only counted.
+ */
 export class Failures {
   /** The number of records that failed. */
   count = 0
-  /** The number of records that the brokers have acknowledged. */
-  deliveredCount = 0
-  lastDelivery: Delivery | null = null
   /**
    * The number of lines that failed before the producer got any. Its record numbers start after
    * them.
    */
   linesBefore = 0
   /** The first error, for `--sync`. */
-  first: KafkaError | ToolError | null = null
+  first: Failure | null = null
   readonly #machine: Machine
   readonly #style: FailureStyle
-  readonly #isQuiet: boolean
-  /** Consecutive lines with the same error, which are reported together. */
-  #more: Run | null = null
-  #last: Run | null = null
+  readonly #setting: Setting
+  readonly #causes = new Map<string, Cause>()
+  #countAfterMs = countAfterMs.first
+  #cancelCount: Cancel | null = null
   /** Whether the hint about the missing permission was printed. */
   #hasRemedy = false
 
-  constructor(machine: Machine, style: FailureStyle, { isQuiet }: { isQuiet: boolean }) {
+  constructor(machine: Machine, style: FailureStyle, setting: Setting) {
     this.#machine = machine
     this.#style = style
-    this.#isQuiet = isQuiet
+    this.#setting = setting
   }
 
   /** Kafka's tool exits with 0 even if records fail, and scripts rely on that. */
@@ -68,63 +80,60 @@ export class Failures {
     return this.count === 0 || isKafkaScript(this.#machine) ? 0 : 1
   }
 
-  noteDelivery(delivery: Delivery): void {
-    this.deliveredCount += delivery.count
-    this.lastDelivery = delivery
-  }
-
-  take({ topic, records, mayBeAppended = false }: DeliveryFailure): void {
-    let run: Run | null = null
-    for (const { number, keySize, valueSize, isBystander, ...each } of records()) {
-      const error = isBystander ? kafkaException(each.error.message) : each.error
-      if (isKafkaScript(this.#machine) || this.#isQuiet) {
-        this.record({ topic, line: this.linesBefore + number + 1, keySize, valueSize }, error)
-        continue
-      }
-      this.#count(error)
-      const next = { topic, first: number, count: 1, error, mayBeAppended }
-      if (run !== null && isContinued(run, next)) run.count++
-      else {
-        if (run !== null) this.#take(run)
-        run = next
-      }
+  take({ topic, records, count, fate }: DeliveryFailure): void {
+    this.#setting.ledger.noteFailure({ fate, count })
+    for (const { number, keySize, valueSize, isBystander, ...failed } of records()) {
+      const error = isBystander ? kafkaException(failed.error.message) : failed.error
+      const line = this.linesBefore + number + 1
+      this.#add({ topic, line, keySize, valueSize }, error, fate === 'unknown')
     }
-    if (run !== null) this.#take(run)
+    this.#reportNews()
   }
 
-  /**
-   * Reports these lines now, unless they continue the last ones: a full disk refuses many batches,
-   * one after the other.
-   */
-  #take(run: Run): void {
-    if (this.#last !== null && isContinued(this.#last, run)) {
-      this.#more =
-        this.#more === null ? run : { ...this.#more, count: this.#more.count + run.count }
-    } else {
-      this.reportRest()
-      this.#reportLines(run)
-    }
-    this.#last = run
+  /** Takes a line that failed before the producer got it. */
+  takeUnsent(record: FailedLine, error: Failure): void {
+    this.#setting.ledger.noteFailure({ fate: 'not sent', count: 1 })
+    this.#add(record, error, false)
+    this.#reportNews()
   }
 
-  /** Reports the consecutive failures that `take` has held back. */
+  /** Counts the failures that haven't been reported yet. */
   reportRest(): void {
-    if (this.#more !== null) this.#reportLines(this.#more)
-    this.#more = null
+    this.#cancelCount?.()
+    this.#cancelCount = null
+    for (const cause of this.#causes.values()) if (cause.lines.count > 0) this.#report(cause)
   }
 
-  record(
-    record: { topic: string; line: number; keySize: number; valueSize: number },
-    error: KafkaError | ToolError,
-  ): void {
-    this.#count(error)
-    if (this.#isQuiet) return
-    const { stderr } = this.#machine
-    if (isKafkaScript(this.#machine)) stderr.write(this.#event(record, error))
-    else {
-      const { topic, line } = record
-      this.#reportLines({ topic, first: line - 1 - this.linesBefore, count: 1, error })
+  #add(record: FailedLine, error: Failure, isUnknown: boolean): void {
+    this.count++
+    this.first ??= error
+    if (this.#setting.isQuiet) return
+    if (isKafkaScript(this.#machine)) return this.#machine.stderr.write(this.#event(record, error))
+    // The messages of one cause differ in their sizes, times and partitions.
+    const name = error instanceof KafkaError ? error.error : ''
+    const key = `${isUnknown} ${name} ${error.message.replace(/\d+/g, '')}`
+    let cause = this.#causes.get(key)
+    if (cause === undefined) {
+      cause = { topic: record.topic, error, isUnknown, lines: new LineSet(), isExplained: false }
+      this.#causes.set(key, cause)
     }
+    cause.lines.add(record.line, 1)
+  }
+
+  #reportNews(): void {
+    for (const cause of this.#causes.values()) {
+      if (cause.lines.count === 0) continue
+      if (!cause.isExplained || this.#setting.isTyped) this.#report(cause)
+      else this.#scheduleCount()
+    }
+  }
+
+  /** An input such as `tail -f` has no end at which to count. */
+  #scheduleCount(): void {
+    this.#cancelCount ??= this.#machine.clock.schedule(this.#countAfterMs, () => {
+      this.#countAfterMs = Math.min(2 * this.#countAfterMs, countAfterMs.max)
+      this.reportRest()
+    })
   }
 
   /**
@@ -138,19 +147,14 @@ export class Failures {
     return new ToolError(refusal.reason, { hint: refusal.remedy })
   }
 
-  /** Such as `lines 3 to 7`, or `2 lines between 3 and 7`. There must be at least one range. */
-  formatLines(ranges: readonly RecordRange[]): string {
-    const { unit = 'line' } = this.#style
-    let [from, to, total] = [Number.POSITIVE_INFINITY, 0, 0]
-    for (const { first, count } of ranges) {
-      from = Math.min(from, this.linesBefore + first + 1)
-      to = Math.max(to, this.linesBefore + first + count)
-      total += count
+  /** Such as `lines 3 to 7`. There must be at least one batch. */
+  formatLines(batches: readonly Unconfirmed[]): string {
+    const lines = new LineSet()
+    for (const batch of batches) {
+      for (const { first, count } of batch.listRanges())
+        lines.add(this.linesBefore + first + 1, count)
     }
-    if (total === 1) return `${unit} ${from}`
-    return total > to - from
-      ? `${unit}s ${from} to ${to}`
-      : `${total} ${unit}s between ${from} and ${to}`
+    return lines.format(this.#style.unit ?? 'line')
   }
 
   /** Logs what Kafka's producer logs before it throws this error. */
@@ -158,42 +162,32 @@ export class Failures {
     if (isKafkaScript(this.#machine)) this.#machine.stderr.write(this.#before(error))
   }
 
-  #count(error: KafkaError | ToolError): void {
-    this.count++
-    this.first ??= error
-  }
-
-  /**
-   * Reports consecutive lines with the same error in one sentence. Otherwise a lost connection
-   * could give millions of messages.
-   */
-  #reportLines({ topic, first, count, error, mayBeAppended }: Run): void {
+  #report(cause: Cause): void {
+    const { topic, error, isUnknown, lines, isExplained } = cause
     const { unit = 'line', user = null } = this.#style
-    const line = this.linesBefore + first + 1
-    const lines =
-      count === 1 ? `${unit} ${line} was` : `${unit}s ${line} to ${line + count - 1} were`
+    cause.lines = new LineSet()
+    cause.isExplained = true
+    const subject = `${lines.format(unit)} ${lines.count === 1 ? 'was' : 'were'}`
+    const outcome = isUnknown ? 'not acknowledged, but may have been stored' : 'not delivered'
     const refusal = writeRefusal(error, { topic, user }, this.#style.suggest)
-    const reason = refusal?.reason ?? `${error.message} (${simpleName(error)})`
-    const doubt = mayBeAppended
-      ? `; the broker may have stored ${count === 1 ? 'it' : 'them'} all the same`
-      : ''
-    this.#machine.stderr.write(`${lines} not delivered: ${reason}${doubt}\n`)
+    const reason = isExplained
+      ? `, for the same reason (${simpleName(error)})`
+      : `: ${refusal?.reason ?? `${error.message} (${simpleName(error)})`}`
+    this.#setting.clearProgress?.()
+    this.#machine.stderr.write(`${subject} ${outcome}${reason}\n`)
     if (refusal === null || this.#hasRemedy) return
     this.#hasRemedy = true
     this.#machine.stderr.write(`${refusal.remedy}\n`)
   }
 
-  #event(
-    { topic, keySize, valueSize }: { topic: string; keySize: number; valueSize: number },
-    error: KafkaError | ToolError,
-  ): string {
+  #event({ topic, keySize, valueSize }: FailedLine, error: Failure): string {
     const size = (bytes: number) => (bytes < 0 ? 'null' : `${bytes} bytes`)
     const message = `Error when sending message to topic ${topic} with key: ${size(keySize)}, value: ${size(valueSize)} with error:`
     const logger = 'org.apache.kafka.clients.producer.internals.ErrorLoggingCallback'
     return this.#before(error) + logEvent(this.#machine.clock, 'ERROR', message, { logger, error })
   }
 
-  #before(error: KafkaError | ToolError): string {
+  #before(error: Failure): string {
     const { clock } = this.#machine
     const client = `Producer clientId=${this.#style.clientId}`
     const isFatal = error instanceof KafkaError && error.error === 'CLUSTER_AUTHORIZATION_FAILED'
@@ -206,7 +200,7 @@ export class Failures {
   }
 }
 
-const simpleName = (error: KafkaError | ToolError) =>
+const simpleName = (error: Failure) =>
   javaText(error)
     .split(':')[0]!
     .split('.')

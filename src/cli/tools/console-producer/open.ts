@@ -8,6 +8,7 @@ import { confirmNewNames } from '../../connect/new-names.ts'
 import { ensureNoTransactions, openProducer } from '../../connect/producer.ts'
 import { userOf } from '../../connect/write-refusal.ts'
 import { shows } from '../../output/display.ts'
+import type { Progress } from '../../output/progress.ts'
 import { isOwnCommand } from '../../run/audience.ts'
 import { type Invocation, suggest } from '../../run/invocation.ts'
 import type { ConsoleProducerOption } from './declaration.ts'
@@ -16,6 +17,7 @@ import { Failures } from './failures.ts'
 import { listGivenValues } from './given-values.ts'
 import { warnOfIdleOptions } from './idle-options.ts'
 import { InputReader, type OpenInput } from './input.ts'
+import { WriteLedger } from './ledger.ts'
 import { prepareLineReader } from './line-reader.ts'
 import { type ProducePlan, wrappingOptions } from './plan.ts'
 import { limitRecordInput, producerProperties, setsRetries, sizedBy } from './settings.ts'
@@ -26,7 +28,10 @@ export interface Job {
   readonly plan: ProducePlan
   readonly invocation: Invocation<ConsoleProducerOption>
   readonly producer: Producer
+  readonly ledger: WriteLedger
   readonly failures: Failures
+  /** A message erases the progress line first, once there is one. */
+  readonly display: { progress: Progress | null }
   readonly doubts: Doubts
   readonly reading: Reading
   readonly source: Source
@@ -51,12 +56,19 @@ export async function open(
   const lineReader = await prepareLineReader(invocation)
   const doubts = new Doubts(invocation)
   const reader = await InputReader.create({ plan, invocation, doubts })
+  const ledger: WriteLedger = new WriteLedger(topic, () => producer.listUnconfirmed())
+  const display: Job['display'] = { progress: null }
+  const clearProgress = () => display.progress?.clear()
   const { producer, configs } = await openProducer(
     { tool, server, options, machine },
     readProperties(),
     {
       onFailure: (failure) => failures.take(failure),
-      onDelivered: (delivery) => failures.noteDelivery(delivery),
+      onDelivered: (delivery) => ledger.noteDelivery(delivery),
+      onWarning() {
+        ledger.hasWarned = true
+        clearProgress()
+      },
     },
     { sized: sizedBy(options), hasDefaultRetries: !setsRetries(options, server) },
   )
@@ -86,10 +98,11 @@ export async function open(
       unit: countsLines ? 'line' : 'record',
       suggest: (words) => suggest(words, invocation),
     },
-    { isQuiet: plan.isSync },
+    { isQuiet: plan.isSync, isTyped: plan.isTyped, ledger, clearProgress },
   )
   const readRules = once(() => readTopicRules(cluster, topic))
-  return { ...job, producer, failures, readRules, doubts, reading, source, readAt, register }
+  const accounts = { ledger, failures, display }
+  return { ...job, ...accounts, producer, readRules, doubts, reading, source, readAt, register }
 }
 
 function explainTyping(

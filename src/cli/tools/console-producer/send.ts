@@ -18,21 +18,23 @@ export async function send(
   { source, isEmpty }: Checked,
   signals: Signals,
 ): Promise<number> {
-  const { plan, invocation, producer, failures, doubts } = job
+  const { plan, invocation, producer, ledger, failures, doubts, display } = job
   const { topic, partition } = plan
   const { warn } = invocation.presentation
   const readRetentionMs = () =>
     job.readRules().then(({ retentionMs }) => retentionMs, ignoreKafkaError)
   const mayNamePartitions = partition === undefined && !isKafkaScript(invocation.machine)
+  display.progress = createProgress(job, source.input.sizeBytes ?? 0)
   const feed = new Feed(
     {
       plan,
       invocation,
       producer,
+      ledger,
       failures,
       ...source,
       recordBytesMax: plan.checksInput ? job.recordBytesMax : Number.POSITIVE_INFINITY,
-      progress: createProgress(job, source.input.sizeBytes ?? 0),
+      progress: display.progress,
       retention: new RetentionWarning({ topic, readRetentionMs, doubts, invocation }),
       keyLayout: mayNamePartitions ? new KeyLayoutWarning({ topic, isEmpty, warn }) : null,
     },

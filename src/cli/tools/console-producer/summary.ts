@@ -1,35 +1,32 @@
-/** The line with which `produce` says what it stored. */
-import { capitalize, exactText, plural } from '../../../base/format.ts'
-import type { Delivery } from '../../../client/producer/settings.ts'
-import { keyOf } from '../../../client/topic-partition.ts'
+/** The line with which a producer says what it stored. */
+import { capitalize } from '../../../base/format.ts'
 import type { InputOptions } from '../../../record-input/options.ts'
 import type { Reading } from '../../../record-input/reading.ts'
 import { shows } from '../../output/display.ts'
-import { isOwnCommand } from '../../run/audience.ts'
+import { isKafkaScript, isOwnCommand } from '../../run/audience.ts'
+import { sumCounts } from './ledger.ts'
 import type { Job } from './open.ts'
 
-export function reportSummary({ plan, reading, doubts, failures, invocation }: Job): void {
+/** Only a clean write is silent, and only outside a terminal or under a name of Kafka's. */
+export function reportSummary({ plan, reading, doubts, ledger, invocation }: Job): void {
   const { machine } = invocation
-  const { deliveredCount, count: failedCount } = failures
-  const count = deliveredCount + failedCount
+  const { counts } = ledger
+  const count = sumCounts(counts)
   const noRecords = doubts.find('no records')
   if (count === 0 && noRecords !== undefined) doubts.warn(noRecords)
-  if (!isOwnCommand(machine) || !shows('remarks', machine)) return
-  const total = plural(count, 'record')
-  const records = failedCount === 0 ? total : `${exactText(deliveredCount)} of ${total}`
+  if (!isOwnCommand(machine) || !shows('remarks', machine)) {
+    const isClean = counts.acknowledged === count && !ledger.hasWarned
+    if (!isClean && !isKafkaScript(machine)) machine.stderr.write(`${ledger.describe()}\n`)
+    return
+  }
   const how = count === 0 ? 'the input has none' : describeReading(reading, plan.input)
-  const place = count === 1 ? describePlace(failures.lastDelivery) : null
-  machine.stderr.write(`Wrote ${records} to ${place ?? plan.topic}${how && ` (${how})`}.\n`)
+  const isWhole = counts.acknowledged === count
+  machine.stderr.write(`${ledger.describe(isWhole ? how : '')}\n`)
   for (const { problem, advice } of doubts.list('remark')) {
     const sentence = `${capitalize(problem)}.`
     machine.stderr.write(`${advice === undefined ? sentence : `${sentence} ${advice}`}\n`)
   }
 }
-
-/** With acks=0, no broker reports the offset. */
-const describePlace = (delivery: Delivery | null): string | null =>
-  delivery &&
-  `${keyOf(delivery)}${delivery.baseOffset < 0n ? '' : ` at offset ${delivery.baseOffset}`}`
 
 function describeReading(reading: Reading, options: InputOptions): string {
   const { key } = reading

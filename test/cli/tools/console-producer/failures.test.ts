@@ -2,6 +2,7 @@ import { expect, test } from 'vitest'
 import { Failures } from '../../../../src/cli/tools/console-producer/failures.ts'
 import type { FailedRecord } from '../../../../src/client/producer/settings.ts'
 import { type ErrorName, KafkaError } from '../../../../src/protocol/errors.ts'
+import { SimClock } from '../../../sim/clock.ts'
 import { scriptedMachine } from '../../machine.ts'
 
 const failed = (error: ErrorName, ...numbers: number[]): FailedRecord[] =>
@@ -15,42 +16,99 @@ const failed = (error: ErrorName, ...numbers: number[]): FailedRecord[] =>
 
 const suggest = (words: readonly string[]) => `jackdaw ${words.join(' ')}`
 
-function taken(records: FailedRecord[], { isKafkaScript }: { isKafkaScript: boolean }) {
-  const machine = { ...scriptedMachine(), hasKafkaSyntax: isKafkaScript }
+function begin({ isKafkaScript = false, isTyped = false } = {}) {
+  const clock = new SimClock()
+  const machine = { ...scriptedMachine(), clock, hasKafkaSyntax: isKafkaScript }
   const failures = new Failures(
     machine,
     { suggest, clientId: 'me', user: 'ann' },
-    { isQuiet: false },
+    {
+      isQuiet: false,
+      isTyped,
+      ledger: { noteFailure() {} },
+      clearProgress: () => machine.stderr.write('^'),
+    },
   )
-  const error = records[0]!.error
-  failures.take({ topic: 't', partition: 0, ranges: [], count: 0, error, records: () => records })
-  return { code: failures.exitCode, count: failures.count, text: machine.err() }
+  const take = (records: FailedRecord[], fate: 'refused' | 'unknown' = 'refused') => {
+    const batch = { topic: 't', partition: 0, ranges: [], count: records.length, fate }
+    failures.take({ ...batch, error: records[0]!.error, records: () => records })
+  }
+  return { failures, take, clock, err: machine.err }
 }
 
-test('consecutive lines with the same error are reported in one message', () => {
-  const { text, code, count } = taken(failed('MESSAGE_TOO_LARGE', 0, 1, 2, 7), {
-    isKafkaScript: false,
+function taken(records: FailedRecord[], options: { isKafkaScript: boolean }) {
+  const { failures, take, err } = begin(options)
+  take(records)
+  return { code: failures.exitCode, count: failures.count, text: err().replace('^', '') }
+}
+
+test.each([
+  [[4], 'line 5 was'],
+  [[0, 1, 2, 7], 'lines 1 to 3 and 8 were'],
+  [[2, 0, 1], 'lines 1 to 3 were'],
+  [[0, 2, 4, 6, 8], '5 lines between 1 and 9 were'],
+  [[0, 2, 4, 6, 8, 1, 3, 5, 7], 'lines 1 to 9 were'],
+])('the records %j of one batch are reported in one message', (numbers, subject) => {
+  expect(taken(failed('MESSAGE_TOO_LARGE', ...numbers), { isKafkaScript: false })).toEqual({
+    text: `${subject} not delivered: the reason (RecordTooLarge)\n`,
+    code: 1,
+    count: numbers.length,
   })
-  expect(text).toBe(
-    'lines 1 to 3 were not delivered: the reason (RecordTooLarge)\n' +
-      'line 8 was not delivered: the reason (RecordTooLarge)\n',
-  )
-  expect({ code, count }).toEqual({ code: 1, count: 4 })
 })
 
-test('batches that fail one after the other with the same error are reported together', () => {
-  const machine = scriptedMachine()
-  const failures = new Failures(machine, { suggest, clientId: 'me' }, { isQuiet: false })
-  const error = new KafkaError('KAFKA_STORAGE_ERROR', 'The disk of the broker is full.')
-  for (const first of [4, 6, 8, 20]) {
-    const records = () => failed('KAFKA_STORAGE_ERROR', first, first + 1)
-    failures.take({ topic: 't', partition: 0, ranges: [], count: 2, error, records })
+test('each cause is explained once and then counted, after the progress line is erased', () => {
+  const { failures, take, err } = begin()
+  for (let first = 0; first < 600; first += 10) {
+    take(failed('NOT_ENOUGH_REPLICAS', first, first + 1))
+    take(failed('MESSAGE_TOO_LARGE', first + 5))
   }
-  const [one, others, later] = ['lines 5 to 6', 'lines 7 to 10', 'lines 21 to 22']
-  const text = (lines: string) => `${lines} were not delivered: the reason (KafkaStorage)\n`
-  expect(machine.err()).toBe(text(one) + text(others) + text(later))
   failures.reportRest()
-  expect(machine.err()).toBe(text(one) + text(others) + text(later))
+  expect(err().split('\n')).toEqual([
+    '^lines 1 to 2 were not delivered: the reason (NotEnoughReplicas)',
+    '^line 6 was not delivered: the reason (RecordTooLarge)',
+    '^118 lines between 11 and 592 were not delivered, for the same reason (NotEnoughReplicas)',
+    '^59 lines between 16 and 596 were not delivered, for the same reason (RecordTooLarge)',
+    '',
+  ])
+})
+
+test('messages that differ only in their numbers have one cause', () => {
+  const { take, err } = begin()
+  for (const number of [1, 2, 3]) {
+    const error = new KafkaError(
+      'REQUEST_TIMED_OUT',
+      `Expiring ${number} record(s) for t-${number}`,
+    )
+    take([{ ...failed('REQUEST_TIMED_OUT', number)[0]!, error }])
+  }
+  expect(err().match(/\n/g)).toHaveLength(1)
+})
+
+test('an endless input gets its counts at growing intervals', () => {
+  const { take, clock, err } = begin()
+  for (let second = 0; second < 70; second++) {
+    take(failed('NOT_ENOUGH_REPLICAS', second))
+    clock.advance(1000)
+  }
+  expect(err().match(/lines? \d+( to \d+)?/g)).toEqual([
+    'line 1',
+    'lines 2 to 11',
+    'lines 12 to 31',
+  ])
+})
+
+test('a person who types hears of each failure at once', () => {
+  const { take, err } = begin({ isTyped: true })
+  for (const number of [0, 1]) take(failed('NOT_ENOUGH_REPLICAS', number))
+  expect(err()).toContain('line 2 was not delivered, for the same reason')
+})
+
+test('a record that may be stored is not called undelivered', () => {
+  const { take, err } = begin()
+  take(failed('NETWORK_EXCEPTION', 0), 'unknown')
+  expect(err()).toBe(
+    '^line 1 was not acknowledged, but may have been stored: the reason (Network)\n',
+  )
 })
 
 test.each(['CLUSTER_AUTHORIZATION_FAILED', 'TOPIC_AUTHORIZATION_FAILED'] as const)(

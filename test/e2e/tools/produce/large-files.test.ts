@@ -32,7 +32,7 @@ test.each([
 test('a fault at the end of the checked part leaves nothing behind, and a later one is found too', async () => {
   for (const [mebibytes, outcome] of [
     [9, 'Nothing was sent.'],
-    [66, `${66 * 105} records were sent.`],
+    [66, 'Wrote 6,930 records to faulty.'],
   ] as const) {
     const path = writeFile(
       'faulty',
@@ -66,7 +66,7 @@ test.each([
     const count = Math.floor(mebibyte / 10_000)
     expect(code).toBe(1)
     expect(said).toContain('The input file was changed or truncated while it was being read')
-    expect(said).toContain(`${count} records were sent.`)
+    expect(said).toContain(`Wrote ${count} records to T.`)
     expect(hash(records.map(({ value }) => value).join())).toBe(hash(lines.slice(0, count).join()))
   },
 )
