@@ -49,6 +49,7 @@ const starts: Record<string, string> = {
   consume: 'consume orders',
   produce: 'produce inbox',
   'console-producer': 'console-producer --topic inbox',
+  'console-consumer': 'console-consumer --topic orders',
   'dump-log': 'dump-log --topic orders',
   find: 'find orders',
   lag: 'lag billing',
