@@ -64,8 +64,8 @@ describe.skipIf(!hasTerminals)('the metadata quorum (needs `script` of util-linu
       const { text } = await atTerminal(session, `jackdaw topics ${line}`)
       expect.soft(text.match(/cluster\s+is\s+down/g), text).toHaveLength(1)
     }
-    const changes = ['produce orders second', 'topics create later -r 1'].map((line) =>
-      session.start(`exec jackdaw ${line} 2>&1`),
+    const changes = ['produce orders second', 'topics create later -r 1', 'user add ann'].map(
+      (line) => session.start(`exec jackdaw ${line} 2>&1`),
     )
     for (const change of changes)
       await change.outputs(() => change.stdout().includes('Run "jackdaw resume 2 3".'), patienceMs)
@@ -75,6 +75,7 @@ describe.skipIf(!hasTerminals)('the metadata quorum (needs `script` of util-linu
       expect(code, stdout.toString()).toBe(0)
       expect(stdout.toString().match(/lost its majority/g)).toHaveLength(1)
     }
+    expect(String(changes[0]!.stdout())).toMatch(/\nWrote 1 record to orders-0 at offset 1\.\n$/)
   })
 
   test('a controller that has yet to notice the loss gets no change, which a retry would find done', async () => {

@@ -14,6 +14,8 @@ import { findOrStartLocal } from '../../../cluster/local.ts'
 import { keepPassword, newPassword } from '../../../cluster/passwords.ts'
 import { securedAddresses } from '../../../cluster/secure.ts'
 import { readTextFile } from '../../../host/files.ts'
+import { contactSettings } from '../../connect/contact.ts'
+import { offerLocalEvidence } from '../../connect/local-evidence.ts'
 import { jsonLine } from '../../output/json.ts'
 import { announce, announceLine } from '../../output/messages.ts'
 import { formatTable } from '../../output/table.ts'
@@ -122,7 +124,11 @@ async function withLocalCluster<T>(
     onStarting: () => {},
     advice: 'start one with "jackdaw start --secure"',
   })
-  const cluster = new Cluster({ bootstrap })
+  const cluster = new Cluster({
+    bootstrap,
+    ...contactSettings('jackdaw', machine),
+    ...offerLocalEvidence(machine, home.root, { bootstrap, isLocal: true }),
+  })
   try {
     return await run(cluster)
   } finally {
