@@ -137,3 +137,17 @@ test('clusters warns about a file that others can read, and does not quote one t
   expect(stderr).toContain('it is not valid JSON')
   expect(stderr).not.toContain(password)
 })
+
+test('simultaneous changes lose no profile, and only one takes a name', async () => {
+  const names = Array.from({ length: 8 }, (_, index) => `n${index}`)
+  const clusters = (words: string) =>
+    session.sh(`XDG_CONFIG_HOME=$PWD/racing jackdaw clusters ${words}`)
+  await clusters(`add old ${address}`)
+  const changes = [...names, 'n0'].map((name) => `add ${name} ${address}`)
+  const results = await Promise.all([...changes, 'remove old'].map(clusters))
+  expect(results.filter(({ code }) => code !== 0)).toMatchObject([
+    { stderr: expect.stringContaining('cluster n0 already exists') },
+  ])
+  const saved = readFileSync(join(session.folder, 'racing', 'jackdaw', 'clusters.json'), 'utf8')
+  expect(Object.keys(JSON.parse(saved))).toEqual(names)
+})

@@ -34,8 +34,9 @@ import { announceLine, printWarning } from '../../output/messages.ts'
 import { sheetOf, toned } from '../../output/sheet.ts'
 import { formatTable } from '../../output/table.ts'
 import type { Context } from '../../run/context.ts'
-import type { Machine } from '../../run/machine.ts'
+import { type Machine, silent } from '../../run/machine.ts'
 import { applies } from '../../run/terminal-rules.ts'
+import { withLockedProfiles } from './lock-profiles.ts'
 import { applyLogin, selectLoginFlag } from './login.ts'
 
 /** How long a cluster may take to answer. All clusters are asked at the same time. */
@@ -136,13 +137,13 @@ export async function addCluster(
       `a cluster name can only contain letters, digits, ".", "_" and "-", not "${name}"`,
     )
   }
-  const clusters = readClusters(machine)
-  if (clusters.has(name) && !replace) {
+  const ensureFree = (known: NamedCluster | undefined) => {
+    if (known === undefined || replace) return
     throw refused(
-      `cluster ${name} already exists, at ${clusters.get(name)!.addresses}\n` +
-        'Use --replace to overwrite it.',
+      `cluster ${name} already exists, at ${known.addresses}\nUse --replace to overwrite it.`,
     )
   }
+  ensureFree(readClusters(machine).get(name))
   const settings = new Map([
     ...(config === undefined ? [] : readProperties(config)),
     ...translateLibrdkafkaSettings(parsePairs(property)),
@@ -160,8 +161,13 @@ export async function addCluster(
   const saved = withWholePaths(applyLogin(settings, login))
   const route = selectRouteFlags(flags)
   const profile = { name, addresses: address, settings: saved, login, route, isReadOnly: readOnly }
-  const replaced = clusters.get(name)
-  writeClusters(env, clusters.set(name, profile).values())
+  const replaced = await withLockedProfiles(machine, () => {
+    const clusters = readClusters(silent(machine))
+    const known = clusters.get(name)
+    ensureFree(known)
+    writeClusters(env, clusters.set(name, profile).values())
+    return known
+  })
   if (replaced?.route && !route) machine.stderr.write(`jackdaw: ${name} now connects directly\n`)
   if (replaced?.isReadOnly && !readOnly)
     machine.stderr.write(`jackdaw: ${name} is no longer read-only\n`)
@@ -199,10 +205,12 @@ function withWholePaths(settings: ReadonlyMap<string, string>): Map<string, stri
   )
 }
 
-export function removeCluster(machine: Machine, name: string): void {
-  const clusters = readClusters(machine)
-  if (!clusters.delete(name)) throw unknownCluster(name, clusters)
-  writeClusters(machine.env, clusters.values())
+export async function removeCluster(machine: Machine, name: string): Promise<void> {
+  await withLockedProfiles(machine, () => {
+    const clusters = readClusters(machine)
+    if (!clusters.delete(name)) throw unknownCluster(name, clusters)
+    writeClusters(machine.env, clusters.values())
+  })
   announceLine(
     { machine },
     `removed ${name} from ${clustersFile(machine.env)}; the cluster itself is unchanged`,
