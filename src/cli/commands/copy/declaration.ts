@@ -94,8 +94,8 @@ export const copyCommand = defineCommand({
   ],
   shared: [allowWritesOption, ...localOptions],
   main: {
-    '--from-cluster': 'Profile of the source (default: local)',
-    '--to-cluster': 'Profile of the target (default: local)',
+    '--from-cluster': 'Source profile; omit it for the local cluster',
+    '--to-cluster': 'Target profile; omit it for the local cluster',
     '--all': 'Copy all topics, offsets, ACLs and schemas',
     '--last': 'Only the last 10m, or a count per partition',
     '--as': 'Name of the topic in the target',
