@@ -100,7 +100,7 @@ export interface FailureOptions {
    * delayed.
    */
   error?: string
-  /** How long the response is delayed. */
+  /** How long the request waits before it's handled. */
   delayMs?: number
   /**
    * Requests wait unhandled until the fault ends, and later requests of their connection wait

@@ -18,7 +18,7 @@ export const failCommand = defineCommand({
     },
     {
       flags: '--delay <duration>',
-      description: 'Delay the responses, for example by 2s',
+      description: 'Handle the requests late, for example by 2s',
       conflicts: ['--cut-off', '--slow', '--end'],
     },
     {
@@ -80,7 +80,7 @@ export const failCommand = defineCommand({
   shared: localOptions,
   main: {
     '--times': 'Number of requests to fail on each broker',
-    '--delay': 'Delay the responses, for example by 2s',
+    '--delay': 'Handle the requests late, for example by 2s',
     '--drop-response': 'Process the request, but never respond',
     '--topic': 'Only affect requests for this topic',
     '--client': 'Only affect requests with this client.id',

@@ -80,7 +80,7 @@ function requestFailure(id: string, options: FailOptions): Wanted {
   }
   const what = [
     error,
-    delay && `a response delayed by ${delay}`,
+    delay && `delayed by ${delay}`,
     dropResponse && 'processed without a response',
     hold && `held ${describeEnd(options)}`,
   ]

@@ -25,7 +25,7 @@ public final class RequestFault {
     return with("error", name);
   }
 
-  /** Delays the response. */
+  /** Makes the request wait before it's handled. */
   public RequestFault delay(Duration delay) {
     return with("delayMs", delay.toMillis());
   }
