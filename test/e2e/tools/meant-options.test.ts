@@ -194,6 +194,17 @@ test('topics alter sets and deletes configs, and changes nothing if one is refus
   expect(mistyped.stderr).toMatch(/retention.mss has no effect/)
 })
 
+test.skipIf(!hasTerminals).each([
+  ['topics alter unset-a', 'unset-a'],
+  ['configs --alter --topic unset-b', 'topic unset-b'],
+])('%s only says that it removed a config that was set', async (command, owner) => {
+  await succeed(`jackdaw topics create ${command.split(' ').at(-1)} -c segment.ms=1h`)
+  const line = `jackdaw ${command} --delete-config segment.ms,retention.bytes`
+  expect((await atTerminal(session, line)).text.replace(/\s+/g, ' ').trim()).toBe(
+    `Removed segment.ms from ${owner}. retention.bytes was not set on ${owner}.`,
+  )
+})
+
 test('groups delete takes several names, and splits none', async () => {
   const groups = "a b 'a,b' 'c d'"
   await succeed(`for g in ${groups}; do jackdaw consume notes -e --group "$g" || exit; done`)

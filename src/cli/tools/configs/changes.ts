@@ -63,8 +63,16 @@ export function parseChanges(text: string): [name: string, value: string][] {
 export const bracketList = (pair: string): string =>
   pair.replace(/^([^=]+)=([^=[\],]*,[^=[\]]*)$/, '$1=[$2]')
 
-/** The sentence that confirms the changes. `owner` is such as `broker 1`. */
-export function describeChanges({ set, removed }: Changes, owner: string): string {
+/**
+ * The sentence that confirms the changes. `owner` is such as `broker 1`, and `unset` has the
+ * removed names that weren't set on it.
+ */
+export function describeChanges(
+  { set, removed: named }: Changes,
+  owner: string,
+  unset: readonly string[],
+): string {
+  const removed = named.filter((name) => !unset.includes(name))
   const formatValue = (name: string, value: string) =>
     mayHoldSecret(name) ? 'a hidden value' : formatConfigValue(name, value) || 'an empty value'
   const values = [...set].map(
@@ -74,6 +82,8 @@ export function describeChanges({ set, removed }: Changes, owner: string): strin
   const sentences = [
     set.size > 0 && `Set ${joinWords(values)}.`,
     removed.length > 0 && `Removed ${joinWords(removed)} from ${owner}.`,
+    unset.length > 0 &&
+      `${joinWords(unset)} ${unset.length === 1 ? 'was' : 'were'} not set on ${owner}.`,
   ]
   return sentences.filter(Boolean).join(' ') || `Changed nothing in ${owner}.`
 }

@@ -119,6 +119,16 @@ async function listConfigured(
   return (await listConfigResources(cluster, [type])).map(({ name }) => name)
 }
 
+/** The names to remove that aren't set on the entity itself. A broker accepts those in silence. */
+export async function listUnset(
+  cluster: Cluster,
+  { type, name, changes }: { type: ConfiguredType; name: string; changes: Changes },
+): Promise<string[]> {
+  if (changes.removed.length === 0) return []
+  const own = await readConfigs(cluster, { type, name, all: false })
+  return changes.removed.filter((removed) => !own.some((config) => config.name === removed))
+}
+
 export async function alterResource(
   cluster: Cluster,
   { type, name, changes }: { type: ConfiguredType; name: string; changes: Changes },

@@ -1,8 +1,9 @@
 import { refused } from '../../../compat/tool-error.ts'
+import { isScreen } from '../../output/form.ts'
 import { announce } from '../../output/messages.ts'
 import type { Run } from '../../run/admin-tool.ts'
 import { buildChanges, describeChanges } from '../configs/changes.ts'
-import { alterResource, readConfigs } from '../configs/resources.ts'
+import { alterResource, listUnset, readConfigs } from '../configs/resources.ts'
 import type { TopicsOption } from './declaration.ts'
 import { parseConfigLists } from './topic-options.ts'
 
@@ -27,10 +28,12 @@ export function prepareConfigChange(
       }
     }
     for (const name of topics) {
-      await alterResource(cluster, { type: 'topics', name, changes })
+      const change = { type: 'topics', name, changes } as const
+      const unset = isScreen(run.form, run.machine) ? await listUnset(cluster, change) : []
+      await alterResource(cluster, change)
       announce(
         run,
-        describeChanges(changes, name),
+        describeChanges(changes, name, unset),
         `Completed updating config for topic ${name}.\n`,
       )
     }
