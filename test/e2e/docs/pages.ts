@@ -80,8 +80,9 @@ export const pages: readonly Page[] = [
       'leader-election': { given: 'jackdaw broker balance' },
       // The leaders of __consumer_offsets are placed at random, and a busy machine can move any.
       'broker balance': { varies: /(?<=→ \d+) +\d+ → \d+(?= +\d+ → 3\d|$)|\d+ leaders?/gm },
-      // So is the leader of an added partition.
-      '--key anna': { varies: /broker \d/g },
+      'produce visits': { typed: pressCtrlC('records/s'), code: 130 },
+      'consume visits': { typed: pressCtrlC('"id"'), code: 130 },
+      'lag stats --watch': { typed: pressCtrlC('\n'), code: 130, isLive: true },
     },
   },
   {
