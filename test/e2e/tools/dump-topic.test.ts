@@ -74,6 +74,68 @@ test('the table folds a long segment, but never a damaged batch', async () => {
   expect(damaged).toMatch(/at least 28 records in 29 batches.*\nThe checksum is wrong in 1 batch\./)
 })
 
+test('healthy segments raise no alarm, and gaps get one note', async () => {
+  await succeed(`jackdaw topics create clicks -p 1 --config segment.bytes=1048576 &&
+    printf '%0400000d\\n' 1 2 3 4 5 | console-producer --topic clicks`)
+  const reading = 'Reading clicks-0 from the replica on broker 1.\n'
+  const dump = 'dump-log --topic clicks --deep-iteration'
+  expect((await session.sh(dump)).stderr).toBe(reading)
+  const second = await succeed('ls home/data/1/clicks-0/*2.log')
+  expect((await session.sh(`dump-log --deep-iteration --files ${second}`)).stderr).toContain(
+    '-1 is followed by 2',
+  )
+
+  const leaveGap =
+    'jackdaw checkpoint && jackdaw produce clicks a && jackdaw revert && jackdaw produce clicks b'
+  await succeed(`${leaveGap} && ${leaveGap}`)
+  const note =
+    /^Reading .*\nThe offsets have 2 gaps, the first before offset \d+ of clicks-0\..*\n$/
+  expect((await session.sh(dump)).stderr).toMatch(note)
+  const json = await session.sh(`${dump} --output json`)
+  expect(json.stderr).toMatch(note)
+  expect(json.stdout).not.toContain('"fault"')
+})
+
+test('an offset that goes back is still a fault', async () => {
+  await succeed('seq 3 | console-producer --topic orders --sync && jackdaw stop')
+  const bytes = readFileSync(findSegment(0))
+  // The checksum doesn't cover a batch's base offset.
+  bytes.writeBigInt64BE(0n, (bytes.length / 3) * 2)
+  writeFileSync(findSegment(0), bytes)
+  const { stderr } = await session.sh('dump-log --topic orders --deep-iteration')
+  expect(stderr).toMatch(/Non-consecutive offsets in .*\n {2}1 is followed by 0\n$/)
+})
+
+test('the closing lines say what is deleted, and what was not read', async () => {
+  await succeed('seq 30 | jackdaw produce orders')
+  const table = (options = '') => succeed(`dump-log --topic orders --output table ${options}`)
+  expect(await table('--max-bytes 100000')).toMatch(/30 records in .*\n$/)
+  expect(await table('--max-bytes 20')).toContain('--max-bytes cut the read short in 1 segment')
+
+  const partitions = [{ topic: 'orders', partition: 0, offset: 12 }]
+  writeFileSync(join(session.folder, 'some.json'), JSON.stringify({ version: 1, partitions }))
+  await succeed('delete-records --offset-json-file some.json')
+  expect(await table()).toMatch(/30 records in .*\nThat includes 12 deleted records/)
+  const { stderr } = await session.sh('dump-log --topic orders --print-data-log')
+  expect(stderr).toContain('Its records before offset 12 are deleted.')
+
+  await succeed('jackdaw pause 1')
+  const paused = await session.sh('dump-log --topic orders --output table')
+  expect(paused.stdout).toContain('30 records in')
+  expect(paused.stderr).toContain("broker 1 didn't say where its logs start")
+  await succeed('jackdaw resume 1 && jackdaw stop')
+  expect(await table()).toContain('That includes 12 deleted records')
+})
+
+test('a topic may have more segments than the process may open', async () => {
+  await succeed(
+    "jackdaw topics create wide -p 100 && seq 2000 | sed 's/.*/k&:&/' | jackdaw produce wide -K:",
+  )
+  for (const options of ['--output table', '--output plain']) {
+    expect(await succeed(`ulimit -n 64; dump-log --topic wide ${options}`)).toContain('wide-99')
+  }
+})
+
 test('a running broker is read where an override has put its logs, as in a container', async () => {
   await succeed(`jackdaw start --override log.dirs=$PWD/a,$PWD/b --override metadata.log.dir=$PWD/m &&
     jackdaw topics create orders -p 2 && jackdaw produce orders x -p 0 && jackdaw produce orders y -p 1`)

@@ -27,6 +27,8 @@ export function* dump(disk: Disk, paths: readonly string[], reading: Reading): G
     const kind = kinds[extname(`_${basename(file)}`)]
     if (kind === undefined) yield { kind: 'ignored', file }
     else yield* kind(openNamed(files, file), { ...reading, disk, files })
+    // A topic may have more segments than this process may open.
+    files.trim(null, 0)
   }
 }
 

@@ -20,6 +20,7 @@ export async function printFiles(
   paths: readonly string[],
   options: Options<DumpLogOption>,
   machine: Machine,
+  judge = (entries: Iterable<Entry>): Iterable<Entry> => entries,
 ): Promise<void> {
   const { stdout, stderr } = machine
   const isJson = chosenForm(options, machine) === 'json'
@@ -34,7 +35,7 @@ export async function printFiles(
     else await stdout.writeLater(out.take())
   }
   try {
-    for (const entry of dump(systemDisk, paths, readingOf(options))) {
+    for (const entry of judge(dump(systemDisk, paths, readingOf(options)))) {
       if (entry.kind === 'fault' && !isJson) faults.push(entry)
       out.text(line(entry))
       const warning = isJson ? '' : warningText(entry)

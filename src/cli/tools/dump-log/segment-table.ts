@@ -21,24 +21,46 @@ export interface Segment {
   readonly rows: readonly Row[]
   /** Bytes at the end that aren't a whole batch. */
   readonly trailingBytes: number
+  /** The records before the log's start. A damaged or compacted batch may hide some. */
+  readonly deleted: { records: number; isLowerBound: boolean }
+  /** Whether `--max-bytes` has ended the read before the end of the file. */
+  readonly isCutOff: boolean
 }
 
 /** A longer segment shows this many batches at each end, and any that are damaged. */
 const batchesAtEachEnd = 5
 
-export function summarizeSegment(path: string, entries: Iterable<Entry>): Segment {
+export function summarizeSegment(
+  path: string,
+  entries: Iterable<Entry>,
+  logStart: bigint,
+): Omit<Segment, 'isCutOff'> {
   const rows: Row[] = []
   const latest: Row[] = []
   let trailingBytes = 0
+  const deleted = { records: 0, isLowerBound: false }
   for (const entry of entries) {
     if (entry.kind === 'trailing') trailingBytes = entry.bytes
-    if (entry.kind !== 'batch' || latest.push(toRow(entry)) <= batchesAtEachEnd) continue
+    if (entry.kind !== 'batch') continue
+    const newest = toRow(entry)
+    countDeleted(deleted, newest, logStart)
+    if (latest.push(newest) <= batchesAtEachEnd) continue
     const row = latest.shift()!
     const last = rows.length > batchesAtEachEnd ? rows.at(-1) : undefined
     if (last === undefined || [last.kind, row.kind].includes('damaged')) rows.push(row)
     else fold(last, row)
   }
-  return { name: basename(path), rows: [...rows, ...latest], trailingBytes }
+  return { name: basename(path), rows: [...rows, ...latest], trailingBytes, deleted }
+}
+
+/** A batch's header doesn't say which of its offsets compaction has left. */
+function countDeleted(deleted: Segment['deleted'], row: Row, logStart: bigint): void {
+  const { firstOffset, lastOffset, records } = row
+  if (logStart <= (firstOffset ?? 0n)) return
+  const keptMax = Math.max(0, Number(lastOffset - logStart) + 1)
+  deleted.records += Math.max(0, (records ?? 0) - keptMax)
+  const isDense = firstOffset !== null && records === Number(lastOffset - firstOffset) + 1
+  deleted.isLowerBound ||= records === null || (keptMax > 0 && records > 0 && !isDense)
 }
 
 function toRow({ header, lastOffset, compression, size, isValid }: BatchEntry): Row {
@@ -104,10 +126,25 @@ export function describeSegments(segments: readonly Segment[]): string[] {
   const contents = `${bound}${plural(sum('records'), 'record')} in ${countBatches(sum('batches'))}`
   const damaged = rows.filter(({ kind }) => kind === 'damaged').length
   const cutShort = segments.filter(({ trailingBytes }) => trailingBytes > 0).length
+  const cutOff = segments.filter(({ isCutOff }) => isCutOff).length
   return [
     ...(rows.length < sum('batches') ? ['To list every batch, add --output plain.'] : []),
     `Read ${plural(segments.length, 'segment')}: ${contents}, ${bytesText(sum('bytes'))}.`,
+    ...describeDeleted(segments),
+    ...(cutOff > 0
+      ? [
+          `--max-bytes cut the read short in ${plural(cutOff, 'segment')}, so this isn't everything.`,
+        ]
+      : []),
     ...(damaged > 0 ? [`The checksum is wrong in ${countBatches(damaged)}.`] : []),
     ...(cutShort > 0 ? [`${plural(cutShort, 'segment')} couldn't be read to the end.`] : []),
   ]
+}
+
+function describeDeleted(segments: readonly Segment[]): string[] {
+  const count = segments.reduce((sum, { deleted }) => sum + deleted.records, 0)
+  const isLowerBound = segments.some(({ deleted }) => deleted.isLowerBound)
+  if (count === 0) return isLowerBound ? ['Some of these records may be deleted.'] : []
+  const subject = `${isLowerBound ? 'at least ' : ''}${plural(count, 'deleted record')}`
+  return [`That includes ${subject}, which consumers can't read.`]
 }
