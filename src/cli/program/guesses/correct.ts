@@ -156,6 +156,9 @@ async function suggestFromTable(
       return best ?? { command: `jackdaw ${template}`, notes: note === undefined ? [] : [note] }
     const respelled = respellFlags(match.rest, { template, syntax })
     const given = keepsVerb(words, syntax) ? respelled : carryOptions(respelled, template, syntax)
+    // In `acls --add`, the name is a real command and no verb was replaced, so its own error applies.
+    const isOwnTask = match.verbs.length === 0 && syntax.path.join(' ') === words[0]
+    if (isOwnTask && given.differences.length > respelled.differences.length) return best
     if (!given.isComplete) {
       const help = `For the options of that task, run "jackdaw ${syntax.path.join(' ')} -h".`
       // Without a verb, as in `config orders`, an option alone doesn't turn a look into a change.

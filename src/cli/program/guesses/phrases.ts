@@ -86,6 +86,7 @@ const copying =
   'only copies records. Then pipe "jackdaw consume OLD --to end" into "jackdaw produce NEW".'
 const perPartition = 'That prints the last records of each partition.'
 const onlyNew = 'Unless you name a start, such as --from-beginning, that only prints new records.'
+const somePartitions = '+--topic|--partition'
 const remote = '+--cluster|-b|--bootstrap-server|--brokers'
 const before = '+--offset|-o|--before|--before-offset'
 
@@ -105,6 +106,11 @@ const topics: readonly Phrase[] = [
   [
     'segment, topic segment, segment list, segment describe, segment dump, dump log',
     'dump-log --topic TOPIC [--partition PARTITION]',
+  ],
+  [
+    `segment ${remote}, topic segment ${remote}, segment list|describe|dump ${remote}, dump log ${remote}`,
+    null,
+    '"jackdaw dump-log" only reads local files. For another cluster, copy the segments from a broker, and name them with --files.',
   ],
   ['topic list', 'topics list TOPIC'],
   ['count, size, topic count, topic size, count record', 'topics list', figures],
@@ -314,6 +320,10 @@ const cluster: readonly Phrase[] = [
     'elect, elect leader|leaders, broker elect',
     'leader-election --election-type preferred --all-topic-partitions',
     'That lets the first replica of every partition lead it again.',
+  ],
+  [
+    `elect ${somePartitions}, elect leader|leaders ${somePartitions}, broker elect ${somePartitions}`,
+    'leader-election --election-type preferred --topic TOPIC --partition PARTITION',
   ],
   [
     'elect, elect leader|leaders, topic elect',

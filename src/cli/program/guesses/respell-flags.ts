@@ -57,12 +57,24 @@ export function respellFlags(
     }
     if (!applyRow(rows, rest, syntax, { result, defaults }) && !takeOption(rest, syntax, result))
       respellTypo(rest, syntax, result)
+    if (syntax.path[0] === 'topics') completeKey(rest, result)
   }
   if (result.tail.at(-1) === 'PATH') redirectFile(result)
   for (const option of defaults) {
     if (!isReplaced(option[0]!, result.options)) takeOption(option, syntax, result)
   }
   return result
+}
+
+/** Once the topic is named, the words after a key are the rest of it, which lacks its quotes. */
+function completeKey(rest: string[], result: Respelled): void {
+  const { name, value } = result.options.at(-1) ?? {}
+  if (name !== '--key' || value === undefined || !namesTopic(rest, result)) return
+  const end = rest.findIndex((word) => isFlag(word) || word === '--')
+  const more = rest.splice(0, end < 0 ? rest.length : end)
+  if (more.length === 0) return
+  const key = [value, ...more].join(' ')
+  result.options.splice(-1, 1, { name, value: key, words: [name, key] })
 }
 
 const newOffsets = /^--(to-|by-|shift-|from-file)/
