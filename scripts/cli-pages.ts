@@ -15,6 +15,7 @@ import {
   documentedCommands,
   findNestedName,
   findToolCommands,
+  listCommandRows,
 } from '../src/cli/program/commands.ts'
 import type { Row } from '../src/cli/program/layout.ts'
 import { describeToolOption, type Section } from '../src/cli/program/option-help.ts'
@@ -87,9 +88,7 @@ function formatIndex(tools: readonly ToolDeclaration[]): string {
     `### ${group}`,
     table(
       ['Command', 'Description'],
-      commands
-        .filter((command) => command.group === group)
-        .map((command) => [link(findNestedName(command) ?? command.name), cell(command.summary)]),
+      listCommandRows(group).map(([name, summary]) => [link(name), cell(summary)]),
     ),
   ])
   const mirrored = Object.entries(toolGroups).flatMap(([heading, summaries]) => [

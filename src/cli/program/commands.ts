@@ -107,6 +107,17 @@ export const documentedCommands = commands.filter(
   (command) => command.group !== undefined && findNestedName(command) === undefined,
 )
 
+/** The rows of a group in the list of all commands, each followed by its own subcommands. */
+export const listCommandRows = (group: string): (readonly [name: string, summary: string])[] =>
+  declared
+    .filter((command) => command.group === group)
+    .flatMap((command) => [
+      [findNestedName(command) ?? command.name, command.summary] as const,
+      ...(isShorthand(command) ? [] : (command.subcommands ?? [])).map(
+        ({ name, summary }) => [`${command.name} ${name}`, summary] as const,
+      ),
+    ])
+
 /** A parent for the commands that are nested in a Kafka tool, as in `share-groups archived`. */
 export function findToolCommands(tool: string): Command | undefined {
   const subcommands = listNested(tool)

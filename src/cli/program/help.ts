@@ -4,7 +4,7 @@ import { commandGroups } from '../options/command.ts'
 import { kafkaVersion } from '../options/common.ts'
 import { wrapProse } from '../output/prose.ts'
 import { toolNames } from '../tools.ts'
-import { commands, documentedCommands, findNestedName } from './commands.ts'
+import { commands, documentedCommands, findNestedName, listCommandRows } from './commands.ts'
 import { formatRows, joinLines, standardWidth } from './layout.ts'
 import { toolGroups } from './tool-summaries.ts'
 
@@ -56,12 +56,7 @@ export function formatOverview(width = standardWidth): string {
 
 /** Each command has its own line, indented by two spaces, so that scripts can read the list. */
 export function formatAllCommands(): string {
-  const own = commandGroups.map((group) => ({
-    heading: group,
-    rows: commands
-      .filter((command) => command.group === group)
-      .map((command) => [findNestedName(command) ?? command.name, command.summary] as const),
-  }))
+  const own = commandGroups.map((group) => ({ heading: group, rows: listCommandRows(group) }))
   const older = {
     heading: 'Older names',
     rows: commands.flatMap((command) => {

@@ -57,6 +57,15 @@ test('jackdaw help --all lists every command on a line of its own', async () => 
     [
       ...listed.flatMap((command) => [command.name, findNestedName(command) ?? []].flat()),
       ...toolNames,
+      ...[
+        'broker balance',
+        'clusters add',
+        'clusters remove',
+        'user add',
+        'user list',
+        'user remove',
+      ],
+      ...['check', 'compare', 'delete', 'register', 'show'].map((name) => `schemas ${name}`),
     ].sort(),
   )
 })
