@@ -49,7 +49,7 @@ const toolEntries = {
       namespace: 'tool',
     }))
     builder.onLoad({ filter: /./, namespace: 'tool' }, ({ path }) => ({
-      contents: `import { runTool } from './run/run-tool.ts'\n${entryText(path)}`,
+      contents: `import { runDirectly } from './program/run-directly.ts'\n${entryText(path)}`,
       resolveDir: join(root, 'src', 'cli'),
     }))
   },
@@ -208,9 +208,9 @@ const chunkName = (path) => basename(path, '.js')
 function entryText(name) {
   if (Object.hasOwn(confluentTools, name)) {
     return `import { confluentTools } from './tools/confluent.ts'
-      confluentTools['${name}'].loadTool().then((tool) => runTool(tool))`
+      confluentTools['${name}'].loadTool().then((tool) => runDirectly(tool))`
   }
-  return `import { tool } from './tools/${name}/${name}.ts'\nrunTool(tool)`
+  return `import { tool } from './tools/${name}/${name}.ts'\nrunDirectly(tool)`
 }
 
 async function bundlePackage(name) {

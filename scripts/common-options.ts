@@ -51,7 +51,7 @@ export const commonOptions: readonly (readonly [string, string, RegExp])[] = [
   ['--version', 'Print the Kafka version that the tool is compatible with', /Kafka version/],
   [
     '--help',
-    "Print the command's help. With `-h`, Jackdaw's commands and the short forms print one screen.",
+    "Print the command's help. With `-h`, Jackdaw's commands, the short forms, `topics`, `console-producer`, `console-consumer` and `consumer-groups` print one screen.",
     /^Print (this help|one screen of help, or all of it)$/,
   ],
 ]

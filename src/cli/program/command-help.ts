@@ -22,6 +22,8 @@ export interface CommandHelp {
   readonly examples: readonly Example[]
   /** The arguments and options of `-h`. */
   readonly main: readonly Row[]
+  /** A line of `-h` about other commands for the same tasks. */
+  readonly related?: string
   readonly sections: readonly Section[]
   /** Options that the command rejects. */
   readonly lists: readonly { readonly heading: string; readonly names: readonly string[] }[]

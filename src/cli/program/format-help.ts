@@ -59,7 +59,7 @@ function formatUsage(usage: string, width: number): string[] {
 }
 
 function formatBrief(help: CommandHelp, width: number): string[] {
-  const { title, paragraphs, usage, commands, examples, main } = help
+  const { title, paragraphs, usage, commands, examples, main, related } = help
   const layOut = (rows: readonly Row[]) => {
     const lines = formatLines(rows)
     return lines.every((line) => line.length <= width) ? lines : formatRows(rows, { width })
@@ -72,6 +72,7 @@ function formatBrief(help: CommandHelp, width: number): string[] {
   const tail = [
     ...[commands, main].flatMap((rows) => (rows.length === 0 ? [] : ['', ...layOut(rows)])),
     '',
+    ...(related === undefined ? [] : wrapProse(related, width)),
     ...wrapProse(more, width),
   ]
   const room = Math.min(briefExamplesMax, briefRowsMax - head.length - 1 - tail.length)

@@ -1,14 +1,16 @@
 /** Loads and prints the help of one command. */
 
+import { commandNames } from '../../compat/command-names.ts'
 import type { Output } from '../../host/stdio.ts'
 import { loadDeclaration } from '../declarations.ts'
 import type { Command, Shorthand } from '../options/command.ts'
 import { describeCommand } from './command-help.ts'
 import { printHelp } from './format-help.ts'
+import { mainTools } from './main-tools.ts'
 import type { ToolHelpRequest } from './route.ts'
 import { describeShortForm } from './short-form-help.ts'
 import { listActions } from './short-forms.ts'
-import { describeTool } from './tool-help.ts'
+import { describeMainTool, describeTool } from './tool-help.ts'
 
 export async function printCommandHelp(
   command: Command | Shorthand,
@@ -19,9 +21,13 @@ export async function printCommandHelp(
 }
 
 export async function printToolHelp(
-  { tool, action, called, isBrief }: ToolHelpRequest,
+  { tool, action, called, isBrief, isLauncher }: ToolHelpRequest,
   output: Output,
 ): Promise<void> {
+  if (isBrief && action === undefined && !isLauncher && Object.hasOwn(mainTools, tool)) {
+    const names = commandNames(called ?? '', tool)
+    return printHelp(describeMainTool(await loadDeclaration(tool), names), true, output)
+  }
   const help =
     action === undefined
       ? await describeTool(await loadDeclaration(tool))

@@ -24,6 +24,8 @@ export interface ToolHelpRequest {
   /** The tool as the user has called it, if that isn't `jackdaw TOOL`. */
   readonly called?: string
   readonly isBrief: boolean
+  /** Whether one of Kafka's launchers has run `jackdaw TOOL`. */
+  readonly isLauncher?: boolean
 }
 
 export type Route =
@@ -52,6 +54,7 @@ export async function findRoute(machine: Machine): Promise<Route> {
     action,
     called,
     isBrief: !words.includes('--help'),
+    isLauncher: machine.env.JACKDAW_KAFKA_LAUNCHER === '1',
   })
 
   /** `command` differs from `name` if a short form has selected it. */
@@ -82,6 +85,10 @@ export async function findRoute(machine: Machine): Promise<Route> {
       return { kind: 'program', argv: [name, short.nested, ...short.words] }
     }
     if (short !== null) return routeTo(short.command ?? command, short)
+    if (words.includes('-h')) {
+      const { asksForMainScreen } = await import('./main-tools.ts')
+      if (asksForMainScreen(declaration, given)) return toHelp(undefined)
+    }
     // A script that `jackdaw shims --short` wrote stands in for Kafka's, unless a person runs it.
     const isOwnName = called.startsWith('jackdaw ') || isForPerson(machine)
     const hasOwnHelp =

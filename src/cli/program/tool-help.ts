@@ -1,9 +1,11 @@
 /** Describes a Kafka tool in the layout of Jackdaw's own commands, for `jackdaw help TOOL`. */
+import type { CommandNames } from '../../compat/command-names.ts'
 import type { Declarations, OptionDeclaration, ToolDeclaration } from '../options/declare.ts'
 import { nameExamples } from '../options/examples.ts'
 import type { CommandHelp } from './command-help.ts'
 import { findToolCommands } from './commands.ts'
 import type { Row } from './layout.ts'
+import { listTasks, mainTools } from './main-tools.ts'
 import { describeCurrent, describeToolOption, listMainRows, type Section } from './option-help.ts'
 import { connectionOptions, describeShortForm } from './short-form-help.ts'
 import { listActions } from './short-forms.ts'
@@ -12,7 +14,6 @@ import { toolGroups } from './tool-summaries.ts'
 export async function describeTool(tool: ToolDeclaration): Promise<CommandHelp> {
   const { name, commands = [], operands } = tool
   const title = `jackdaw ${name}`
-  const summary = Object.values(toolGroups).find((group) => Object.hasOwn(group, name))![name]
   const verbs = listActions(name)
   const own = findToolCommands(name)?.subcommands ?? []
   const usage = [title, verbs.length > 0 ? '<command> [options]' : '[options]']
@@ -21,7 +22,7 @@ export async function describeTool(tool: ToolDeclaration): Promise<CommandHelp> 
   const sections = verbs.length > 0 ? await listSectionsByVerb(tool) : listSections(tool)
   return {
     title,
-    paragraphs: [`${summary}.`, describeOrigin(tool)],
+    paragraphs: [`${findSummary(name)}.`, describeOrigin(tool)],
     usage: usage.join(' '),
     commands: [...verbs, ...commands, ...own].map(({ name, summary }): Row => [name, summary]),
     examples: [
@@ -33,6 +34,30 @@ export async function describeTool(tool: ToolDeclaration): Promise<CommandHelp> 
     lists: [],
   }
 }
+
+/** The screen of `-h` for one of `mainTools`. */
+export function describeMainTool(tool: ToolDeclaration, names: CommandNames): CommandHelp {
+  const { main, related } = mainTools[tool.name]!
+  const title = names.of(tool.name)
+  // Only `jackdaw TOOL` accepts -b, so the rows have no aliases.
+  const rows = tool.options.map(
+    (option) => [`--${option.name}`, describeToolOption(option, [])] as const,
+  )
+  return {
+    title,
+    paragraphs: [`${findSummary(tool.name)}.`],
+    usage: `${title} [options]`,
+    commands: [],
+    examples: listTasks(tool, names),
+    main: listMainRows(new Map(rows), { main }),
+    related,
+    sections: [],
+    lists: [],
+  }
+}
+
+const findSummary = (name: string): string =>
+  Object.values(toolGroups).find((group) => Object.hasOwn(group, name))![name]!
 
 const indexRows = (options: Declarations): Map<string, Row> =>
   new Map(options.map((option) => [`--${option.name}`, describeWithAlias(option)]))

@@ -1,8 +1,10 @@
 /** `-h` and `--help` of every command of Jackdaw's own and of every short form. */
 import { describe, expect, test } from 'vitest'
+import { loadDeclaration } from '../../../src/cli/declarations.ts'
 import { isShorthand } from '../../../src/cli/options/command.ts'
 import { documentedCommands, findToolCommands } from '../../../src/cli/program/commands.ts'
 import { tryCommand } from '../../../src/cli/program/guesses/try-command.ts'
+import { mainTools } from '../../../src/cli/program/main-tools.ts'
 import { printToolHelp } from '../../../src/cli/program/print-help.ts'
 import { runProgram } from '../../../src/cli/program/program.ts'
 import { findRoute } from '../../../src/cli/program/route.ts'
@@ -45,6 +47,40 @@ test.each(['dump-log', 'leader-election', 'reassign-partitions'])(
     expect(await readHelp(`${tool} --help`)).toBeNull()
   },
 )
+
+describe.each(Object.keys(mainTools))('jackdaw %s -h', (tool) => {
+  test("fits one screen with all its tasks, in Kafka's spelling", async () => {
+    const help = (await readHelp(`${tool} -h`))!
+    expect(measureWidth(help), help).toBeLessThanOrEqual(80)
+    expect(help.trimEnd().split('\n').length, help).toBeLessThan(24)
+    const { options } = await loadDeclaration(tool)
+    const kafkas = options.filter(({ ours }) => !ours).map(({ name }) => `--${name}`)
+    for (const [, command] of mainTools[tool]!.tasks) {
+      expect(help).toContain(`\n  jackdaw ${command}`)
+      const words = command.split(' < ')[0]!.split(' ')
+      expect(kafkas).toEqual(expect.arrayContaining(words.filter((word) => word.startsWith('-'))))
+      expect((await tryCommand(words, scriptedMachine())).refusal, command).toBeNull()
+    }
+    expect(await readHelp(`-h ${tool}`)).toBe(help)
+    expect(await readHelp(`${tool} --topic orders -h`)).toBe(help)
+  })
+
+  test("isn't printed for a value, or by Kafka's launchers", async () => {
+    expect(await readHelp(`${tool} --topic -h`)).toBeNull()
+    for (const env of [{ JACKDAW_COMMAND: `kafka-${tool}.sh` }, { JACKDAW_KAFKA_LAUNCHER: '1' }]) {
+      expect((await readHelp(`${tool} -h`, { env })) ?? '').not.toContain('Short form')
+    }
+  })
+})
+
+test('topics -h shows how to set partitions and replicas', async () => {
+  expect(await readHelp('topics -h')).toMatch(/\n {2}--partitions .*\n {2}--replication-factor /)
+})
+
+test('help --all lists every subcommand', async () => {
+  const help = await readHelp('help --all')
+  for (const path of own) expect(help).toContain(`\n  ${path} `)
+})
 
 describe.each([...own, ...toolsWithVerbs, ...shortForms])('jackdaw %s', (path) => {
   test('-h fits 80 × 24 with the next prompt, and ends by naming --help', async () => {
