@@ -41,7 +41,7 @@ test.each([
     { command: null, notes: ['With --remove, "jackdaw acls" would do something else.'] },
     'the verb only lists',
   ],
-])('jackdaw %s gets %j, because %s', async (line, expected) => {
+])('jackdaw %s gets %j, because %s', async (line, expected, _why) => {
   const correction = await correct(line.split(' '), scriptedMachine())
   if (expected === null) expect(correction).toBeNull()
   else expect(correction).toMatchObject(expected)

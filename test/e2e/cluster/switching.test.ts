@@ -191,6 +191,13 @@ describe('node.id', () => {
     expect(ended.code).toBe(0)
   })
 
+  test('broker add goes on after an ID that is higher than the limit of brokers', async () => {
+    const { stdout, code } = await openSession().sh(
+      'jackdaw run --override node.id=1001 jackdaw broker add',
+    )
+    expect([code, stdout]).toEqual([0, expect.stringContaining('broker 1002')])
+  })
+
   test("startKafka's methods reach broker 0, and no other", async () => {
     const kafka = await openKafka({ brokers: 3, config: { 'node.id': 0 } })
     const { env, status } = openSession()
