@@ -113,6 +113,14 @@ await must('npm version sets a new version', async () => {
   await git('push', '--follow-tags', 'origin', 'main')
   ;({ names, version } = readProject(clone))
 })
+await check('the quick tests pass under the new names', async () => {
+  await npmRun(clone, 'build')
+  await npmRun(clone, 'test')
+})
+await check('the tests of the docs and the package pass under the new names', async () => {
+  const tests = ['test/e2e/docs/', 'test/package/', 'test/e2e/cluster/fixtures']
+  await npmRun(clone, 'test:ci', '--', '--project', 'thorough', '--tagsFilter=!slow', ...tests)
+})
 await must('the registries start', startRegistries)
 await must('the release builds', () => npmRun(clone, 'release', '--', 'build'))
 await must("the release refuses to publish files that it hasn't tried", () =>
@@ -349,9 +357,7 @@ async function useEarlierNames() {
     await run(clone, 'mvn', ['--batch-mode', '--quiet', '--file', 'java', 'install'])
     await useFromMaven({ group: 'jackdaw', version })
   })
-  await check('the tests of the names and the docs pass under the new names', async () => {
-    const tests = ['docs', 'cli/tools', 'package/', 'e2e/cluster/fixtures']
-    await npmRun(clone, 'test:ci', '--', ...tests.map((name) => `test/${name}`))
+  await check('the Go module and its example are valid under the new names', async () => {
     for (const module of ['go', 'examples/go'])
       await run(join(clone, module), 'go', ['vet', './...'])
   })

@@ -1,7 +1,7 @@
 /** The testing guide's Node.js examples, against the package's own type declarations. */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { run } from '../../support/processes.ts'
 import { projectRoot } from '../../support/project.ts'
@@ -9,8 +9,10 @@ import { projectRoot } from '../../support/project.ts'
 test("the testing guide's Node.js examples compile under strict", async () => {
   const cwd = mkdtempSync(join(tmpdir(), 'examples-'))
   onTestFinished(() => rmSync(cwd, { recursive: true }))
-  mkdirSync(join(cwd, 'node_modules'))
-  symlinkSync(projectRoot, join(cwd, 'node_modules', 'jackdaw'))
+  const manifest = JSON.parse(readFileSync(join(projectRoot, 'package.json'), 'utf8'))
+  const installed = join(cwd, 'node_modules', manifest.name)
+  mkdirSync(dirname(installed), { recursive: true })
+  symlinkSync(projectRoot, installed)
   for (const name of ['kafkajs', '@types']) {
     symlinkSync(join(projectRoot, 'node_modules', name), join(cwd, 'node_modules', name))
   }
