@@ -1,6 +1,6 @@
-/** zstd on a machine where its addon doesn't load. */
+/** zstd from `node:zlib`: where the addon doesn't load, and for decoding from zstd 1.6 on. */
 import zlib from 'node:zlib'
-import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest'
 import type { Codec } from '../../../src/protocol/batch/compression/codec.ts'
 import { zstd as addon } from '../../../src/protocol/batch/compression/zstd.ts'
 
@@ -48,9 +48,42 @@ describe('without the addon', () => {
 
   test.each([
     { error: 'INVALID_RECORD', end: -1, limit: sizeMax, why: 'it is cut off' },
+    { error: 'INVALID_RECORD', end: 0, limit: sizeMax, why: 'it has no bytes' },
     { error: 'MESSAGE_TOO_LARGE', end: undefined, limit: 1000, why: 'it exceeds the limit' },
   ])('a frame gets $error if $why', ({ error, end, limit }) => {
     const bytes = addon.compress(content).subarray(0, end)
     expect(() => builtIn.decompress(bytes, limit)).toThrow(expect.objectContaining({ error }))
   })
+})
+
+test.each([
+  { version: '', decoder: 'addon' },
+  { version: '1.5.7', decoder: 'addon' },
+  { version: '1.6.0', decoder: 'zlib' },
+  { version: '1.10.0', decoder: 'zlib' },
+  { version: '2.0.0', decoder: 'zlib' },
+])('if Node.js has zstd $version, the $decoder decodes and the addon encodes', async (row) => {
+  const named = (name: string) => () => Buffer.from(name)
+  class Coder {
+    encodeSync = named('addon')
+    decodeSync = named('addon')
+  }
+  const libraries = {
+    '@toondepauw/node-zstd': { Encoder: Coder, Decoder: Coder },
+    'node:zlib': { zstdCompressSync: named('zlib'), zstdDecompressSync: named('zlib') },
+  }
+  vi.resetModules()
+  vi.doMock('../../../src/base/lazy.ts', () => ({
+    lazily: (name: keyof typeof libraries) => libraries[name],
+  }))
+  onTestFinished(() => {
+    vi.doUnmock('../../../src/base/lazy.ts')
+    vi.resetModules()
+  })
+  const { loadZstd } = await import('../../../src/protocol/batch/compression/zstd-libraries.ts')
+  const { compress, decompress } = loadZstd(row.version)
+  expect([compress(content, 3), decompress(content, [content])].map(String)).toEqual([
+    'addon',
+    row.decoder,
+  ])
 })

@@ -31,17 +31,24 @@ interface Zlib {
 }
 
 /**
- * Prefers the addon, which keeps its contexts between calls. It doesn't load on Windows for ARM64,
- * or without the Visual C++ runtime. Throws the addon's error if there is neither.
+ * Prefers the addon, which every supported Node.js can use. It doesn't load on Windows for ARM64, or
+ * without the Visual C++ runtime. Throws the addon's error if there is neither.
+ *
+ * Before zstd 1.6, crafted data can make the decoder return uninitialized memory (CVE-2026-124851).
+ * The addon is older than that, so a fixed `node:zlib` does the decoding.
  */
-export function loadZstd(): ZstdLibrary {
+export function loadZstd(builtInVersion = process.versions.zstd): ZstdLibrary {
+  let addon: ZstdLibrary
   try {
-    return loadAddon()
+    addon = loadAddon()
   } catch (error) {
     const builtIn = loadBuiltIn()
     if (builtIn === null) throw error
     return builtIn
   }
+  const [major = 0, minor = 0] = builtInVersion?.split('.').map(Number) ?? []
+  const fixed = major > 1 || (major === 1 && minor >= 6) ? loadBuiltIn() : null
+  return fixed === null ? addon : { ...addon, decompress: fixed.decompress }
 }
 
 function loadAddon(): ZstdLibrary {
@@ -78,7 +85,8 @@ function loadBuiltIn(): ZstdLibrary | null {
         })
       }),
     // Node.js stops after the first frame.
-    decompress(_bytes, frames) {
+    decompress(bytes, frames) {
+      if (bytes.length === 0) throw new Error('incomplete frame')
       const contents = frames.map((frame) => zlib.zstdDecompressSync(frame))
       return contents.length === 1 ? contents[0]! : Buffer.concat(contents)
     },
