@@ -34,7 +34,9 @@ export async function main(argv: readonly string[]): Promise<number> {
     onFault: (told) => console.log(line(told)),
   })
   tell(verdict)
-  return isClean(verdict) ? 0 : 1
+  if (isClean(verdict)) return 0
+  console.log(`To repeat it: npm run chaos -- --minutes ${minutes} --seed ${seed}`)
+  return 1
 }
 
 const line = ({ deed, victim, brokers, gapMs }: Told): string =>

@@ -71,6 +71,8 @@ export async function main(argv: readonly string[]): Promise<number> {
     }
     failed++
     report('FAILED')
+    const chosen = `${only ? ` --only ${only}` : ''}${values.broker ? ` --broker ${values.broker}` : ''}`
+    console.log(`  To repeat it: npm run compare -- --seed ${seed}${chosen}`)
   }
   const work = async () => {
     while (next < end && seconds() < Number(values.minutes) * 60) await playSeed(next++)
