@@ -2,7 +2,7 @@
  * Clients on librdkafka read a backlog from each broker. They pause for up to a second whenever
  * 100,000 records wait in their queue, so a quick broker can make them slow.
  *
- *   npm run bench -- backlog     ROUNDS=3 RECORDS=1000000 as the environment; ALONE=1: without Apache Kafka
+ *   npm run bench -- backlog     ROUNDS=5 RECORDS=1000000 as the environment; ALONE=1: without Apache Kafka
  */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -15,7 +15,7 @@ import { measure, secondsOf, sideBySide } from './support/measure.ts'
 import { each, print, row } from './support/table.ts'
 import { measureCost, warmUp } from './support/warm-up.ts'
 
-const rounds = Number(process.env.ROUNDS ?? 3)
+const rounds = Number(process.env.ROUNDS ?? 5)
 const count = Number(process.env.RECORDS ?? 1_000_000)
 /** Each topic gets the records `times` times. Only a long backlog shows the effect of pacing. */
 const topics = [

@@ -5,7 +5,7 @@ export const onThePage = {
   log: { ROUNDS: '3', KIB: '1024' },
   pipes: { JOBS: 'main' },
   pipelines: { JOBS: '--key-field|^produce (-K|lines)|^consume --to end (\\||--where|--output)' },
-  backlog: { ROUNDS: '1' },
+  backlog: {},
   failover: {},
   restart: { ROUNDS: '1' },
   idle: { IDLE_S: '20' },
