@@ -15,23 +15,15 @@ export interface Group {
 }
 
 export function groupLines(lines: CutLines, parts: Parts | LateParts): Group {
-  const { source, bounds, count, numbers, strings } = lines
+  const { source, bounds, count, numbers } = lines
   const slice = (from: number, to: number): CutLines => ({
     source,
     bounds: bounds.subarray(from * 2, to * 2),
     count: to - from,
     numbers: numbers.subarray(from, to),
-    ...(strings && { strings: sliceIndexes(strings, from, to) }),
   })
   const take = (from: number, to: number) => parts.take(to - from < count ? slice(from, to) : lines)
   return { count, numbers, bytes: measureLines(lines), take }
-}
-
-/** The indexes from `from` up to `to`, counted from `from`. */
-function sliceIndexes(indexes: ReadonlySet<number>, from: number, to: number): Set<number> {
-  const sliced = new Set<number>()
-  for (let index = from; index < to; index++) if (indexes.has(index)) sliced.add(index - from)
-  return sliced
 }
 
 /** The size of the lines, with one byte for each line end. */
