@@ -13,10 +13,10 @@ const taken = (takenAt: bigint) => ({
 })
 const records = (text: string) => () => [Buffer.from(text)]
 
-function saved() {
+async function saved() {
   const disk = new SimDisk()
   const folder = new CheckpointFolder(disk, '/checkpoints/1')
-  folder.save(taken(1n), records('one'))
+  await folder.save(taken(1n), records('one'))
   folder.useNext(1n)
   const present = () => {
     const { latest } = folder
@@ -26,9 +26,9 @@ function saved() {
   return { disk, folder, present }
 }
 
-test('the next checkpoint is used after all brokers have saved it', () => {
-  const { disk, folder, present } = saved()
-  folder.save(taken(2n), records('two'))
+test('the next checkpoint is used after all brokers have saved it', async () => {
+  const { disk, folder, present } = await saved()
+  await folder.save(taken(2n), records('two'))
   expect(present()).toEqual({ takenAt: 1n, records: 'one' })
   expect(() => folder.useNext(3n)).toThrow('this broker has not saved the checkpoint')
   folder.useNext(2n)
@@ -36,9 +36,9 @@ test('the next checkpoint is used after all brokers have saved it', () => {
   expect(disk.names('/checkpoints')).toEqual(['1'])
 })
 
-test('a client that disconnects removes only its own unfinished checkpoint', () => {
-  const { disk, folder, present } = saved()
-  folder.save(taken(2n), records('two'))
+test('a client that disconnects removes only its own unfinished checkpoint', async () => {
+  const { disk, folder, present } = await saved()
+  await folder.save(taken(2n), records('two'))
   folder.discardNext(1n)
   expect(disk.names('/checkpoints')).toEqual(['1', '1.new'])
   folder.discardNext(2n)
@@ -46,12 +46,37 @@ test('a client that disconnects removes only its own unfinished checkpoint', () 
   expect(present()).toEqual({ takenAt: 1n, records: 'one' })
 })
 
-test('a full disk is reported, and the previous checkpoint is kept', () => {
-  const { disk, folder, present } = saved()
+test('a full disk is reported, and the previous checkpoint is kept', async () => {
+  const { disk, folder, present } = await saved()
   disk.faults = { refuse: ({ kind }) => (kind === 'write' ? 'ENOSPC' : null) }
-  expect(() => folder.save(taken(2n), records('two'))).toThrow(
+  await expect(folder.save(taken(2n), records('two'))).rejects.toThrow(
     'the checkpoint cannot be saved: ENOSPC',
   )
   expect(disk.names('/checkpoints')).toEqual(['1'])
   expect(present()).toEqual({ takenAt: 1n, records: 'one' })
+})
+
+test('a crash between the two renames leaves the previous checkpoint, until it is deleted', async () => {
+  const { disk, folder } = await saved()
+  await folder.save(taken(2n), records('two'))
+  disk.faults = {
+    refuse: ({ kind, path }) => (kind === 'rename' && path.endsWith('.new') ? 'EIO' : null),
+  }
+  expect(() => folder.useNext(2n)).toThrow('EIO')
+  const after = disk.afterKill()
+  const reopened = new CheckpointFolder(after, '/checkpoints/1')
+  expect(String(reopened.log(reopened.latest!.logs[0]!).batches())).toBe('one')
+  reopened.delete()
+  expect(new CheckpointFolder(after, '/checkpoints/1').latest).toBeNull()
+})
+
+test('of two checkpoints that are saved at once, only the later one can be used', async () => {
+  const { folder, present } = await saved()
+  await Promise.all([
+    folder.save(taken(2n), records('two')),
+    folder.save(taken(3n), records('three')),
+  ])
+  expect(() => folder.useNext(2n)).toThrow('this broker has not saved the checkpoint')
+  folder.useNext(3n)
+  expect(present()).toEqual({ takenAt: 3n, records: 'three' })
 })
