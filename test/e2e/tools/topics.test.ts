@@ -153,3 +153,20 @@ test("reset removes its cluster's files from the state directory, and no others"
   await succeed('jackdaw reset --yes --home other')
   expect(listFiles()).toEqual([])
 })
+
+test('partitions with different numbers of replicas are shown as a range', async () => {
+  const plan = '{"version":1,"partitions":[{"topic":"orders","partition":0,"replicas":[1,2]}]}'
+  await succeed(`echo '${plan}' > plan.json &&
+    jackdaw reassign-partitions --execute --reassignment-json-file plan.json`)
+  await session.until('jackdaw topics describe orders --output table', (text) =>
+    text.includes('replication factor 1 to 2'),
+  )
+  if (hasTerminals) {
+    await expectScreen('jackdaw topics describe orders', /2 partitions, 1 to 2 replicas/)
+    await expectScreen('jackdaw topics list', /^orders 2 1 to 2 /m)
+  }
+  // Kafka's text has the first partition's number.
+  expect(await succeed('jackdaw topics --describe --topic orders')).toContain(
+    'ReplicationFactor: 2',
+  )
+})

@@ -90,11 +90,13 @@ function foldTopic(topic: Topic, signs: Signs): Sheet {
 }
 
 function toSheet(topic: Topic, report: Report, amounts: Measurement | null): Sheet {
-  const { name, topicId, partitions, replicationFactor } = topic
+  const { name, topicId, partitions, replicationFactor, replicaRange } = topic
   const records = amounts === null ? '?' : formatRecords(amounts, name)
   const details = [
     formatPartitionCount(topic),
-    replicationFactor > 0 && plural(replicationFactor, 'replica'),
+    replicaRange !== undefined
+      ? `${replicaRange} replicas`
+      : replicationFactor > 0 && plural(replicationFactor, 'replica'),
     records !== '?' && `${records} ${/^≤?1$/.test(records) ? 'record' : 'records'}`,
     amounts !== null && describeRetention(topic),
   ]
@@ -180,7 +182,7 @@ export function formatPipedDescriptions(
   const formatInSync = (partition: PartitionView) =>
     partition.isr.join(',') || (listOutOfSync(partition).length > 0 ? 'none' : '')
   const blocks = shown.map((topic) => {
-    const { name, partitions, replicationFactor, topicId } = topic
+    const { name, partitions, replicationFactor, replicaRange, topicId } = topic
     const count = `${partitions.length} ${partitions.length === 1 ? 'partition' : 'partitions'}`
     const isFolded =
       mayFold &&
@@ -193,7 +195,7 @@ export function formatPipedDescriptions(
       {
         title: {
           name,
-          details: `${count}, replication factor ${replicationFactor || '?'}, id ${topicId}`,
+          details: `${count}, replication factor ${replicaRange ?? (replicationFactor || '?')}, id ${topicId}`,
         },
         preface: listSettings(topic).map((config) => `  ${config.name} = ${config.value}`),
         notes:

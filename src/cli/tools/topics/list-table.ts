@@ -16,6 +16,7 @@ import { formatTable } from '../../output/table.ts'
 import type { Run } from '../../run/admin-tool.ts'
 import { explainFigures, formatRecords, formatSize, readAmounts } from './figures.ts'
 import { countProblems, describeReplication, judgeHealth, lateNote, readSigns } from './health.ts'
+import { formatReplicaRange } from './topic-view.ts'
 
 /** As long as `topics describe` waits for the reassignments. */
 const replicationTimeoutMs = 1500
@@ -60,7 +61,13 @@ export async function formatTopicList(names: readonly string[], run: Run): Promi
     [
       ['TOPIC', 'left', (topic) => toned(topic.name, isMinorTopic(topic) ? 'dim' : 'plain')],
       ['PARTITIONS', 'count', (topic) => topic.partitions.length || '?'],
-      ['REPLICAS', 'count', ({ partitions: [first] }) => (first && countReplicas(first)) || '?'],
+      [
+        'REPLICAS',
+        'count',
+        ({ partitions }) =>
+          formatReplicaRange(partitions) ??
+          ((partitions[0] && countReplicas(partitions[0])) || '?'),
+      ],
       ['RECORDS', 'right', ({ records }) => records],
       ['SIZE', 'right', ({ size }) => size],
       topics.some((topic) => topicStateColumn.value(topic) !== 0) && shareColumn(topicStateColumn),

@@ -17,7 +17,10 @@ import { describeInKafkasOrder } from './shared.ts'
 export type TopicView = {
   readonly name: string
   readonly topicId: string
+  /** That of the first partition, as in Kafka's tool. */
   readonly replicationFactor: number
+  /** Only if the partitions differ, whichever of them are shown. */
+  readonly replicaRange?: string | undefined
   readonly configs: readonly ConfigView[]
   readonly partitions: readonly PartitionView[]
   /** Why the configs are unknown. */
@@ -153,6 +156,7 @@ function joinViews(
       name,
       topicId: topicId ?? zeroUuid,
       replicationFactor: views[0] === undefined ? 0 : countReplicas(views[0]),
+      replicaRange: formatReplicaRange(views),
       configs: [],
       ...configs.get(name),
       partitions: views,
@@ -199,4 +203,13 @@ async function readConfigs(
 
 export async function findLiveBrokers(cluster: Cluster): Promise<ReadonlySet<number>> {
   return new Set((await describeCluster(cluster)).nodes.map(({ id }) => id))
+}
+
+/** Such as `1 to 3`. Undefined if all partitions have the same number of replicas. */
+export function formatReplicaRange(
+  partitions: readonly Parameters<typeof countReplicas>[0][],
+): string | undefined {
+  // 0 is unknown: a partition always has a replica.
+  const counts = [...new Set(partitions.map(countReplicas))].filter((count) => count > 0)
+  return counts.length > 1 ? `${Math.min(...counts)} to ${Math.max(...counts)}` : undefined
 }
