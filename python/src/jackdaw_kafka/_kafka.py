@@ -224,7 +224,7 @@ class Kafka:
         topic: str | None = None,
         client_id: str | None = None,
     ) -> Failure:
-        """Answer the next requests with an error, late, or both, to test how a client retries.
+        """Fail the next requests, delay them, or both, to test how a client retries.
 
         `api` and `error` have the names of Kafka's protocol, such as `Produce` and
         `NOT_ENOUGH_REPLICAS`. Each broker fails so many `times`.
