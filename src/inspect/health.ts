@@ -232,7 +232,11 @@ export function toEvidence(
     const quorum = { controllerId: new Unknown('unasked'), outage }
     return { local, contact, quorum, brokers: [], topics: [] }
   }
-  const { controllerId, topics, listed } = answers
+  const { topics, listed } = answers
+  // A socket needs no permission, so a denial there is a failure like any other.
+  const isDenied =
+    answers.controllerId instanceof Unknown && answers.controllerId.reason === 'denied'
+  const controllerId = isDenied ? new Unknown('failed') : answers.controllerId
   const brokers = local.brokers.map((broker) => ({
     id: broker.id,
     state: listed && isFencedProcess(broker, listed) ? ('fenced' as const) : broker.state,

@@ -82,6 +82,13 @@ test.each([
     problems: ['no answer yet from the metadata quorum'],
   },
   {
+    why: 'a fault denies the request for the quorum',
+    brokers: all,
+    answers: { controllerId: new Unknown('denied'), topics: [inSync] },
+    verdict: 'unknown',
+    problems: ["the metadata quorum couldn't be asked"],
+  },
+  {
     why: "the quorum doesn't answer, and most voters are stopped",
     brokers: [broker(1), broker(2, 'stopped'), broker(3, 'stopped')],
     answers: { controllerId: new Unknown('late'), topics: [inSync] },
