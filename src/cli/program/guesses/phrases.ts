@@ -322,11 +322,8 @@ const cluster: readonly Phrase[] = [
     'That lets the first replica of every partition lead it again.',
   ],
   [
-    `elect ${somePartitions}, elect leader|leaders ${somePartitions}, broker elect ${somePartitions}`,
-    'leader-election --election-type preferred --topic TOPIC --partition PARTITION',
-  ],
-  [
-    'elect, elect leader|leaders, topic elect',
+    'elect, elect leader|leaders, topic elect, ' +
+      `elect ${somePartitions}, elect leader|leaders ${somePartitions}, broker elect ${somePartitions}`,
     'leader-election --election-type preferred --topic TOPIC --partition PARTITION',
   ],
   [
