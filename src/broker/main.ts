@@ -4,10 +4,10 @@ import { join, resolve, sep } from 'node:path'
 import { parseArgs } from 'node:util'
 import { parseProperties } from '../base/properties.ts'
 import { findBoot } from '../host/boot.ts'
-import { systemClock } from '../host/clock.ts'
+import { type Cancel, systemClock } from '../host/clock.ts'
 import { type Disk, systemDisk } from '../host/disk.ts'
 import { findRealPath } from '../host/files.ts'
-import { isDiskFull, retryWhenFull } from '../host/full-disk.ts'
+import { retryWhenFull } from '../host/full-disk.ts'
 import { readText } from '../host/lock-mark.ts'
 import { systemNet } from '../host/net.ts'
 import { chooseLogFilesMax } from '../host/open-files.ts'
@@ -42,6 +42,8 @@ async function loadNames(): Promise<Names> {
 }
 
 const host = { clock: systemClock, random: systemRandom, net: systemNet, loadNames }
+
+const statusRetryMs = 1000
 
 export interface RunningBroker
   extends Pick<BrokerProcess, 'id' | 'roles' | 'addresses' | 'authenticating' | 'authorizer'> {
@@ -155,13 +157,21 @@ async function serve(
     const executable = process.execPath
     tenancy.writeStatus({ ...node.status(), ...ofProcess, ...starter, directories, executable })
   }
-  // An outdated status is better than a crash, which would leave the logs unflushed.
+  let cancelRetry: Cancel | null = null
+  const stopRetrying = () => {
+    cancelRetry?.()
+    cancelRetry = null
+  }
+  // On a full disk, an outdated status is better than a crash, which would leave the logs unflushed.
   const updateStatus = (next: BrokerProcess['state']) => {
+    const isRetry = cancelRetry !== null
+    stopRetrying()
     try {
       writeStatus(next)
     } catch (error) {
-      if (!isDiskFull(error)) throw error
-      logger.warn({ state }, 'cannot update the status file: the disk is full')
+      if ((error as NodeJS.ErrnoException).syscall === undefined) throw error
+      if (!isRetry) logger.warn({ error }, 'cannot update the status file')
+      cancelRetry = systemClock.schedule(statusRetryMs, () => updateStatus(state))
     }
   }
   writeStatus('starting')
@@ -205,6 +215,7 @@ async function serve(
     return 0
   } finally {
     mayEnd()
+    stopRetrying()
     tenancy.end()
   }
 }

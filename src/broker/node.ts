@@ -173,7 +173,6 @@ export class BrokerNode implements Broker {
     this.#faultNotice = new FaultNotice({
       faults: this.faults,
       network: this.network,
-      clock,
       onChange: () => this.onStatusChange(),
     })
     const host = { ...options.host, net: this.network }

@@ -2,7 +2,6 @@
  * Lists the active faults in the broker's status file. No request could be relied on for that,
  * because a fault can hit any of them.
  */
-import type { Cancel, Clock } from '../../host/clock.ts'
 import type { FaultAction } from '../../protocol/apis/alter-faults.ts'
 import { apiByKey } from '../../protocol/apis/index.ts'
 import { errorName } from '../../protocol/errors.ts'
@@ -29,16 +28,12 @@ export interface ActiveFaults {
 interface FaultNoticeOptions {
   readonly faults: Faults
   readonly network: FaultyNet
-  readonly clock: Clock
   readonly onChange: () => void
 }
-
-const retryMs = 1000
 
 export class FaultNotice {
   readonly #options: FaultNoticeOptions
   #published = JSON.stringify(null)
-  #cancel: Cancel = () => {}
   #isClosed = false
 
   constructor(options: FaultNoticeOptions) {
@@ -62,20 +57,12 @@ export class FaultNotice {
 
   close(): void {
     this.#isClosed = true
-    this.#cancel()
   }
 
   #publish(): void {
-    this.#cancel()
     const text = JSON.stringify(this.active)
     if (this.#isClosed || text === this.#published) return
-    try {
-      this.#options.onChange()
-      this.#published = text
-    } catch (error) {
-      // Faults have to begin and end on a full disk too.
-      if ((error as NodeJS.ErrnoException).syscall === undefined) throw error
-      this.#cancel = this.#options.clock.schedule(retryMs, () => this.#publish())
-    }
+    this.#published = text
+    this.#options.onChange()
   }
 }

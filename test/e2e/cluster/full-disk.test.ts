@@ -71,6 +71,15 @@ describe.runIf(canMount)('on a full disk', () => {
     expect(await run('ls -A "$JACKDAW_HOME"/data/1')).toContain('.kafka_cleanshutdown')
   })
 
+  test('status names a fault that began meanwhile, once there is room again', async () => {
+    await start(1)
+    await fillFromOutside()
+    await run('jackdaw fail Produce --hold')
+    await until('jackdaw status --json | grep -c \'"Produce"\'', /^0/)
+    await run('rm "$JACKDAW_HOME/other"')
+    await until('jackdaw status', /injected fault/)
+  })
+
   test('a broker survives another program filling it, and deletes a topic', async () => {
     await start(1)
     await run(produce(20))
