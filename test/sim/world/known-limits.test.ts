@@ -12,6 +12,7 @@ const limits = [
   { seed: 60489, limit: "full disks, then a leader's directory is lost", failure: lacksRecords },
   { seed: 60475, limit: 'retention on full disks, then a power failure', failure: lacksRecords },
   { seed: 61498, limit: 'a power failure, and cut metadata', failure: /lost without a report/ },
+  { seed: 61070, limit: 'a missed rollback, then lost metadata', failure: lacksRecords },
 ]
 
 test('the seeds of the documented limits still reach them', async () => {
