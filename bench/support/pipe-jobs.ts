@@ -208,6 +208,7 @@ export const exemptions: Record<string, readonly string[]> = {
     ...['metadata-expiry-ms', 'timeout', 'skip-message-on-error', 'debug', 'enable-systest-events'],
   ],
   'asks for a round trip for each record': ['sync'],
+  'sets the speed itself': ['rate'],
   'tunes the client': [
     'max-memory-bytes',
     'socket-buffer-size',
