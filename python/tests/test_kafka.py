@@ -116,6 +116,20 @@ def test_rollback_ends_failures_and_starts_brokers() -> None:
         assert kafka.records("orders") == []
 
 
+def wait_until_refused(host: str, port: int) -> None:
+    """The system closes a killed broker's port a moment after the kill has returned."""
+    deadline = time.monotonic() + 30
+    while True:
+        try:
+            socket.create_connection((host, port)).close()
+        except ConnectionRefusedError:
+            return
+        except ConnectionResetError:
+            pass
+        assert time.monotonic() < deadline, f"port {port} is still open"
+        time.sleep(0.02)
+
+
 def test_every_fault_reaches_broker_zero() -> None:
     with jackdaw_kafka.start_kafka(config={"node.id": 0}) as kafka:
         host, port = kafka.bootstrap_servers.split(":")
@@ -125,8 +139,7 @@ def test_every_fault_reaches_broker_zero() -> None:
         kafka.resume_broker(0)
         for end_broker in (kafka.stop_broker, kafka.kill_broker):
             end_broker(0)
-            with pytest.raises(ConnectionRefusedError):
-                socket.create_connection((host, int(port)))
+            wait_until_refused(host, int(port))
             kafka.start_broker(0)
             kafka.produce("orders", "next")
         assert len(kafka.records("orders")) == 2
