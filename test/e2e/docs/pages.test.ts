@@ -12,7 +12,7 @@ import { type Note, pages } from './pages.ts'
 const hasTools = hasTerminals && which('bash') !== null && which('jq') !== null
 
 /** These commands omit a figure that misses its deadline, so they're drawn until they have it. */
-const hasLateFigures = /^jackdaw (groups|consumer-groups|topics --describe)\b/
+const hasLateFigures = /^jackdaw (groups|lag|consumer-groups|topics --describe)\b/
 const settleMs = 60_000
 
 describe.skipIf(!hasTools)('the commands run (needs bash, jq and `script` of util-linux)', () => {
@@ -42,17 +42,16 @@ describe.skipIf(!hasTools)('the commands run (needs bash, jq and `script` of uti
       const note: Note = Object.entries(page.notes).find(([part]) => line.includes(part))?.[1] ?? {}
       if (note.skip !== undefined) continue
       const deadline = performance.now() + settleMs
-      const normalize = (text: string) =>
-        mask(note.varies === undefined ? text : text.replace(note.varies, ' …'), output!)
+      const isCompared = output !== null && !note.isLive
+      const normalize = (text: string) => mask(hideVariation(text, note), output!)
       const isUnsettled = (text: string) =>
-        output !== null && hasLateFigures.test(line) && normalize(text) !== normalize(output)
+        isCompared && hasLateFigures.test(line) && normalize(text) !== normalize(output)
       let screen = await runCommand(session, line, note)
       while (isUnsettled(screen.text) && performance.now() < deadline)
         screen = await runCommand(session, line, note)
       const { code, text } = screen
       expect.soft(code, `$ ${line}\n${text}`).toBe(note.code ?? 0)
-      if (output === null || note.isLive) continue
-      expect.soft(normalize(text), `$ ${line}`).toBe(normalize(output))
+      if (isCompared) expect.soft(normalize(text), `$ ${line}\n${text}`).toBe(normalize(output))
     }
   })
 })
@@ -73,6 +72,11 @@ async function useOwnRegistry(line: string, session: Session): Promise<string> {
   if (after === undefined) return line
   const { stdout } = await session.sh('jackdaw status --json')
   return `${before}${JSON.parse(stdout).schemaRegistryUrl}${after}`
+}
+
+function hideVariation(screen: string, { varies, optional }: Note): string {
+  const usual = optional === undefined ? screen : screen.replace(optional, '')
+  return varies === undefined ? usual : usual.replace(varies, ' …')
 }
 
 const age = /\b\d+(?:ms|[smhd])(?: \d+[smh])?\b/g

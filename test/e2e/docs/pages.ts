@@ -14,6 +14,8 @@ export interface Note {
   readonly isLive?: boolean
   /** The parts of the output that differ between runs. */
   readonly varies?: RegExp
+  /** The parts of the output that only some runs print. */
+  readonly optional?: RegExp
   /** Why the command isn't run. */
   readonly skip?: string
 }
@@ -63,6 +65,8 @@ export const pages: readonly Page[] = [
       'npm ci': { skip: '.ci/run does this in a fresh clone.' },
       'npm install --global': { skip: 'It would change this machine.' },
       './gradlew': { given: 'chmod +x gradlew' },
+      // Two partitions can fill the consumer's limit before the third one's leader has answered.
+      'lag billing': { optional: /≤|up to |^orders-\d: no committed offset.*\n/gm },
     },
   },
   {
