@@ -65,7 +65,7 @@ export const pages: readonly Page[] = [
       'npm ci': { skip: '.ci/run does this in a fresh clone.' },
       'npm install --global': { skip: 'It would change this machine.' },
       './gradlew': { given: 'chmod +x gradlew' },
-      // Two partitions can fill the consumer's limit before the third one's leader has answered.
+      // A leader that answers the consumer too late leaves its partition without a commit.
       'lag billing': { optional: /≤|up to |^orders-\d: no committed offset.*\n/gm },
     },
   },
