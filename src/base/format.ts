@@ -102,6 +102,10 @@ export function joinWords(words: Iterable<string>): string {
   return all.length < 2 ? all.join('') : `${all.slice(0, -1).join(', ')} and ${all.at(-1)}`
 }
 
+/** `broker 1`, `brokers 1, 2 and 3` */
+export const nameBrokers = (ids: readonly number[]): string =>
+  `${ids.length === 1 ? 'broker' : 'brokers'} ${joinWords(ids.map(String))}`
+
 export const describeLeaderless = (count: number): string =>
   count === 1 ? '1 partition has no leader' : `${count} partitions have no leader`
 

@@ -1,5 +1,5 @@
 /** The note that a start prints after the machine has crashed under local brokers. */
-import { joinWords } from '../base/format.ts'
+import { nameBrokers } from '../base/format.ts'
 import { BootFile, lastWritesNote } from '../broker/recovery/boot-file.ts'
 import type { Disk } from '../host/disk.ts'
 import { type Home, historyPath } from './home.ts'
@@ -12,8 +12,7 @@ export function takeMachineCrashNote(
 ): string | null {
   const crashed = ids.filter((id) => new BootFile(disk, historyPath(home, id)).takeUntoldCrash())
   if (crashed.length === 0) return null
-  const subject = `${crashed.length === 1 ? 'broker' : 'brokers'} ${joinWords(crashed.map(String))}`
-  return `the machine has restarted and ${subject} didn't stop cleanly, so ${lastWritesNote}`
+  return `the machine has restarted and ${nameBrokers(crashed)} didn't stop cleanly, so ${lastWritesNote}`
 }
 
 /** A later broker with this ID must not take the file for its own. */

@@ -1,7 +1,9 @@
 /** What `start` does and `status` says when no majority of a home's voters can vote. */
+
+import { nameBrokers } from '../base/format.ts'
 import { plainWord } from '../base/shell-word.ts'
 import { orderPath, readOrder, writeOrder } from '../broker/recovery/quorum-order.ts'
-import { nameBrokers, planQuorum, type QuorumPlan } from '../broker/recovery/quorum-plan.ts'
+import { planQuorum, type QuorumPlan } from '../broker/recovery/quorum-plan.ts'
 import { pollUntil } from '../host/clock.ts'
 import {
   type BrokerStatus,

@@ -1,5 +1,5 @@
 /** Plans reassignments that put replicas on the least loaded brokers. */
-import { joinWords, plural } from '../base/format.ts'
+import { nameBrokers, plural } from '../base/format.ts'
 import type { TopicPartition } from '../client/topic-partition.ts'
 import { ClusterError } from '../cluster/brokers.ts'
 import type { PlacedPartition, PlacedTopic, Placements } from './placements.ts'
@@ -66,9 +66,8 @@ const listStalled = ({ move, isr }: PlacedPartition, { brokers }: Placements): n
 /** Such as `, because broker 4 is cordoned`. Empty if none is. */
 export function explainCordons({ cordoned }: Pick<Placements, 'cordoned'>): string {
   if (cordoned.length === 0) return ''
-  const ids = joinWords(cordoned.map(String))
-  const subject = cordoned.length === 1 ? `broker ${ids} is` : `brokers ${ids} are`
-  return `, because ${subject} cordoned (cordoned.log.dirs)`
+  const verb = cordoned.length === 1 ? 'is' : 'are'
+  return `, because ${nameBrokers(cordoned)} ${verb} cordoned (cordoned.log.dirs)`
 }
 
 /**

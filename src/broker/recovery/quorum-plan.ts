@@ -1,5 +1,5 @@
 /** Decides how a cluster goes on when no majority of its voters can vote. */
-import { joinWords } from '../../base/format.ts'
+import { nameBrokers } from '../../base/format.ts'
 import { isSame, majority } from '../../raft/voters.ts'
 import { comparePositions, type QuorumOrder, type Standing } from './quorum-order.ts'
 
@@ -85,9 +85,6 @@ export function planQuorum(nodes: readonly QuorumNode[], votersWanted: number): 
     ],
   }
 }
-
-export const nameBrokers = (ids: readonly number[]): string =>
-  `${ids.length === 1 ? 'broker' : 'brokers'} ${joinWords(ids.map(String))}`
 
 function describeReasons(damaged: readonly number[], absent: readonly number[]): string {
   const reasons = [

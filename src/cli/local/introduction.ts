@@ -1,4 +1,4 @@
-import { capitalize, joinWords } from '../../base/format.ts'
+import { capitalize, nameBrokers } from '../../base/format.ts'
 import type { BrokerProcess } from '../../cluster/brokers.ts'
 import { announce } from '../output/messages.ts'
 import type { Machine } from '../run/machine.ts'
@@ -7,9 +7,6 @@ export function introduction({ id, pid, address, socket }: BrokerProcess, before
   const where = [address, socket].filter((each) => each !== '').join(' and ')
   return `broker ${id} ${before ? 'runs already' : 'runs'} on ${where} (process ${pid})`
 }
-
-const nameBrokers = (ids: readonly number[]): string =>
-  `${ids.length === 1 ? 'broker' : 'brokers'} ${joinWords(ids.map(String))}`
 
 /** Confirms what was done, such as `stopped`: in one sentence, or in a pipe on a line for each. */
 export function announceBrokers(machine: Machine, ids: readonly number[], done: string): void {

@@ -1,5 +1,5 @@
 /** The losses, repairs and awaited brokers that `start`, `status` and `why` print. */
-import { joinWords, plural } from '../../base/format.ts'
+import { joinWords, nameBrokers, plural } from '../../base/format.ts'
 import { groupBy } from '../../base/group-by.ts'
 import { plainWord } from '../../base/shell-word.ts'
 import { terminalText } from '../../base/terminal-text.ts'
@@ -49,9 +49,9 @@ export function describeAwaited(
   const byFate = groupBy(stranded, ({ name }) => answers?.uncleanTopics?.has(name) === true)
   const sentences = [...byFate].map(([isUnclean, partitions]) => {
     const stopped = new Set(partitions.flatMap(({ replicas }) => replicas.filter(isStopped)))
-    const ids = [...stopped].sort((a, b) => a - b).map(String)
+    const ids = [...stopped].sort((a, b) => a - b)
     const count = plural(partitions.length, 'partition')
-    const absent = `${ids.length === 1 ? 'broker' : 'brokers'} ${joinWords(ids)}`
+    const absent = nameBrokers(ids)
     const start = `Run "${formatCommand(local, `start ${ids.join(' ')}`)}"`
     if (isUnclean) {
       const topics = [...new Set(partitions.map(({ name }) => name))]

@@ -2,7 +2,7 @@
  * The one list of findings about a cluster. `status`, `doctor`, `why`, `top` and the web UI collect
  * evidence in their own ways, but none of them judges it.
  */
-import { describeLeaderless, joinWords, plural } from '../../base/format.ts'
+import { describeLeaderless, nameBrokers, plural } from '../../base/format.ts'
 import type { InjectedFault, LocalEvidence } from '../../client/local-evidence.ts'
 import type { QuorumOutage } from '../../client/quorum-outage.ts'
 import { describeBrokerState, listRemedyWords, noQuorumLeader } from '../judgment.ts'
@@ -263,6 +263,5 @@ function describeShare(
 function describeMoves(partitions: readonly AffectedPartition[]): string {
   const copying = partitions.flatMap(listCopying)
   const ids = [...new Set(copying)].sort((a, b) => a - b)
-  const brokers = `broker${ids.length === 1 ? '' : 's'} ${joinWords(ids.map(String))}`
-  return `a reassignment is adding ${plural(copying.length, 'replica')} to ${brokers}`
+  return `a reassignment is adding ${plural(copying.length, 'replica')} to ${nameBrokers(ids)}`
 }

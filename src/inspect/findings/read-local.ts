@@ -1,6 +1,6 @@
 /** Reads the evidence that the status files, disks and reports of a local cluster hold. */
 import { durationText } from '../../base/duration.ts'
-import { joinWords } from '../../base/format.ts'
+import { nameBrokers } from '../../base/format.ts'
 import { groupBy } from '../../base/group-by.ts'
 import type { InjectedFault, LocalEvidence } from '../../client/local-evidence.ts'
 import type { BrokerProcess, BrokerStatus } from '../../cluster/brokers.ts'
@@ -69,7 +69,7 @@ function describeRequestFault(
     topic !== null && `for ${topic}`,
     followers && 'from followers',
     clientId !== null && `from client ${clientId}`,
-    !isEverywhere && `to broker${brokers.length > 1 ? 's' : ''} ${joinWords(brokers.map(String))}`,
+    !isEverywhere && `to ${nameBrokers(brokers)}`,
   ]
   const [is, s] = isOne ? ['is', 's'] : ['are', '']
   const effects = [
