@@ -50,6 +50,7 @@ jobs:
       # Each day since 1970 has 10,000 seeds.
       - name: Play today's seeds
         run: |
-          first=$(($(date -u +%s) / 86400 * 10000))
+          day=$(($(date -u +%s) / 86400))
+          first=$((day * 10000))
           echo "The first seed is $first."
           npm run ${{ matrix.check }} "$first"
