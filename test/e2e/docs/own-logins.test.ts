@@ -16,6 +16,8 @@ const loginFile = `KafkaServer {
 /** Stands in for `npm test`, and prints how each login ends. */
 const createSuite = (port: number, authority: string) => `#!/usr/bin/env node
 const { Kafka } = require(${JSON.stringify(createRequire(import.meta.url).resolve('kafkajs'))})
+// Newer versions of Node.js warn of a negative timeout in KafkaJS.
+process.removeAllListeners('warning')
 async function logIn(mechanism, username, password) {
   const admin = new Kafka({
     brokers: ['localhost:${port}'],
