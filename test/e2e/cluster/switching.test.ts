@@ -1,8 +1,8 @@
 /** What a suite from Compose or Testcontainers needs: fixed ports, and to hear what is ignored. */
-import { createRequire } from 'node:module'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { startKafka } from '../../../src/library/kafka.ts'
 import type { Kafka, KafkaOptions } from '../../../src/library/types.ts'
+import { requireKafkaJs } from '../../support/kafkajs-script.ts'
 import { freePorts } from '../../support/ports.ts'
 import { newSession, type Session } from '../session.ts'
 
@@ -253,7 +253,7 @@ describe('a suite with its own logins', () => {
     async ({ listener, client, spoken }) => {
       const { sh, env } = openSession()
       env.CLIENT = `
-        const { Kafka } = require(${JSON.stringify(createRequire(import.meta.url).resolve('kafkajs'))})
+        ${requireKafkaJs}
         const brokers = [process.env.KAFKA_BROKERS]
         console.log(brokers[0].split(":")[1])
         new Kafka({ brokers, logLevel: 0, retry: { retries: 0 }, connectionTimeout: 30000, ${client} })
@@ -345,7 +345,7 @@ describe('ignored settings', () => {
 describe('what the brokers saw', () => {
   /** Its arguments are topics to subscribe to, and requests without a body as KEY:VERSION. */
   const client = `
-    const { Kafka } = require(${JSON.stringify(createRequire(import.meta.url).resolve('kafkajs'))})
+    ${requireKafkaJs}
     const address = process.env.KAFKA_BROKERS
     async function send([key, version]) {
       const socket = require("net").connect(address.split(":")[1], "127.0.0.1")

@@ -1,9 +1,9 @@
 /** Runs the testing guide's recipe for a suite with its own users and key store. */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
-import { createRequire } from 'node:module'
 import { delimiter, join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { issue, pkcs12 } from '../../support/certificates.ts'
+import { requireKafkaJs } from '../../support/kafkajs-script.ts'
 import { freePorts } from '../../support/ports.ts'
 import { projectRoot } from '../../support/project.ts'
 import { newSession } from '../session.ts'
@@ -15,9 +15,7 @@ const loginFile = `KafkaServer {
 
 /** Stands in for `npm test`, and prints how each login ends. */
 const createSuite = (port: number, authority: string) => `#!/usr/bin/env node
-const { Kafka } = require(${JSON.stringify(createRequire(import.meta.url).resolve('kafkajs'))})
-// Newer versions of Node.js warn of a negative timeout in KafkaJS.
-process.removeAllListeners('warning')
+${requireKafkaJs}
 async function logIn(mechanism, username, password) {
   const admin = new Kafka({
     brokers: ['localhost:${port}'],
