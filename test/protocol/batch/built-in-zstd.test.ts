@@ -13,8 +13,10 @@ const standIn = {
   zstdCompressSync: (bytes: Uint8Array) => addon.compress(bytes),
   zstdCompress: (bytes: Uint8Array, _: object, done: (error: null, result: Uint8Array) => void) =>
     done(null, addon.compress(bytes)),
-  zstdDecompressSync: (bytes: Uint8Array) =>
-    addon.decompress(bytes, sizeMax).subarray(0, content.length),
+  zstdDecompressSync(bytes: Uint8Array) {
+    const next = Buffer.from(bytes).indexOf(bytes.subarray(0, 4), 4)
+    return addon.decompress(next < 0 ? bytes : bytes.subarray(0, next), sizeMax)
+  },
 }
 
 describe('without the addon', () => {
@@ -46,6 +48,16 @@ describe('without the addon', () => {
     expect(Buffer.concat([content, content]).equals(builtIn.decompress(bytes, sizeMax))).toBe(true)
   })
 
+  test.each([0, 1, 16_383, 16_384, 16_385, 131_072])(
+    'node:zlib reads frames of %d bytes that follow each other',
+    (size) => {
+      const parts = ['a', 'b', 'c'].map((letter) => Buffer.alloc(size, letter))
+      const bytes = Buffer.concat([...parts, content].map((part) => addon.compress(part)))
+      const expected = Buffer.concat([...parts, content])
+      expect(expected.equals(builtIn.decompress(bytes, sizeMax))).toBe(true)
+    },
+  )
+
   test.each([
     { error: 'INVALID_RECORD', end: -1, limit: sizeMax, why: 'it is cut off' },
     { error: 'INVALID_RECORD', end: 0, limit: sizeMax, why: 'it has no bytes' },
@@ -55,6 +67,29 @@ describe('without the addon', () => {
     expect(() => builtIn.decompress(bytes, limit)).toThrow(expect.objectContaining({ error }))
   })
 })
+
+test('a node:zlib that reads every frame gets all of them in one call', async () => {
+  const decode = vi.fn((bytes: Uint8Array) => addon.decompress(bytes, sizeMax))
+  const { decompress } = await loadWith('1.6.0', {
+    'node:zlib': { ...standIn, zstdDecompressSync: decode },
+  })
+  const frames = Array<Uint8Array>(1000).fill(addon.compress(Buffer.from('a')))
+  expect(String(decompress(Buffer.concat(frames), frames))).toBe('a'.repeat(1000))
+  // The other call finds out that it can.
+  expect(decode).toHaveBeenCalledTimes(2)
+})
+
+/** An addon that `libraries` doesn't have fails to load. */
+async function loadWith(version: string, libraries: Record<string, object>) {
+  vi.resetModules()
+  vi.doMock('../../../src/base/lazy.ts', () => ({ lazily: (name: string) => libraries[name] }))
+  onTestFinished(() => {
+    vi.doUnmock('../../../src/base/lazy.ts')
+    vi.resetModules()
+  })
+  const { loadZstd } = await import('../../../src/protocol/batch/compression/zstd-libraries.ts')
+  return loadZstd(version)
+}
 
 test.each([
   { version: '', decoder: 'addon' },
@@ -68,20 +103,10 @@ test.each([
     encodeSync = named('addon')
     decodeSync = named('addon')
   }
-  const libraries = {
+  const { compress, decompress } = await loadWith(row.version, {
     '@toondepauw/node-zstd': { Encoder: Coder, Decoder: Coder },
     'node:zlib': { zstdCompressSync: named('zlib'), zstdDecompressSync: named('zlib') },
-  }
-  vi.resetModules()
-  vi.doMock('../../../src/base/lazy.ts', () => ({
-    lazily: (name: keyof typeof libraries) => libraries[name],
-  }))
-  onTestFinished(() => {
-    vi.doUnmock('../../../src/base/lazy.ts')
-    vi.resetModules()
   })
-  const { loadZstd } = await import('../../../src/protocol/batch/compression/zstd-libraries.ts')
-  const { compress, decompress } = loadZstd(row.version)
   expect([compress(content, 3), decompress(content, [content])].map(String)).toEqual([
     'addon',
     row.decoder,

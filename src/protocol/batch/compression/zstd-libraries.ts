@@ -75,6 +75,7 @@ function loadBuiltIn(): ZstdLibrary | null {
   const withLevel = (level: number) => ({
     params: { [zlib.constants.ZSTD_c_compressionLevel]: level },
   })
+  let joinsFrames: boolean | undefined
   return {
     compress: (bytes, level) => zlib.zstdCompressSync(bytes, withLevel(level)),
     compressInBackground: (bytes, level) =>
@@ -84,11 +85,19 @@ function loadBuiltIn(): ZstdLibrary | null {
           else reject(error)
         })
       }),
-    // Node.js stops after the first frame.
     decompress(bytes, frames) {
       if (bytes.length === 0) throw new Error('incomplete frame')
-      const contents = frames.map((frame) => zlib.zstdDecompressSync(frame))
-      return contents.length === 1 ? contents[0]! : Buffer.concat(contents)
+      if (frames.length === 1) return zlib.zstdDecompressSync(frames[0]!)
+      joinsFrames ??= readsEveryFrame(zlib)
+      // Each call sets up a decoder, which takes seconds for a batch of many tiny frames.
+      if (joinsFrames && frames.length > 0) return zlib.zstdDecompressSync(Buffer.concat(frames))
+      return Buffer.concat(frames.map((frame) => zlib.zstdDecompressSync(frame)))
     },
   }
+}
+
+/** Node.js 22 stops after the first frame. */
+function readsEveryFrame(zlib: Zlib): boolean {
+  const frame = zlib.zstdCompressSync(Uint8Array.of(0), { params: {} })
+  return zlib.zstdDecompressSync(Buffer.concat([frame, frame])).length === 2
 }
