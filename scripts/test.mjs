@@ -18,7 +18,7 @@ const { status } = spawnSync(process.execPath, [vitest, 'run', ...tags, ...furth
   stdio: 'inherit',
 })
 if (thorough.length > 0) printHint()
-process.exitCode = status ?? 1
+process.exitCode = thorough.length > 0 ? 1 : (status ?? 1)
 
 /** The filters that match test files, but none of the quick ones. */
 async function listThorough(filters) {
@@ -26,7 +26,7 @@ async function listThorough(filters) {
   const finder = await createVitest('test', { watch: false })
   const found = []
   for (const filter of filters) {
-    const files = await finder.globTestSpecifications([filter])
+    const files = await finder.globTestSpecifications([filter.replace(/:\d+$/, '')])
     if (files.length > 0 && files.every(({ project }) => project.name !== 'quick'))
       found.push(filter)
   }
