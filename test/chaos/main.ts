@@ -34,7 +34,8 @@ export async function main(argv: readonly string[]): Promise<number> {
     onFault: (told) => console.log(line(told)),
   })
   tell(verdict)
-  if (isClean(verdict)) return 0
+  if (verdict.acknowledged === 0) console.log('No record was acknowledged, so nothing was checked.')
+  else if (isClean(verdict)) return 0
   console.log(`To repeat it: npm run chaos -- --minutes ${minutes} --seed ${seed}`)
   return 1
 }

@@ -74,8 +74,10 @@ export async function main(argv: readonly string[]): Promise<number> {
     const chosen = `${only ? ` --only ${only}` : ''}${values.broker ? ` --broker ${values.broker}` : ''}`
     console.log(`  To repeat it: npm run compare -- --seed ${seed}${chosen}`)
   }
+  // The brokers' start may use up the time, and a run without a seed would prove nothing.
+  const hasTime = () => next === first || seconds() < Number(values.minutes) * 60
   const work = async () => {
-    while (next < end && seconds() < Number(values.minutes) * 60) await playSeed(next++)
+    while (next < end && hasTime()) await playSeed(next++)
   }
   try {
     await Promise.all(Array.from({ length: Number(values.jobs) }, work))
