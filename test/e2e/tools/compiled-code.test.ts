@@ -88,7 +88,7 @@ test('a temporary broker saves its compiled code before it is killed', async () 
 test('a start with other options of V8 saves compiled code of its own', async () => {
   const first = await version()
   const before = saved()
-  expect(await version('--max-old-space-size=300')).toBe(first)
+  expect(await version('--no-opt')).toBe(first)
   expect(saved()).toHaveLength(2 * before.length)
   expect(saved()).toEqual(expect.arrayContaining(before))
 })
