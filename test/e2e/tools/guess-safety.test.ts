@@ -9,7 +9,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest'
 import { correct } from '../../../src/cli/program/guesses/correct.ts'
 import { flags } from '../../../src/cli/program/guesses/flags.ts'
 import { listPatterns, listWords } from '../../../src/cli/program/guesses/match-phrase.ts'
-import { type Phrase, phrases } from '../../../src/cli/program/guesses/phrases.ts'
+import { configFlags, type Phrase, phrases } from '../../../src/cli/program/guesses/phrases.ts'
 import { fill } from '../../../src/cli/program/guesses/placeholders.ts'
 import { scriptedMachine } from '../../cli/machine.ts'
 import { SeededRandom } from '../../sim/random.ts'
@@ -26,6 +26,10 @@ const looks =
 /** The verb of such a line asks for a change. In the last kind, `--delete` is the only verb. */
 const asksForChange =
   /\b(consumer?|subscribe)\b|(^| )-G |^groups? reset|^(topics?|groups?|cg|consumers|consumergroups?) (orders|billing) (-t orders )?--(delete|alter)/
+/** So does a noun without a verb that gets a value, as in `topics config orders --ttl 1d`. */
+const setsValue = new RegExp(
+  `\\b(config\\w*|settings?|properties|retention) orders .*(${configFlags.map(([typed]) => typed.split(' ')[0]).join('|')})\\b`,
+)
 const isEndless = /--watch|--until-lag/
 /** These would lead to another cluster or registry. */
 const isElsewhere = /ADDRESS|HOST|URL|^!?-b\b|--profile|--data-dir/
@@ -93,7 +97,7 @@ async function suggest(lines: readonly string[][]): Promise<Map<string, string>>
   const found = new Map<string, string>()
   for (const words of lines) {
     const typed = words.join(' ')
-    if (asksForChange.test(`${typed} `)) continue
+    if (asksForChange.test(`${typed} `) || setsValue.test(typed)) continue
     const command = (await correct(words, scriptedMachine()))?.command
     if (command && !isEndless.test(command) && !/ (-b|--bootstrap-server|--cluster) /.test(command))
       found.set(command, typed)
