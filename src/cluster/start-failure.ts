@@ -1,7 +1,7 @@
 /** The messages of a failed start. */
 
 import { join } from 'node:path'
-import { joinWords } from '../base/format.ts'
+import { joinWords, nameBrokers } from '../base/format.ts'
 import { groupBy } from '../base/group-by.ts'
 import { plainWord } from '../base/shell-word.ts'
 import { ClusterError } from './brokers.ts'
@@ -52,7 +52,7 @@ export function explainFailures(
   )
   const lines = [...byReason].map(([reason, failed]) => {
     const ids = failed.map(({ id }) => id)
-    const subject = `${ids.length === 1 ? 'broker' : 'brokers'} ${formatIds(ids)}`
+    const subject = nameBrokers(ids)
     return reason.startsWith(`${subject} `) ? reason : `${subject}: ${reason}`
   })
   if (advice !== null) lines.push(advice)

@@ -1,5 +1,5 @@
 /** Turns the findings about the cluster as a whole into the causes and notes of `jackdaw why`. */
-import { capitalize, plural } from '../../base/format.ts'
+import { capitalize, nameBrokers, plural } from '../../base/format.ts'
 import { groupBy } from '../../base/group-by.ts'
 import type { DataReport } from '../../client/local-evidence.ts'
 import { formatCommand } from '../connect-options.ts'
@@ -17,7 +17,6 @@ import { outageEffects } from '../judgment.ts'
 import { Unknown } from '../tally.ts'
 import type { Finding } from './cause.ts'
 import type { Facts } from './facts.ts'
-import { nameBrokers } from './gaps.ts'
 import { namesOf } from './why-lag.ts'
 
 export interface ClusterDiagnosis {

@@ -3,7 +3,7 @@
  * observations test it.
  */
 
-import { plural, rateText } from '../../base/format.ts'
+import { joinWords, nameBrokers, plural, rateText } from '../../base/format.ts'
 import { groupBy } from '../../base/group-by.ts'
 import { nearest } from '../../base/nearest.ts'
 import { coordinatorPartition } from '../../protocol/names.ts'
@@ -14,7 +14,7 @@ import { diagnoseCluster } from './cluster-causes.ts'
 import { findExpiry } from './expiry-causes.ts'
 import type { Facts, Gap } from './facts.ts'
 import { findFetchCauses } from './fetch-causes.ts'
-import { describeGaps, joinWords, listGaps, listNames, nameBrokers } from './gaps.ts'
+import { describeGaps, listGaps, listNames } from './gaps.ts'
 import { buildGroupCase } from './group-case.ts'
 import { diagnoseGroup, type GroupDiagnosis } from './group-causes.ts'
 import { findListenerCauses } from './listener-causes.ts'
@@ -451,7 +451,7 @@ function describeChecks({ brokers, groups, timelines }: Facts): string {
   if (timelines === null) return `Checked: ${joinWords(ofCluster)}.`
   if (timelines.length >= brokers.length)
     return `Checked: ${joinWords([...ofCluster, ...ofClients])}.`
-  const seen = nameBrokers(timelines.map(({ brokerId }) => brokerId))
+  const seen = nameBrokers(timelines.map(({ brokerId }) => brokerId).sort((a, b) => a - b))
   return `Checked: ${joinWords(ofCluster)}, and on ${seen} also ${joinWords(ofClients)}.`
 }
 

@@ -12,12 +12,6 @@ export function listNames(names: readonly string[]): string {
   return `${names.slice(0, namesMax).join(', ')}${more > 0 ? ` and ${more} more` : ''}`
 }
 
-export const joinWords = (words: readonly (string | number)[]): string =>
-  words.length > 1 ? `${words.slice(0, -1).join(', ')} and ${words.at(-1)}` : words.join()
-
-export const nameBrokers = (ids: readonly number[]): string =>
-  `${ids.length === 1 ? 'broker' : 'brokers'} ${joinWords(ids.toSorted((a, b) => a - b))}`
-
 type Wanted = Pick<Gap, 'subject'> & Partial<Pick<Gap, 'name' | 'isDetail'>>
 
 /** Collects the gaps while the cluster is read. */
