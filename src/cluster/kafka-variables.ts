@@ -57,7 +57,7 @@ export function variableConfigs(env: Environment, read: (path: string) => string
     if (name === null || value === undefined) continue
     const [, store, kind] = inSecrets.exec(name) ?? []
     const path = `${secretsFolder}/${value}`
-    if (kind === undefined) configs.set(name, value)
+    if (kind === undefined) configs.set(name, resolveLineEscapes(value))
     else if (kind === 'filename') configs.set(`ssl.${store}.location`, path)
     else configs.set(`ssl.${store}.password`, read(path).trimEnd())
   }
@@ -76,6 +76,17 @@ export function variableConfigs(env: Environment, read: (path: string) => string
   if ((configs.size > 0 || env.JACKDAW_IMAGE_LOG_DIR) && clusterId)
     configs.set('jackdaw.cluster.id', clusterId)
   return [...configs].map(([name, value]) => `${name}=${value}`)
+}
+
+/**
+ * Kafka's image writes the variables into a properties file, which resolves all escapes. Only those
+ * of line breaks are resolved here, so that a password or a Windows path keeps its backslashes.
+ */
+function resolveLineEscapes(value: string): string {
+  const joined = value.replace(/\\\\|\\\r?\n[ \t\f]*(?!$)/g, (found) =>
+    found === '\\\\' ? found : '',
+  )
+  return /-----BEGIN [A-Z0-9 ]+-----/.test(joined) ? joined.replace(/(\\r)?\\n/g, '\n') : joined
 }
 
 const votersConfig = 'controller.quorum.voters'

@@ -101,3 +101,15 @@ test('a variable with four underscores in a row is refused', () => {
     'KAFKA_A____B: no config name contains ____',
   )
 })
+
+test.each([
+  ['a continued line is joined', 'M required \\\n  user_a="b";\n', 'M required user_a="b";\n'],
+  ['so is one that ends with CRLF', 'a,\\\r\nb', 'a,b'],
+  ['PEM gets its line breaks', '-----BEGIN X-----\\nAA\\r\\nBB', '-----BEGIN X-----\nAA\nBB'],
+  ['PEM may have both', '-----BEGIN X-----\\n\\\n AA', '-----BEGIN X-----\nAA'],
+  ['a password keeps its backslashes', 'a\\nb\\\\c\\', null],
+  ['so does a path at the end of a YAML block', 'C:\\new\\\n', null],
+  ['an escaped backslash continues no line', 'a\\\\\nb', null],
+])("in a variable's value, %s", (_, value, wanted) => {
+  expect(variableConfigs({ KAFKA_A_B: value }, read)).toEqual([`a.b=${wanted ?? value}`])
+})
