@@ -13,7 +13,7 @@ import {
 } from '../findings/finding.ts'
 import { listFindings, listPartitionFindings } from '../findings/list-findings.ts'
 import { abridgeReports } from '../findings/reports.ts'
-import { outageEffects } from '../judgment.ts'
+import { listRemedyWords, outageEffects } from '../judgment.ts'
 import { Unknown } from '../tally.ts'
 import type { Finding } from './cause.ts'
 import type { Facts } from './facts.ts'
@@ -181,10 +181,10 @@ function describePartitions(
   )
   const isOne = down.length === 1
   // Only local brokers have a timeline, and only those can be started from here.
-  const startable =
-    timelines === null
-      ? []
-      : down.filter((id) => !local?.brokers.some((at) => at.id === id && at.state === 'running'))
+  const states = down.map(
+    (id) => local?.brokers.find((at) => at.id === id) ?? { id, state: 'stopped' },
+  )
+  const [remedy] = timelines === null ? [] : listRemedyWords(states)
   return {
     topic: names.length === 1 ? names[0]! : null,
     topics: names,
@@ -201,10 +201,7 @@ function describePartitions(
             `Broker ${down.join(' and ')}, which ${isOne ? 'has' : 'have'} a replica, ${isOne ? 'is' : 'are'} offline: stopped, paused or cut off.`,
           ]),
     ],
-    command:
-      startable.length > 0
-        ? ['start', ...startable.map(String)]
-        : ['topics', '--describe', '--topic', names[0]!],
+    command: remedy ?? ['topics', '--describe', '--topic', names[0]!],
   }
 }
 

@@ -1,4 +1,4 @@
-import { plural } from '../../../base/format.ts'
+import { nameBrokers, plural } from '../../../base/format.ts'
 import { uuidFrom } from '../../../base/uuid.ts'
 import {
   changeFaults,
@@ -6,9 +6,10 @@ import {
   faultOf,
   networkFaultOf,
 } from '../../../client/admin/faults.ts'
-import { answeringBrokers, brokerIds, ClusterError } from '../../../cluster/brokers.ts'
+import { answeringBrokers, brokerIds, ClusterError, statusOf } from '../../../cluster/brokers.ts'
 import { brokersNamed } from '../../local/ids.ts'
-import { announce } from '../../output/messages.ts'
+import { formatLocalCommand } from '../../local/local-command.ts'
+import { announce, printWarning } from '../../output/messages.ts'
 import type { Context } from '../../run/context.ts'
 import { durationMs } from '../../time/duration.ts'
 
@@ -39,17 +40,13 @@ interface Wanted {
 export async function fail(context: Context, options: FailOptions): Promise<void> {
   const { machine, host, home } = context
   const sockets = answeringBrokers(host, home).map(({ socket }) => socket)
+  const keeping = options.end === true ? warnOfKeptFaults(context) : []
   if (sockets.length === 0) throw new ClusterError(`no broker is running in ${home.root}`)
   if (options.end === true) {
-    const removed = new Set<string>()
-    for (const socket of sockets) {
-      const faults = await changeFaults(socket, {})
-      await changeFaults(socket, { removed: [...faults.keys()] })
-      for (const id of faults.keys()) removed.add(id)
-    }
-    const outcome =
-      removed.size > 0 ? `Removed ${plural(removed.size, 'fault')}.` : 'No fault is active.'
-    return announce({ machine }, outcome)
+    const count = await removeFaults(sockets)
+    const where = keeping.length > 0 ? ' on the running brokers' : ''
+    const outcome = count > 0 ? `Removed ${plural(count, 'fault')}` : 'No fault is active'
+    return announce({ machine }, `${outcome}${where}.`)
   }
   const isOfNetwork = options.cutOff !== undefined || options.slow !== undefined
   const id = uuidFrom(host.random)
@@ -59,6 +56,32 @@ export async function fail(context: Context, options: FailOptions): Promise<void
   let hits = 0
   for (const socket of sockets) hits += (await changeFaults(socket, changes)).get(id)?.hits ?? 0
   machine.stdout.write(`${describe(hits)}\n`)
+}
+
+async function removeFaults(sockets: readonly string[]): Promise<number> {
+  const removed = new Set<string>()
+  for (const socket of sockets) {
+    const faults = await changeFaults(socket, {})
+    await changeFaults(socket, { removed: [...faults.keys()] })
+    for (const id of faults.keys()) removed.add(id)
+  }
+  return removed.size
+}
+
+/** Returns the paused brokers with faults, which no request can remove. */
+function warnOfKeptFaults(context: Context): number[] {
+  const ids = statusOf(context.host, context.home).flatMap(({ id, state, brokerProcess }) =>
+    state === 'paused' && brokerProcess?.faults !== undefined ? id : [],
+  )
+  if (ids.length === 0) return ids
+  const fact = ids.length === 1 ? 'is paused, and keeps its' : 'are paused, and keep their'
+  const resume = formatLocalCommand(context, ['resume', ...ids.map(String)])
+  const end = formatLocalCommand(context, ['fail', '--end'])
+  printWarning(
+    context.machine,
+    `${nameBrokers(ids)} ${fact} faults\nRun "${resume}", then "${end}".`,
+  )
+  return ids
 }
 
 function requestFailure(id: string, options: FailOptions): Wanted {
