@@ -77,6 +77,9 @@ export class HandshakeFailed extends Error {
   override name = 'HandshakeFailed'
 }
 
+/** How a `HandshakeFailed` begins if the client's certificate is at fault. Tools recognize it. */
+export const rejectedCertificatePrefix = "the client's certificate was rejected: "
+
 /** The only access to other processes over a network. */
 export interface Net {
   connect(address: Address, events: SocketEvents): Promise<Socket>

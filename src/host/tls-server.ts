@@ -9,6 +9,7 @@ import {
   HandshakeFailed,
   listenRaw,
   type Net,
+  rejectedCertificatePrefix,
   type Socket,
   type SocketEvents,
   withoutMapping,
@@ -306,10 +307,12 @@ function refusalOf({ authorizationError }: tls.TLSSocket): string | null {
   // For a server, this is a code such as CERT_HAS_EXPIRED, whatever the type says.
   const code = authorizationError as unknown as string | null | undefined
   if (!code) return null
+  return rejectedCertificatePrefix + (refusalTexts[code] ?? code.toLowerCase().replaceAll('_', ' '))
+}
+
+const refusalTexts: Readonly<Record<string, string>> = {
   // Node has no code for these reasons.
-  const reason =
-    code === 'UNSPECIFIED'
-      ? 'its signature is too weak, such as SHA-1, or its key too short'
-      : code.toLowerCase().replaceAll('_', ' ')
-  return `the client's certificate was rejected: ${reason}`
+  UNSPECIFIED: 'its signature is too weak, such as SHA-1, or its key too short',
+  // Unlike Java, OpenSSL also checks the trusted authority.
+  INVALID_PURPOSE: "invalid purpose (its key usage, or its CA's, doesn't allow clientAuth)",
 }

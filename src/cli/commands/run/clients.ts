@@ -2,7 +2,7 @@
 import { joinWords, plural } from '../../../base/format.ts'
 import type { BrokerProcess } from '../../../cluster/brokers.ts'
 import type { Clock } from '../../../host/clock.ts'
-import { systemNet } from '../../../host/net.ts'
+import { rejectedCertificatePrefix, systemNet } from '../../../host/net.ts'
 import { describeTimeline } from '../../../protocol/apis/describe-timeline.ts'
 import { saslHandshake } from '../../../protocol/apis/sasl-handshake.ts'
 import { notServedSuffix, unexpectedTlsReason } from '../../../protocol/reasons.ts'
@@ -43,7 +43,12 @@ export async function describeClients(
   }
   const known = timelines.filter((timeline) => timeline !== null)
   if (!hasFailed) return []
-  return [...describeProtocols(known), ...describeVersions(known), ...describeTopics(known)]
+  return [
+    ...describeProtocols(known),
+    ...describeCertificates(known),
+    ...describeVersions(known),
+    ...describeTopics(known),
+  ]
 }
 
 /** Sends no Metadata request, so that it doesn't count as a client. */
@@ -106,6 +111,14 @@ const saslProtocols: readonly number[] = [
   securityProtocols.SASL_PLAINTEXT,
   securityProtocols.SASL_SSL,
 ]
+
+function describeCertificates(timelines: readonly Timeline[]): string[] {
+  const reasons = timelines
+    .flatMap(({ refusals }) => refusals)
+    .filter(({ reason }) => reason.startsWith(rejectedCertificatePrefix))
+    .map(({ reason }) => reason.slice(rejectedCertificatePrefix.length))
+  return [...new Set(reasons)].map((why) => `jackdaw: a client's certificate was rejected: ${why}`)
+}
 
 function describeVersions(timelines: readonly Timeline[]): string[] {
   const requests = timelines
