@@ -7,6 +7,9 @@
  *   a topic that moved to other brokers      the same, because these do not have its old records
  *   a partition that was written since       gets a new leader epoch
  *
+ * What follows the cluster's size stays: the replicas of Jackdaw's own topics, and the likeness of a
+ * broker that was added since.
+ *
  * With the new epoch, or for the new id, the brokers replace the logs by those of the checkpoint.
  * Only Kafka's own records are used, so every release can read the metadata log. A tagged field
  * names the epoch, which tells it from that of a failover, and lets a replica that was away catch up.
@@ -15,9 +18,10 @@ import { groupBy } from '../base/group-by.ts'
 import { uuidBytes, uuidText } from '../base/uuid.ts'
 import { xxh3 } from '../base/xxh3.ts'
 import type { rollBackMetadata } from '../protocol/apis/roll-back-metadata.ts'
+import { isTransferable } from '../protocol/configs/broker.ts'
 import { keepBeforeConfig } from '../protocol/configs/keep-before.ts'
 import { resourceTypes } from '../protocol/configs/resource-types.ts'
-import { isInternalTopic } from '../protocol/names.ts'
+import { isInternalTopic, isOwnTopic, offsetsTopic, ownReplicasMax } from '../protocol/names.ts'
 import type { RequestOf, SentResponseOf } from '../protocol/schema.ts'
 import { configChanges, kinds, type ResourceKind } from './alter-configs.ts'
 import { quotaKey } from './apply.ts'
@@ -26,7 +30,7 @@ import { alterPartition } from './broker-changes.ts'
 import { addRecord, nextRecordOffset, type Step } from './controller-state.ts'
 import { attempt, refuse } from './faults.ts'
 import { recordVersions } from './features.ts'
-import { configsOf, type PartitionRollback, type TopicImage } from './image.ts'
+import { configsOf, type PartitionImage, type PartitionRollback, type TopicImage } from './image.ts'
 import { noLeader } from './partition-change.ts'
 import { record } from './records.ts'
 
@@ -41,16 +45,17 @@ export function rollBack(step: Step, request: Request): Response {
     const { metadata } = request
     // Check everything first: either the whole cluster goes back, or nothing.
     for (const topic of metadata.topics) check(step, topic, request)
+    const before = new Map(step.image.topicsByName)
     removeOthers(step, metadata)
     const changed = new Map(request.changed.map(({ name, partitions }) => [name, partitions]))
     const ranges = groupBy(request.ranges, ({ topic }) => topic)
     for (const topic of metadata.topics) {
       const present = step.image.topicsById.get(topic.topicId)
       const ofTopic = { ...request, ranges: ranges.get(topic.name) ?? [] }
-      if (present === undefined) createAgain(step, topic, ofTopic)
+      if (present === undefined) createAgain(step, topic, ofTopic, before.get(topic.name))
       else changeLeaderEpochs(step, present, changed.get(topic.name) ?? [], ofTopic)
     }
-    resetConfigs(step, metadata)
+    resetConfigs(step, request)
     resetQuotas(step, metadata)
   })
   return { throttleTimeMs: 0, ...answered, endOffset: nextRecordOffset(step) }
@@ -69,7 +74,7 @@ function revert(step: Step, request: Request): void {
     if (topicsByName.has(topic.name)) addMissingPartitions(step, topic, request)
     else createAgain(step, topic, request)
   }
-  resetConfigs(step, metadata)
+  resetConfigs(step, request)
   resetQuotas(step, metadata)
 }
 
@@ -123,23 +128,27 @@ function removeOthers(step: Step, { topics }: Saved): void {
   }
 }
 
-function createAgain(step: Step, topic: SavedTopic, request: Request): void {
+function createAgain(step: Step, topic: SavedTopic, request: Request, replaced?: TopicImage): void {
   const { name } = topic
   addRecord(step, record('topic', 0, { name, topicId: restoredTopicId(request.rollbackId, name) }))
-  addMissingPartitions(step, topic, request)
+  addMissingPartitions(step, topic, request, replaced)
 }
 
 function addMissingPartitions(
   step: Step,
   { name, partitions }: SavedTopic,
   request: Request,
+  replaced?: TopicImage,
 ): void {
   const { image } = step
   const { id: topicId, partitions: present } = image.topicsByName.get(name)!
   const ranges = new Map(request.ranges.map((range) => [range.partition, range]))
   for (const [partitionId, { replicas }] of [...partitions.entries()].slice(present.length)) {
-    const known = replicas.filter((id) => image.brokers.has(id))
-    const isr = usable(step, replicas, request)
+    const registered = replicas.filter((id) => image.brokers.has(id))
+    const known = isOwnTopic(name)
+      ? placeOwnPartition(step, request, registered, replaced?.partitions[partitionId])
+      : registered
+    const isr = usable(step, replicas, request).filter((id) => known.includes(id))
     // Clients that do not know topic ids ignore a leader epoch that goes back. This one is above
     // all earlier ones, because each of them has a record of its own.
     const leaderEpoch = Number(nextRecordOffset(step))
@@ -149,6 +158,37 @@ function addMissingPartitions(
     const rollbacks = range?.logEndOffset ? [describeRollback(range, leaderEpoch, [])] : null
     addRecord(step, { ...made, value: { ...made.value, leaderEpoch, rollbacks } })
   }
+}
+
+/** Keeps the present number of replicas, of which one must have the checkpoint's records. */
+function placeOwnPartition(
+  step: Step,
+  request: Request,
+  saved: readonly number[],
+  present: PartitionImage | undefined,
+): number[] {
+  const replicas =
+    present?.replicas.filter((id) => !present.removingReplicas.includes(id)) ??
+    [...saved, ...listAddedBrokers(step, request)].slice(0, Math.max(saved.length, ownReplicasMax))
+  const sources = usable(step, saved, request)
+  return replicas.some((id) => sources.includes(id)) ? replicas : replicas.with(0, sources[0]!)
+}
+
+/** The checkpoint of an earlier release only shows the brokers that had a replica or a config. */
+function listSavedBrokers({ metadata, brokerIds, isRevert }: Request): readonly number[] {
+  if (metadata.brokerIds.length > 0) return metadata.brokerIds
+  const hosting = metadata.topics.flatMap(({ partitions }) =>
+    partitions.flatMap(({ replicas }) => replicas),
+  )
+  const configured = metadata.configs.flatMap(({ resourceType, resourceName }) =>
+    resourceType === resourceTypes.broker && resourceName !== '' ? Number(resourceName) : [],
+  )
+  return [...new Set([...hosting, ...configured, ...(isRevert ? [] : brokerIds)])]
+}
+
+function listAddedBrokers({ image }: Step, request: Request): number[] {
+  const saved = listSavedBrokers(request)
+  return [...image.brokers.keys()].filter((id) => !saved.includes(id))
 }
 
 function changeLeaderEpochs(
@@ -200,7 +240,8 @@ function addRollback(earlier: readonly PartitionRollback[], rollback: PartitionR
   return [...kept, rollback].slice(-rollbacksMax)
 }
 
-function resetConfigs(step: Step, { topics, configs }: Saved): void {
+function resetConfigs(step: Step, request: Request): void {
+  const { topics, configs } = request.metadata
   const savedTopics = new Set(topics.map(({ name }) => name))
   const saved = new Map<number, Map<string, Map<string, string>>>()
   for (const { resourceType, resourceName, name, value } of configs) {
@@ -209,6 +250,12 @@ function resetConfigs(step: Step, { topics, configs }: Saved): void {
     const values = resources.get(resourceName) ?? new Map<string, string>()
     resources.set(resourceName, values.set(name, value))
   }
+  // A later broker gets what it would have got if it had been added at the checkpoint.
+  const ofBrokers = saved.get(resourceTypes.broker)
+  const ofFirst = ofBrokers?.get(String(Math.min(...listSavedBrokers(request)))) ?? []
+  for (const id of listAddedBrokers(step, request)) {
+    ofBrokers?.set(String(id), new Map([...ofFirst].filter(([name]) => isTransferable(name))))
+  }
   for (const kind of kinds) {
     const type = resourceTypes[kind]
     const names = [
@@ -216,8 +263,9 @@ function resetConfigs(step: Step, { topics, configs }: Saved): void {
       ...(saved.get(type)?.keys() ?? []),
     ]
     for (const name of new Set(names)) {
-      const isRestored =
-        step.image.topicsByName.has(name) && (savedTopics.has(name) || isInternalTopic(name))
+      // A coordinator's topic that was created since keeps the configs that it was created with.
+      const wasSaved = isInternalTopic(name) ? saved.get(type)?.has(name) : savedTopics.has(name)
+      const isRestored = wasSaved && step.image.topicsByName.has(name)
       if (kind === 'topic' && !isRestored) continue
       resetResource(step, { kind, name }, saved.get(type)?.get(name) ?? new Map())
     }
@@ -235,6 +283,12 @@ function resetResource(
   for (const key of current.keys()) if (!saved.has(key)) wanted.set(key, null)
   // Without this setting, the restored records would expire.
   wanted.delete(keepBeforeConfig)
+  if (kind === 'topic' && isInternalTopic(name)) {
+    // This follows the cluster's size. The offsets topic only has one if the user has set it.
+    if (name !== offsetsTopic) wanted.delete('min.insync.replicas')
+    // The checkpoint may be from after an earlier release's rollback, which dropped the policy.
+    if (!saved.has('cleanup.policy')) wanted.delete('cleanup.policy')
+  }
   if (wanted.size === 0) return
   // Without a check: some changes are only allowed in small steps, and nothing may fail any more.
   const made = configChanges(step, kind, name, wanted, { isRestored: true })
@@ -271,6 +325,7 @@ export function savedMetadata(image: Step['image']): Saved {
       ),
     ),
     quotas: savedQuotas(image),
+    brokerIds: [...image.brokers.keys()],
   }
 }
 

@@ -1,5 +1,7 @@
+import { copyJournalTopic, redriveJournalTopic } from '../protocol/names.ts'
+
 /** The topic of the journal. It belongs to its cluster, so no copy or export takes it along. */
-export const journalTopic = '_jackdaw_copies'
+export const journalTopic = copyJournalTopic
 export const journalConfigs = {
   'cleanup.policy': 'delete',
   'retention.ms': '-1',
@@ -7,7 +9,7 @@ export const journalConfigs = {
 }
 
 /** Records which dead letters `jackdaw redrive` has sent back. */
-export const redriveJournalTopic = '_jackdaw_redrives'
+export { redriveJournalTopic }
 
 /** Journals refer to topic IDs, which mean nothing in another cluster. */
 export const isJournal = (topic: string): boolean =>

@@ -5,6 +5,12 @@ export const schemaTopicName = '_schemas'
 
 export const offsetsTopic = '__consumer_offsets'
 
+export const copyJournalTopic = '_jackdaw_copies'
+export const redriveJournalTopic = '_jackdaw_redrives'
+
+/** Jackdaw's own topics have a replica on every broker, up to this many. */
+export const ownReplicasMax = 3
+
 const legalCharacters = /^[a-zA-Z0-9._-]+$/
 
 const internalTopics = new Set([offsetsTopic, '__transaction_state', '__share_group_state'])
@@ -32,6 +38,10 @@ export function topicNameFault(name: string): string | null {
 export function isInternalTopic(name: string): boolean {
   return internalTopics.has(name)
 }
+
+/** The topics that Jackdaw creates by itself, and whose replicas follow the cluster's size. */
+export const isOwnTopic = (name: string): boolean =>
+  isInternalTopic(name) || [schemaTopicName, copyJournalTopic, redriveJournalTopic].includes(name)
 
 /** Names of metrics replace '.' by '_', so two topics that differ only there collide. */
 export function hasCollisionCharacters(name: string): boolean {

@@ -6,7 +6,7 @@ import { SimDisk } from '../sim/disk.ts'
 const log = { topic: 't', partition: 0, logStartOffset: 0n, logEndOffset: 1n, leaderEpoch: 0 }
 const taken = (takenAt: bigint) => ({
   takenAt,
-  metadata: { topics: [], configs: [], quotas: [] },
+  metadata: { topics: [], configs: [], quotas: [], brokerIds: [] },
   groups: [],
   shareGroups: [],
   logs: [log],

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import { zeroUuid } from '../../src/base/uuid.ts'
 import { changedPartition } from '../../src/metadata/apply.ts'
+import { configsOf } from '../../src/metadata/image.ts'
 import { record } from '../../src/metadata/records.ts'
 import { restoredTopicId, savedMetadata } from '../../src/metadata/roll-back.ts'
 import { alterClientQuotas } from '../../src/protocol/apis/alter-client-quotas.ts'
@@ -41,11 +42,17 @@ const remove = (cluster: Cluster, name: string) =>
     timeoutMs: 0,
   })
 
-const alter = (cluster: Cluster, resourceName: string, name: string, value: string) =>
+const alter = (
+  cluster: Cluster,
+  resourceName: string,
+  name: string,
+  value: string,
+  kind: 'topic' | 'broker' = 'topic',
+) =>
   cluster.ask(incrementalAlterConfigs, {
     resources: [
       {
-        resourceType: resourceTypes.topic,
+        resourceType: resourceTypes[kind],
         resourceName,
         configs: [{ name, value, configOperation: 0 }],
       },
@@ -222,3 +229,48 @@ test('a revert adds the partitions that a topic lost by being created again', ()
   expect([topic.id, topic.partitions.map(({ leader }) => leader)]).toEqual([id, [1, 1, 1]])
   expect(cluster.records(() => rollBack({}, { isRevert: true }))).toEqual([])
 })
+
+const modes = [
+  { mode: 'rollback', isRevert: false },
+  { mode: 'revert', isRevert: true },
+]
+
+test.each(modes)("a $mode keeps the coordinators' compaction and minimum ISR", ({ isRevert }) => {
+  const cluster = new Cluster().brokers(3)
+  const layout = { numPartitions: 1, replicationFactor: 3 }
+  cluster.create('__transaction_state', { ...layout, configs: { 'min.insync.replicas': '1' } })
+  const rollBack = checkpoint(cluster)
+  const created = { 'cleanup.policy': 'compact', 'compression.type': 'producer' }
+  cluster.create('__consumer_offsets', { ...layout, configs: created })
+  const kept = { 'cleanup.policy': 'compact', 'min.insync.replicas': '2' }
+  for (const [name, value] of Object.entries({ ...kept, 'segment.ms': '5000' }))
+    alter(cluster, '__transaction_state', name, value)
+  rollBack({}, { isRevert })
+  const read = (topic: string) => Object.fromEntries(configsOf(cluster.image, 'topic', topic))
+  expect([read('__consumer_offsets'), read('__transaction_state')]).toEqual([created, kept])
+})
+
+test.each(modes)('after a $mode, a later broker has the configs of the first', ({ isRevert }) => {
+  const cluster = new Cluster().brokers(3)
+  alter(cluster, '1', 'log.retention.ms', '-1', 'broker')
+  alter(cluster, '1', 'leader.replication.throttled.rate', '5', 'broker')
+  const metadata = { ...structuredClone(savedMetadata(cluster.image)), brokerIds: [1, 2] }
+  for (const id of '123') alter(cluster, id, 'log.retention.ms', '9', 'broker')
+  checkpoint(cluster)({}, { isRevert, metadata })
+  const read = (id: string) => Object.fromEntries(configsOf(cluster.image, 'broker', id))
+  expect([read('2'), read('3')]).toEqual([{}, { 'log.retention.ms': '-1' }])
+})
+
+test.each(['was replicated', 'was deleted'])(
+  'a rollback of a grown cluster gives three replicas to a _schemas that %s',
+  (fate) => {
+    const cluster = new Cluster().brokers(3)
+    cluster.create('_schemas', { numPartitions: 1, replicationFactor: 3 })
+    const metadata = { ...structuredClone(savedMetadata(cluster.image)), brokerIds: [1] }
+    metadata.topics[0]!.partitions[0]!.replicas = [1]
+    if (fate === 'was deleted') remove(cluster, '_schemas')
+    checkpoint(cluster)({}, { metadata, brokerIds: [1] })
+    const { replicas, isr } = cluster.partition('_schemas', 0)
+    expect([replicas.toSorted(), isr]).toEqual([[1, 2, 3], [1]])
+  },
+)

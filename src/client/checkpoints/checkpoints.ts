@@ -22,11 +22,13 @@
  * sequence number. For consumers, see old-positions.ts and old-commits.ts in broker/checkpoints.
  */
 import { uuidFrom } from '../../base/uuid.ts'
+import { pollUntil } from '../../host/clock.ts'
 import { completeRollback } from '../../protocol/apis/complete-rollback.ts'
 import { prepareRollback } from '../../protocol/apis/prepare-rollback.ts'
 import { rollBackMetadata } from '../../protocol/apis/roll-back-metadata.ts'
 import { saveCheckpoint } from '../../protocol/apis/save-checkpoint.ts'
 import { KafkaError } from '../../protocol/errors.ts'
+import { isOwnTopic } from '../../protocol/names.ts'
 import type { RequestOf, ResponseOf } from '../../protocol/schema.ts'
 import type { Connection } from '../../wire/connection.ts'
 import { describeTopics } from '../admin/describe-topics.ts'
@@ -183,7 +185,25 @@ export async function rollBack(
     ensureNone(accepted.errorCode, accepted.errorMessage)
     const completion = { metadataOffset: accepted.endOffset, groups, shareGroups, timeoutMs }
     await changeAll('rollback', connections, (on) => on.call(completeRollback, completion))
+    if (changes.brokerIds.length < connections.length) await awaitOwnReplicas(connections, metadata)
   })
+}
+
+/** A broker that was added since the checkpoint copies Jackdaw's own topics from the others. */
+async function awaitOwnReplicas(
+  connections: readonly BrokerConnection[],
+  { topics }: Prepared['metadata'],
+): Promise<void> {
+  const { cluster } = connections[0]!
+  const names = topics.map(({ name }) => name).filter(isOwnTopic)
+  if (names.length === 0) return
+  const areInSync = async () =>
+    [...(await describeTopics(cluster, names)).values()]
+      .flatMap((result) => (result.ok ? result.value.partitions : []))
+      .every(({ replicas, isr }) =>
+        connections.every(({ id }) => isr.includes(id) || !replicas.includes(id)),
+      )
+  await pollUntil(cluster.settings.host.clock, areInSync, { timeoutMs: 3000, intervalMs: 10 })
 }
 
 /** Throws if the brokers' copies of the checkpoint are too damaged. */

@@ -30,6 +30,8 @@ export const savedMetadata = struct({
     key: string,
     value: float64,
   }),
+  /** The registered brokers. Empty in the checkpoints of earlier releases. */
+  brokerIds: tagged(0, 0, array(int32)),
 })
 
 /** Where the logs started and ended at the checkpoint. */

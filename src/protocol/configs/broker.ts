@@ -19,6 +19,11 @@ export const throttleConfigs = table({
   'replica.alter.log.dirs.io.max.bytes.per.second': long(undefined, clusterWide, atLeast(0)),
 })
 
+/** Whether a broker's dynamic config also suits another broker of its cluster. */
+export const isTransferable = (name: string): boolean =>
+  !Object.hasOwn(throttleConfigs, name) &&
+  !['cordoned.log.dirs', 'listeners', 'advertised.listeners'].includes(name)
+
 /** Kafka doesn't declare it, so its value would be hidden like a secret. */
 export const keepBefore = table({ [keepBeforeConfig]: string(null, clusterWide) })[keepBeforeConfig]
 
