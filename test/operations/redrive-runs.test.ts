@@ -576,6 +576,20 @@ for (const [error, outcome] of [
   })
 }
 
+redriveTest(
+  'a record that times out and is then refused may have been sent',
+  async ({ kafka, run }) => {
+    await kafka.write('dlt', [letter('a')])
+    let attempts = 0
+    kafka.rewrite(produce, ({ responses }) => {
+      const error = ++attempts === 1 ? 'REQUEST_TIMED_OUT' : 'TOPIC_AUTHORIZATION_FAILED'
+      responses[0]!.partitionResponses[0]!.errorCode = code(error)
+    })
+    expect(await run({ isTransactional: false })).toMatchObject({ uncertain: 1 })
+    expect(await kafka.readValues('t')).toEqual(['a'])
+  },
+)
+
 for (const [api, name, isPermanent, uncertain] of [
   ['EndTxn', 'COORDINATOR_NOT_AVAILABLE', false, 1],
   ['Produce', 'INVALID_RECORD', true, 0],

@@ -6,21 +6,13 @@ import { producerOptions } from '../../client/write-records.ts'
 import type { Match } from '../../inspect/messages/scan.ts'
 import type { Positions, ResendProgress } from '../../inspect/messages/types.ts'
 import { spanWidth } from '../../protocol/batch/spans.ts'
-import { type ErrorName, KafkaError } from '../../protocol/errors.ts'
+import { KafkaError } from '../../protocol/errors.ts'
 import { ensureWritable } from './produce.ts'
 
 /** The number of records that the producer gets at once. */
 const recordsMax = 4096
 /** If more bytes than this are unacknowledged, `send` waits. */
 const unsentBytesMax = 16 * 1024 * 1024
-
-/** After these errors, the leader may have written the records anyway. */
-export const uncertainErrors: readonly ErrorName[] = [
-  'REQUEST_TIMED_OUT',
-  'NETWORK_EXCEPTION',
-  'NOT_ENOUGH_REPLICAS_AFTER_APPEND',
-  'UNKNOWN_SERVER_ERROR',
-]
 
 type SenderOptions = {
   /** The target of a record. Null if the record does not name a topic. */
@@ -146,12 +138,11 @@ export class RecordSender {
     return { source: bytes, headers: bytes, spans, timestamps, count: matches.length }
   }
 
-  #fail({ error, ranges }: DeliveryFailure): void {
+  #fail({ error, ranges, fate }: DeliveryFailure): void {
     this.error ??= error
-    const isUncertain = uncertainErrors.includes(error.error)
     for (const { first, count } of ranges) {
       for (let number = first; number < first + count; number++) {
-        if (isUncertain) this.uncertain++
+        if (fate === 'unknown') this.uncertain++
         else this.failed.push(this.#unsettled.get(number)!)
         this.#unsettled.delete(number)
       }

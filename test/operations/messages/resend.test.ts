@@ -82,6 +82,20 @@ test('resending duplicates no record if a response is lost', async () => {
   expect(orders.values).toEqual(['a', 'b'])
 })
 
+test('a record whose response is lost and whose retry is refused is not left to send', async () => {
+  const { scripted, dead, orders, resend } = await begin()
+  append(dead, [letter('a')])
+  let requests = 0
+  scripted.produceFault = () =>
+    ++requests === 1
+      ? { kind: 'lose-response' }
+      : { kind: 'error', error: 'TOPIC_AUTHORIZATION_FAILED' }
+  const result = await resend({ records: [{ partition: 0, offset: 0n }] })
+  expect(orders.values).toEqual(['a'])
+  expect(result).toMatchObject({ sent: [], uncertain: 1 })
+  expect(result.left?.records ?? []).toEqual([])
+})
+
 test('after a failure, a second call sends only the remaining records', async () => {
   const { scripted, dead, orders, resend } = await begin()
   append(dead, [letter('a'), letter('b')])
