@@ -6,8 +6,8 @@ export const redriveCommand = defineCommand({
   group: 'Data',
   summary: 'Send dead letters back to their original topics',
   details: [
-    'Without --execute, it only shows why the records failed and what would be sent. Each dead letter',
-    'is sent once, but consumers with isolation.level=read_uncommitted can also see an aborted attempt.',
+    'Without --execute, it only shows why the records failed and what would be sent. Each dead letter ' +
+      'is sent once, but consumers with isolation.level=read_uncommitted can also see an aborted attempt.',
     "The exit code is 1 if a selected record can't be sent.",
   ],
   arguments: [{ syntax: '<topic>', description: 'Dead-letter topic', completes: 'topic' }],
