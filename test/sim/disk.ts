@@ -171,6 +171,12 @@ export class SimDisk implements Disk {
     )
   }
 
+  /** The disk after the worst power failure for its files: they have only what was synced. */
+  withoutUnsyncedWrites(random: SeededRandom): SimDisk {
+    const keep = (file: FileNode) => survivingContent(file.safe, [], random)
+    return new SimDisk(copyOf(this.root, keep, ({ entries }) => entries))
+  }
+
   open(path: string, mode: OpenMode): File {
     let node = this.#find(path)
     if (node === null) {

@@ -2,11 +2,13 @@
  * The current configurations of this broker, its topics and groups: the properties file together
  * with the dynamic configurations in the metadata.
  */
+
 import { type LogConfig, logConfig } from '../../log/log-config.ts'
 import { configsOf, elrEnabled, type MetadataImage } from '../../metadata/image.ts'
 import { BrokerConfigs, type Effective, type Properties } from '../../protocol/configs/effective.ts'
 import type { groupConfigs } from '../../protocol/configs/group.ts'
 import type { topicConfigs } from '../../protocol/configs/topic.ts'
+import { schemaTopicName } from '../../protocol/names.ts'
 import type { RemoteAccess } from './remote-access.ts'
 
 type TopicSettings = Effective<typeof topicConfigs>
@@ -85,7 +87,9 @@ export class Settings {
       known = logConfig((name) => effective.get(name))
       this.#logs.set(effective, known)
     }
-    return known
+    // A record must not outlive its schema, whose ID the registry would give to another. A topic
+    // config wouldn't ensure that, because a rollback or `apply` can remove it.
+    return topic === schemaTopicName ? { ...known, flushMessages: 1 } : known
   }
 
   /**

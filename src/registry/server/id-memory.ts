@@ -34,10 +34,12 @@ export class IdMemory {
     const journal = this.#readFile(this.#journalPath)
     this.#journalSize = journal.lastIndexOf('\n') + 1
     for (const line of journal.toString('utf8', 0, this.#journalSize).split('\n')) {
-      const change = parseChange(line)
+      const change = parseUnflushed<Change>(line)
       if (change !== null) this.#apply(change)
     }
-    const highestIds: HighestIds = new Map(JSON.parse(`${this.#readFile(this.#path)}` || '[]'))
+    const highestIds: HighestIds = new Map(
+      parseUnflushed<[string, number][]>(`${this.#readFile(this.#path)}`),
+    )
     return emptyState(highestIds, this.#saved)
   }
 
@@ -75,8 +77,8 @@ export class IdMemory {
   }
 }
 
-/** The journal isn't flushed, so a power failure can damage a line. */
-function parseChange(line: string): Change | null {
+/** Neither file is flushed, so a power failure can damage a line. */
+function parseUnflushed<T>(line: string): T | null {
   try {
     return JSON.parse(line)
   } catch {

@@ -158,11 +158,13 @@ export class SimBroker {
     if (keepsUnsynced) this.disk = this.#diskOver(new SimDisk(root))
   }
 
-  /** Cuts the power. What was not synced may be lost. */
-  cutPower(): void {
+  /** Cuts the power. What was not synced may be lost, and with `losesAll` it is. */
+  cutPower({ losesAll = false } = {}): void {
     this.#trace('loses its power')
     this.#end()
-    this.disk = this.#diskOver(this.disk.afterPowerCut(this.#seeds))
+    this.disk = this.#diskOver(
+      this.disk[losesAll ? 'withoutUnsyncedWrites' : 'afterPowerCut'](this.#seeds),
+    )
   }
 
   /** Replaces the disk. A voter must keep its disk, because its votes are stored there. */

@@ -32,3 +32,11 @@ export function isWhole({ brokers }: ClusterWorld): boolean {
       ),
   )
 }
+
+/** All brokers lose their unflushed writes, and start again. */
+export async function cutAllPower(world: ClusterWorld): Promise<void> {
+  for (const { id } of world.brokers) world.history.damagedIds.add(id)
+  for (const broker of world.brokers) broker.cutPower({ losesAll: true })
+  for (const broker of world.brokers) broker.start()
+  await world.until(60_000, 'the cluster is whole again', () => isWhole(world))
+}
