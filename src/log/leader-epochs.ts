@@ -228,26 +228,27 @@ export class LeaderEpochs {
    * A file system takes long to create a file while it syncs others. Before many logs are flushed,
    * call this for all of them.
    */
-  prepare(): void {
-    const text = formatEpochs(this.#entries)
+  prepare(logEndOffset: bigint): void {
+    const text = formatEpochs(startingBefore(logEndOffset, this.#entries))
     this.#disk.writeFile(this.#temporaryPath, Buffer.from(text))
     this.#prepared = text
   }
 
   /**
-   * Writes the file; the caller syncs the folder.
+   * Writes the file; the caller syncs the folder. It leaves out an epoch without records, which a
+   * start would ignore, and a truncation would have to remove with a blocking write.
    *
    * If `isWanted` returns false at the end, the file is not replaced. The log may have been deleted
    * meanwhile, and its folder's name reused.
    */
-  async save(isWanted: () => boolean): Promise<void> {
-    this.#changed = false
-    const entries = [...this.#entries]
+  async save(logEndOffset: bigint, isWanted: () => boolean): Promise<void> {
+    const entries = startingBefore(logEndOffset, this.#entries)
+    this.#changed = entries.length < this.#entries.length
     const write = ++this.#writes
     // A later write has newer entries.
     const isLast = () => write === this.#writes
     try {
-      if (this.#prepared !== formatEpochs(entries)) this.prepare()
+      if (this.#prepared !== formatEpochs(entries)) this.prepare(logEndOffset)
       this.#prepared = null
       await this.#syncTemporary()
       if (isWanted() && isLast()) this.#disk.rename(this.#temporaryPath, this.#path)

@@ -17,15 +17,15 @@ function createEpochs() {
 
 test.each([true, false])('a save replaces the file only if it is wanted: %s', async (isWanted) => {
   const { disk, epochs } = createEpochs()
-  epochs.prepare()
+  epochs.prepare(1000n)
   epochs.assign(5, 30n)
-  await epochs.save(() => isWanted)
+  await epochs.save(1000n, () => isWanted)
   expect(LeaderEpochs.open(disk, path)?.latest).toBe(isWanted ? 5 : 4)
 })
 
 test('a save in progress does not bring back the epochs of a restarted log', async () => {
   const { disk, epochs } = createEpochs()
-  const saving = epochs.save(() => true)
+  const saving = epochs.save(1000n, () => true)
   epochs.clear()
   await saving
   expect(disk.stat(path)).toBeNull()

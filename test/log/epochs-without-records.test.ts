@@ -62,3 +62,17 @@ test.each([
     expect(reopened?.epochs.all()).toEqual(starts)
   },
 )
+
+test('a flush saves an epoch once it has records, so a truncation before that writes no file', async () => {
+  const { logs, disk } = await world()
+  const log = logs.create('t', 0, topicId, defaults)
+  const flush = async () => {
+    await log.flush()
+    return Buffer.from(disk.readFile(`${log.directory}/leader-epoch-checkpoint`)).toString()
+  }
+  append(log, 'a=1', { leaderEpoch: 0 })
+  log.beginEpoch(1)
+  expect(await flush()).toBe('0\n1\n0 0\n')
+  append(log, 'b=2', { leaderEpoch: 1 })
+  expect(await flush()).toBe('0\n2\n0 0\n1 1\n')
+})

@@ -73,7 +73,8 @@ export class Flushing {
   /** Creates the file that the next flush needs. Call this before many logs are flushed. */
   prepare(): void {
     const isFree = this.#current === null
-    if (isFree && this.#epochs.isDirty(this.#logEndOffset())) this.#epochs.prepare()
+    const logEndOffset = this.#logEndOffset()
+    if (isFree && this.#epochs.isDirty(logEndOffset)) this.#epochs.prepare(logEndOffset)
   }
 
   /** Resolves when everything that was appended before this call is flushed. */
@@ -155,7 +156,7 @@ export class Flushing {
     const epochsDirty = this.#epochs.isDirty(target)
     const folderDirty = this.#store.folderDirty || epochsDirty
     this.#ensureOnline()
-    const epochs = epochsDirty ? this.#epochs.save(() => !this.#isClosed) : undefined
+    const epochs = epochsDirty ? this.#epochs.save(target, () => !this.#isClosed) : undefined
     // Wait for all. A full disk can make the epoch file fail first, which must not hide a failed
     // sync.
     const { parentDirty } = this.#store
