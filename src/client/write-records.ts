@@ -31,7 +31,7 @@ export type Written = {
   readonly offset: bigint | null
 }
 
-type WriterOptions = Omit<ProducerOptions, 'onDelivered' | 'onFailure'> & {
+type WriterOptions = ProducerOptions & {
   /** Creates the error to throw. By default it's the failure's own error. */
   readonly toError?: (failure: DeliveryFailure) => Error
 }
@@ -60,9 +60,13 @@ export class RecordWriter {
   ) {
     this.#producer = new Producer(client, {
       ...options,
-      onDelivered: (delivery) => this.#deliveries.push(delivery),
+      onDelivered: (delivery) => {
+        this.#deliveries.push(delivery)
+        options.onDelivered?.(delivery)
+      },
       onFailure: (failure) => {
         this.#error ??= toError(failure)
+        options.onFailure?.(failure)
       },
     })
   }

@@ -35,6 +35,24 @@ export async function postponeSignals<T>(
   }
 }
 
+/** Calls `notify` if a signal arrives during `work`. The signal then has its usual effect. */
+export async function noticeSignals<T>(work: () => Promise<T>, notify: () => void): Promise<T> {
+  const stopListening = () => {
+    for (const signal of signals) process.off(signal, take)
+  }
+  const take = (signal: NodeJS.Signals) => {
+    stopListening()
+    notify()
+    if (process.listenerCount(signal) === 0) endWith(signal)
+  }
+  for (const signal of signals) process.prependListener(signal, take)
+  try {
+    return await work()
+  } finally {
+    stopListening()
+  }
+}
+
 function endWith(signal: NodeJS.Signals): never {
   process.removeAllListeners(signal)
   // A shell only stops its script if the signal itself has ended the process.

@@ -3,7 +3,9 @@ import { parseFixedPort, parseFixedPorts } from '../../cluster/attached-settings
 import { brokerIds } from '../../cluster/brokers.ts'
 import type { Login } from '../../cluster/login.ts'
 import { unlessInterrupted } from '../../cluster/start.ts'
+import { warnAboutData } from '../output/data-warning.ts'
 import type { Context } from '../run/context.ts'
+import { commandName } from '../run/machine.ts'
 import { sizeNewCluster } from './needed-brokers.ts'
 
 export interface PrivateCluster {
@@ -36,7 +38,14 @@ export async function startAttachedCluster(
   const topics =
     topicFile === undefined
       ? null
-      : (await import('../../operations/apply/apply.ts')).applyLater({ host }, topicFile)
+      : (await import('../../operations/apply/apply.ts')).applyLater(
+          { host },
+          topicFile,
+          (...lines) => {
+            // A temporary cluster is deleted with its half-filled topics.
+            if (options.home) warnAboutData(machine, commandName('jackdaw', machine), ...lines)
+          },
+        )
   const isNew = options.home === undefined || brokerIds(host, options.home).length === 0
   const listed = (options.ports?.length ?? 0) > 1 ? options.ports!.length : undefined
   const brokers =

@@ -8,9 +8,11 @@ import { brokersMax } from '../../cluster/properties.ts'
 import { plannedRegistryUrl, runningRegistry } from '../../cluster/registry.ts'
 import { startBrokers } from '../../cluster/start.ts'
 import { readPlan } from '../../cluster/unfinished-home.ts'
+import { warnAboutData } from '../output/data-warning.ts'
 import { shows } from '../output/display.ts'
 import { announce } from '../output/messages.ts'
 import type { Context } from '../run/context.ts'
+import { commandName } from '../run/machine.ts'
 import { brokersNamed } from './ids.ts'
 import { describeStart, introduction } from './introduction.ts'
 import { offerMoreBrokers, sizeNewCluster } from './needed-brokers.ts'
@@ -49,7 +51,9 @@ export async function start(
   const topics =
     apply === undefined
       ? null
-      : (await import('../../operations/apply/apply.ts')).applyLater({ host }, apply)
+      : (await import('../../operations/apply/apply.ts')).applyLater({ host }, apply, (...lines) =>
+          warnAboutData(machine, commandName('jackdaw', machine), ...lines),
+        )
   const before = new Set(
     (await settledStatusOf(host, home))
       .filter(({ state }) => state === 'running')

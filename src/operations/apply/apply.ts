@@ -29,6 +29,7 @@ import {
   type SchemasOfTopic,
 } from './schema-files.ts'
 import { SchemaPlan } from './schema-plan.ts'
+import type { SeedOptions } from './seed.ts'
 import { planSettings } from './settings-plan.ts'
 import {
   type Fault,
@@ -65,6 +66,7 @@ export function readFileWithSchemas(path: string): FileWithSchemas {
 export function applyLater(
   { host }: Pick<LocalCluster, 'host'>,
   path: string,
+  onPartial: SeedOptions['onPartial'] = () => {},
 ): {
   readonly brokersNeeded: number
   apply(home: Home, brokers: readonly BrokerProcess[]): Promise<readonly string[]>
@@ -77,7 +79,7 @@ export function applyLater(
       const suggest: Suggest = (words) => formatCommand(words, { home: home.root })
       const run = async (registry: SchemaRegistry | null) => {
         const prepared = await planApply(cluster, file, { host, home, path, registry, suggest })
-        await prepared.execute()
+        await prepared.execute(onPartial)
         return [...prepared.lines, ...prepared.expired]
       }
       try {
@@ -103,7 +105,7 @@ interface Prepared {
   readonly changesSchemas: boolean
   /** A warning for each topic whose new records are older than its retention time. */
   readonly expired: readonly string[]
-  execute(): Promise<void>
+  execute(onPartial: SeedOptions['onPartial']): Promise<void>
 }
 
 interface Preparation {
@@ -197,7 +199,7 @@ export async function planApply(
     ),
     changesSchemas: (schemaPlan?.lines.length ?? 0) > 0,
     expired: listExpiredSeeds(changes, { created, existing: now, now: host.clock.now() }),
-    async execute() {
+    async execute(onPartial) {
       // Only a change to the list of our topics needs all IDs, to forget those that are gone.
       const isListed = own.every((id) => made?.isOf(id, source)) && !prune && changes.length === 0
       const ids = isListed
@@ -210,7 +212,7 @@ export async function planApply(
       }
       if (ids !== null) made?.update(own, source, new Set(ids))
       const written = changes.map((change) => encoded(change, schemas, schemaPlan).change)
-      await execute(cluster, written, { brokers, onCreated })
+      await execute(cluster, written, { brokers, onCreated, suggest, onPartial })
       for (const change of settingsPlan.changes) await change.apply()
     },
   }

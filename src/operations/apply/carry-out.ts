@@ -12,7 +12,6 @@ import { waitForBrokers } from '../../client/admin/wait-for-brokers.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { orThrow, type Result } from '../../client/result.ts'
 import { keyOf, partitionKey } from '../../client/topic-partition.ts'
-import { writeRecords } from '../../client/write-records.ts'
 import { ClusterError } from '../../cluster/brokers.ts'
 import { pollUntil } from '../../host/clock.ts'
 import { executeMoves, type MoveEvents } from '../moves.ts'
@@ -20,9 +19,10 @@ import { readPlacements } from '../placements.ts'
 import { planReplicationFactors } from '../replicas.ts'
 import { configChanges, morePartitions, newTopic } from './check.ts'
 import type { Change } from './plan.ts'
+import { type SeedOptions, seedTopics } from './seed.ts'
 import type { WantedTopic } from './topic-file.ts'
 
-export interface CarryOut {
+export interface CarryOut extends SeedOptions {
   /** The ids of all brokers. */
   readonly brokers: readonly number[]
   /** Called for each new topic immediately, because a later step may fail. */
@@ -36,7 +36,7 @@ const deletionTimeoutMs = 30_000
 export async function execute(
   cluster: Cluster,
   changes: readonly Change[],
-  { brokers, onCreated }: CarryOut,
+  { brokers, onCreated, ...seeding }: CarryOut,
 ): Promise<void> {
   const again = changes.flatMap((each) => (each.kind === 'recreate' ? [each.topic] : []))
   const fresh = changes.flatMap((each) => (each.kind === 'create' ? [each.topic] : []))
@@ -67,7 +67,7 @@ export async function execute(
   const seeded = changes.flatMap((each) =>
     each.kind === 'change' && each.hasRecords ? [each.topic] : [],
   )
-  await produce(cluster, [...fresh, ...again, ...seeded])
+  await seedTopics(cluster, [...fresh, ...again, ...seeded], seeding)
 
   await remove(changes.flatMap((each) => (each.kind === 'delete' ? [each.name] : [])))
 }
@@ -172,21 +172,5 @@ export async function setReplicationFactors(
         replicaNodes.length === wanted.get(name ?? '') ||
         leftAlone.has(partitionKey(name ?? '', partitionIndex)),
     ),
-  )
-}
-
-async function produce(cluster: Cluster, topics: readonly WantedTopic[]): Promise<void> {
-  const seeded = topics.filter(({ records }) => records.length > 0)
-  if (seeded.length === 0) return
-  await writeRecords(
-    cluster,
-    seeded.map(({ name, records }) => ({
-      topic: name,
-      records: records.map(({ value }) => value),
-    })),
-    {
-      toError: ({ topic, error }) =>
-        new ClusterError(`topic ${topic}: records not written: ${error.message}`),
-    },
   )
 }

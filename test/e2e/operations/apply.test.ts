@@ -296,3 +296,42 @@ test('run --apply exits with 125 if the file has an error', async () => {
   expect(code).toBe(125)
   expect(stderr).toBe('jackdaw run: missing-key.yaml:1: the file has no "topics" key\n')
 })
+
+test.each(['apply', 'start --apply'])(
+  'an interrupted %s names the topic that may be half filled',
+  async (words) => {
+    const { sh } = session
+    const topic = `half.${words.length}`
+    file('half.yaml', `topics: {${topic}: {records: [a, b]}}`)
+    await sh(`jackdaw fail Produce --drop-response --times 100000 --topic ${topic}`)
+    const running = session.start(`exec jackdaw ${words} half.yaml`)
+    await session.until(`get-offsets --topic ${topic}`, (text) => /:[12]$/m.test(text))
+    running.child.kill('SIGINT')
+    const stderr = `${(await running.finished).stderr}`
+    await sh('jackdaw fail --end')
+    expect(stderr).toContain(
+      `topic ${topic} may have only part of its records: 0 of 2 are confirmed`,
+    )
+    const again = await sh(`${/Run "(.*)"/.exec(stderr)![1]} && jackdaw apply half.yaml`)
+    expect(again).toMatchObject({
+      code: 0,
+      stdout: expect.stringContaining('2 records'),
+    })
+  },
+)
+
+test('a failed apply names the half-filled topic, but no full or empty one', async () => {
+  const config = { 'max.message.bytes': 200 }
+  const [small, large] = [
+    { partition: 0, value: 'a' },
+    { partition: 1, value: 'x'.repeat(300) },
+  ]
+  const seed = (...records: object[]) => ({ partitions: 2, config, records })
+  const topics = { filled: seed(small), halved: seed(small, large), unfilled: seed(large) }
+  file('failing.json', JSON.stringify({ topics }))
+  const { code, stderr } = await session.sh('jackdaw apply failing.json')
+  expect(code).toBe(1)
+  expect(stderr.match(/topic .* only part.*/g)).toEqual([
+    'topic halved has only part of its records: 1 of 2 are confirmed',
+  ])
+})

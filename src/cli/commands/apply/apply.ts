@@ -15,10 +15,12 @@ import { withRegistryOf } from '../../connect/cluster-registry.ts'
 import { findNamed, listRegistryUrls } from '../../connect/find-registry.ts'
 import { offerMoreBrokers } from '../../local/needed-brokers.ts'
 import { formatConfigValue } from '../../output/config-value.ts'
+import { warnAboutData } from '../../output/data-warning.ts'
 import { shows } from '../../output/display.ts'
 import { announceLine, printWarning } from '../../output/messages.ts'
 import { getWidth, wrapProse } from '../../output/prose.ts'
 import type { Context } from '../../run/context.ts'
+import { commandName } from '../../run/machine.ts'
 
 export interface ApplyOptions extends ConnectOptions {
   /** Show the changes without making them. */
@@ -44,7 +46,7 @@ export async function apply(
     const { plan, prune, recreate } = options
     if (isLocalCluster(options) && !plan) await offerMoreBrokers(context, brokers)
     const run = async (registry: SchemaRegistry | null) => {
-      const suggest: Suggest = (words) => formatCommand(words, options, machine.commands.of)
+      const suggest: Suggest = (words) => formatCommand(words, options)
       const formatValue = shows('layout', machine) ? formatConfigValue : undefined
       const at = { host, home, path, registry, prune, recreate, suggest, formatValue }
       const prepared = await planApply(cluster, file, at)
@@ -61,7 +63,9 @@ export async function apply(
         )
       }
       if (plan) return lines.length === 0 ? exitCodes.done : exitCodes.wouldChange
-      await prepared.execute()
+      await prepared.execute((...lines) =>
+        warnAboutData(machine, commandName('jackdaw', machine), ...lines),
+      )
       if (lines.length > 0) announceLine({ machine }, `applied ${path}`)
       return exitCodes.done
     }
