@@ -51,6 +51,8 @@ export type Run = {
   readonly machine: Machine
   /** Whether the cluster is the local one, whose brokers `jackdaw start` can start. */
   readonly isLocal?: boolean
+  /** How much of `--timeout` has gone into waiting for the local cluster. */
+  readonly waitedMs?: number
 }
 
 /** The ids in `--group`, or the ids of all groups. */

@@ -83,7 +83,7 @@ export async function lag(request: Run): Promise<number> {
 }
 
 /** Only a terminal gets the command's name before each line. */
-function warn(lines: readonly string[], machine: Machine): void {
+export function warn(lines: readonly string[], machine: Machine): void {
   for (const line of lines) {
     if (shows('remarks', machine))
       warnAboutData(machine, commandName('consumer-groups', machine), line)
@@ -281,7 +281,7 @@ async function watch(request: Run, measure: Measure): Promise<number> {
   }
 }
 
-function intervalOf(options: Options<ConsumerGroupsOption>): number {
+export function intervalOf(options: Options<ConsumerGroupsOption>): number {
   const text = options.text('interval')!
   const ms = durationMs(text, 'interval')
   if (ms > 0) return ms
@@ -320,12 +320,15 @@ async function lookOnce(measure: () => Promise<Measurement>): Promise<Look> {
   }
 }
 
+export const formatTimeout = (timeoutMs: number): string =>
+  `not reached within ${timeoutMs} ms (--timeout)`
+
 async function until(request: Run, measure: Measure): Promise<number> {
   const { options, admin, machine } = request
   const { clock, stdout } = machine
   const limits: Limits = { ...limitsOf(options), lag: notNegative(options, 'until-lag') }
   const intervalMs = intervalOf(options)
-  const deadline = clock.monotonic() + admin.timeoutMs
+  const deadline = clock.monotonic() + admin.timeoutMs - (request.waitedMs ?? 0)
   const untilSignal = listenForSignal(machine)
   const listObstacles = (measurement: Measurement) => [
     ...listViolations(measurement, limits, request),
@@ -353,7 +356,7 @@ async function until(request: Run, measure: Measure): Promise<number> {
       if (look.ok)
         stdout.write(found.length === 0 ? formatOutcome(look, true, request) : shown(look, request))
       warn(found, machine)
-      if (found.length > 0) warn([`not reached within ${admin.timeoutMs} ms (--timeout)`], machine)
+      if (found.length > 0) warn([formatTimeout(admin.timeoutMs)], machine)
       else if (look.ok) warnIfUnchecked(look, machine)
       return found.length === 0 ? 0 : 1
     }
