@@ -9,6 +9,7 @@ import { type Disk, systemDisk } from '../host/disk.ts'
 import { findRealPath } from '../host/files.ts'
 import { retryWhenFull } from '../host/full-disk.ts'
 import { readText } from '../host/lock-mark.ts'
+import { ownAddresses } from '../host/machine-facts.ts'
 import { systemNet } from '../host/net.ts'
 import { chooseLogFilesMax } from '../host/open-files.ts'
 import { canPollProcesses, receiveSignals, systemProcesses } from '../host/processes.ts'
@@ -37,7 +38,7 @@ import { type BrokerProcess, discardMarkerPath, pauseMarkerPath } from './status
 import { Tenancy } from './tenancy.ts'
 
 async function loadNames(): Promise<Names> {
-  const { lookUpAddresses, ownAddresses } = await import('../host/names.ts')
+  const { lookUpAddresses } = await import('../host/names.ts')
   return { lookUp: lookUpAddresses, ownAddresses }
 }
 
@@ -176,7 +177,7 @@ async function serve(
   }
   writeStatus('starting')
   node.onStatusChange = () => updateStatus(state)
-  if (!isTemporary) warnOfMachineCrash(node, { disk, properties, logger })
+  const bootFile = isTemporary ? null : checkBootFile(node, { disk, properties, logger })
   // Before it has a leader, a broker has no open port, and between two attempts no connection.
   const mayEnd = systemClock.schedule(Number.POSITIVE_INFINITY, () => {}, { keepAlive: true })
   try {
@@ -184,6 +185,7 @@ async function serve(
     const ended = Promise.race([signalled, node.failed])
     const first = await Promise.race([node.start().then(() => null), ended])
     if (first === null) {
+      bootFile?.noteServing(findBoot())
       // The registry is a client of the socket, and has no certificate or password.
       const isRedirected = redirectsToSecured(properties, node.settings)
       if (!isRedirected) registry = await holdRegistryPort(properties, logger)
@@ -212,6 +214,7 @@ async function serve(
     await registry?.close()
     await node.close()
     if (reason instanceof Error) throw reason
+    bootFile?.noteCleanStop()
     return 0
   } finally {
     mayEnd()
@@ -220,14 +223,16 @@ async function serve(
   }
 }
 
-function warnOfMachineCrash(
+/** Warns if the machine has crashed under the broker. */
+function checkBootFile(
   { logs }: BrokerNode,
   { disk, properties, logger }: { disk: Disk; properties: Properties; logger: Logger },
-): void {
+): BootFile {
   const historyPath = own(properties, 'jackdaw.history.file') ?? `${logs.metadataPath}/.jackdaw`
-  const wasStoppedCleanly = logs.previousBrokerEpoch !== null
-  if (!new BootFile(disk, historyPath).noteStart(findBoot(), { wasStoppedCleanly })) return
-  logger.warn({}, `the machine has restarted without a clean stop, so ${lastWritesNote}`)
+  const file = new BootFile(disk, historyPath)
+  if (file.findCrash(findBoot(), { hasCleanMarks: logs.previousBrokerEpoch !== null }))
+    logger.warn({}, `the machine has restarted without a clean stop, so ${lastWritesNote}`)
+  return file
 }
 
 /** An override can put the data of a temporary cluster in a directory that outlives it. */

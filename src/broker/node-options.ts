@@ -10,7 +10,7 @@ import type { Loggers } from './loggers.ts'
 export interface Names {
   /** Empty for a name that doesn't resolve. */
   lookUp(name: string): Promise<string[]>
-  ownAddresses(): string[]
+  ownAddresses(): string[] | null
 }
 
 export interface Host {

@@ -3,7 +3,6 @@
  * of its own, which signs the certificates of its brokers.
  */
 import { createPrivateKey, X509Certificate } from 'node:crypto'
-import { hostname } from 'node:os'
 import { join } from 'node:path'
 import { parseProperties } from '../base/properties.ts'
 import {
@@ -11,6 +10,7 @@ import {
   hostAndPort,
   parseListeners,
 } from '../broker/network/listener-addresses.ts'
+import { findHostName } from '../host/machine-facts.ts'
 import { makePrivateFolder } from '../host/private-folder.ts'
 import { type Issued, isAddress, issueCertificate } from '../security/authority.ts'
 import { brokerIds, ClusterError, type ClusterHost, runningProcess } from './brokers.ts'
@@ -99,7 +99,7 @@ function isOurs(
 /** The names and addresses by which clients may reach the broker. */
 function hostsOf(host: SecureHost, home: Home, id: number): string[] {
   const advertised = securedAddress(host, home, id)?.host ?? 'localhost'
-  return [...new Set(['localhost', hostname(), '127.0.0.1', '::1', advertised])]
+  return [...new Set(['localhost', findHostName(), '127.0.0.1', '::1', advertised])]
 }
 
 /** host:port of the secured listeners, as clients reach them. */
@@ -229,7 +229,7 @@ function authorityOf(host: SecureHost, home: Home): Issued {
     return { certificate: read(authorityPath(home)), key: read(authorityKeyPath(home)) }
   }
   const made = issueCertificate({
-    name: `Jackdaw on ${hostname()}`,
+    name: `Jackdaw on ${findHostName()}`,
     hosts: [],
     issuer: null,
     days: authorityDays,

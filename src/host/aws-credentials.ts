@@ -1,9 +1,10 @@
 /** AWS credentials from AWS's SDK, which knows profiles, SSO, roles and web identities. */
-import { homedir } from 'node:os'
+
 import { join } from 'node:path'
 import type * as Sdk from '@aws-sdk/credential-providers'
 import { lazily } from '../base/lazy.ts'
 import { isFile, readTextFile } from './files.ts'
+import { homeFolder } from './user.ts'
 
 export interface AwsCredentials {
   readonly accessKeyId: string
@@ -80,8 +81,9 @@ export function findAwsRegion({ profile }: AwsIdentity): string | null {
   const { AWS_REGION, AWS_DEFAULT_REGION, AWS_CONFIG_FILE, AWS_PROFILE } = process.env
   const fromEnvironment = AWS_REGION || AWS_DEFAULT_REGION
   if (fromEnvironment) return fromEnvironment
-  const file = AWS_CONFIG_FILE || join(homedir(), '.aws', 'config')
-  if (!isFile(file)) return null
+  const home = homeFolder()
+  const file = AWS_CONFIG_FILE || (home && join(home, '.aws', 'config'))
+  if (!file || !isFile(file)) return null
   const wanted = profile ?? (AWS_PROFILE || 'default')
   for (const section of readTextFile(file).split(/^(?=\s*\[)/m)) {
     const name = /^\s*\[\s*(?:profile\s+["']?(.+?)["']?|(default))\s*\]/.exec(section)

@@ -19,7 +19,6 @@
 
 import fs from 'node:fs'
 import net from 'node:net'
-import { hostname } from 'node:os'
 import { join } from 'node:path'
 import { takeFileLock } from './file-lock.ts'
 import { checkMark } from './lock-holder.ts'
@@ -34,6 +33,7 @@ import {
   readText,
   patienceMs as usualPatienceMs,
 } from './lock-mark.ts'
+import { findHostName } from './machine-facts.ts'
 import { PinnedFile } from './pinned-file.ts'
 import { isWindows } from './platform.ts'
 import { exists, systemProcesses } from './processes.ts'
@@ -118,7 +118,7 @@ class MarkedLock implements DirectoryLock {
   readonly #path: string
   readonly #name: string
   readonly #owner: { identity: string; place: string; inode: number }
-  readonly #host = hostname()
+  readonly #host = findHostName()
   readonly #onLost: LockOptions['onLost']
   readonly #pins: PinnedFile[] = []
   readonly #renewal: NodeJS.Timeout

@@ -8,7 +8,7 @@
  * The host ends in ` (flock)` if the process also holds the kernel's lock on the file.
  */
 import fs from 'node:fs'
-import { hostname } from 'node:os'
+import { findHostName } from './machine-facts.ts'
 
 export const lockFileName = '.lock'
 /** A holder in another place counts as dead if its `.lock` has not changed for this long. */
@@ -59,7 +59,7 @@ export function findOwnPlace(): string {
     exactPlace = [boot, ...spaces].join('/')
     return exactPlace
   } catch {
-    return hostname().replaceAll(/\s/g, '-')
+    return findHostName().replaceAll(/\s/g, '-')
   }
 }
 

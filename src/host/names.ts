@@ -1,5 +1,4 @@
 import { lookup } from 'node:dns/promises'
-import { networkInterfaces } from 'node:os'
 
 /** Whether this machine can resolve a name. The name may be an address. */
 export async function resolves(name: string): Promise<boolean> {
@@ -18,11 +17,4 @@ export async function lookUpAddresses(name: string): Promise<string[]> {
   } catch {
     return []
   }
-}
-
-/** The addresses of this machine on all its networks. */
-export function ownAddresses(): string[] {
-  return Object.values(networkInterfaces()).flatMap((each = []) =>
-    each.map(({ address }) => address),
-  )
 }

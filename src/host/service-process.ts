@@ -7,11 +7,12 @@ import {
   spawnSync,
 } from 'node:child_process'
 import { randomUUID } from 'node:crypto'
-import { readdirSync, readFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import type { Socket } from 'node:net'
 import { createInterface } from 'node:readline'
 import { isWindows } from './platform.ts'
 import { hasForeignProc, statOf, systemProcesses } from './processes.ts'
+import { namesIn } from './user.ts'
 import { resolveCommand } from './windows/command-line.ts'
 import { systemProgram } from './windows/profile.ts'
 
@@ -161,7 +162,7 @@ function findMarked(marker: string): number[] {
     return lines.filter((line) => line.includes(marker)).map((line) => Number.parseInt(line, 10))
   }
   if (hasForeignProc()) return []
-  return readdirSync('/proc')
+  return namesIn('/proc')
     .filter((name) => /^\d+$/.test(name) && readProcessFile(name, 'environ').includes(marker))
     .map(Number)
 }

@@ -6,6 +6,7 @@
 import fs from 'node:fs'
 import { homedir, tmpdir, userInfo } from 'node:os'
 import { dirname, isAbsolute, join } from 'node:path'
+import { orNull } from './machine-facts.ts'
 import { isWindows } from './platform.ts'
 import { defaultLocalAppData } from './windows/profile.ts'
 
@@ -70,13 +71,5 @@ export function namesIn(folder: string): string[] {
     return fs.readdirSync(folder)
   } catch {
     return []
-  }
-}
-
-function orNull(read: () => string): string | null {
-  try {
-    return read()
-  } catch {
-    return null
   }
 }

@@ -1,5 +1,5 @@
 /** The values of `listeners` and `advertised.listeners`: NAME://host:port, separated by commas. */
-import { hostname } from 'node:os'
+import { findHostName } from '../../host/machine-facts.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 
 export interface ListenerAddress {
@@ -64,7 +64,7 @@ export function advertisedAddress(
   advertised: readonly ListenerAddress[],
 ): { host: string; port: number } {
   const given = advertised.find((each) => each.name === name)
-  if (given !== undefined) return { host: given.host || hostname(), port: given.port || port }
+  if (given !== undefined) return { host: given.host || findHostName(), port: given.port || port }
   // A client cannot connect to "all interfaces".
   return { host: isWildcard(host) ? 'localhost' : host, port }
 }

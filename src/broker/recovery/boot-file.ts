@@ -1,5 +1,5 @@
 /**
- * Records in which boot of the machine a broker has last started. After an unclean stop, that tells
+ * Records in which boot of the machine a broker has last served. After an unclean stop, that tells
  * a crash of the machine, which takes the page cache, from one of the process, which doesn't.
  */
 import { dirname } from 'node:path'
@@ -11,6 +11,8 @@ interface Content {
   readonly boot: Boot
   /** The machine has crashed under the broker, and no command has told the user yet. */
   readonly hasUntoldCrash: boolean
+  /** That run has no writes left to lose. Earlier releases don't write this. */
+  readonly isSettled?: boolean
 }
 
 export const lastWritesNote = 'the last writes may be missing (about 30 seconds, unless flushed)'
@@ -26,18 +28,29 @@ export class BootFile {
   }
 
   /**
-   * Returns whether the machine has crashed under the broker. It only writes at the first start
-   * after a boot, and must do so before the broker takes any record.
+   * Returns whether the machine has crashed under the broker. The logs' marks prove a clean stop,
+   * but a new directory or a failed start also leaves none.
    */
-  noteStart(boot: Boot, { wasStoppedCleanly }: { wasStoppedCleanly: boolean }): boolean {
+  findCrash(boot: Boot, { hasCleanMarks }: { hasCleanMarks: boolean }): boolean {
     const earlier = this.#read()
-    if (earlier !== null && !hasRestarted(earlier.boot, boot)) return false
-    const hasCrashed = earlier !== null && !wasStoppedCleanly
-    this.#write({ boot, hasUntoldCrash: hasCrashed || earlier?.hasUntoldCrash === true })
+    if (earlier === null || earlier.isSettled) return false
+    const hasCrashed = !hasCleanMarks && hasRestarted(earlier.boot, boot)
+    if (hasCrashed) this.#write({ ...earlier, isSettled: true, hasUntoldCrash: true })
+    else if (hasCleanMarks) this.noteCleanStop()
     return hasCrashed
   }
 
-  /** Returns true once after each crash that `noteStart` has found. */
+  /** Call this before the broker takes a client's records. */
+  noteServing(boot: Boot): void {
+    this.#write({ boot, hasUntoldCrash: this.#read()?.hasUntoldCrash === true })
+  }
+
+  noteCleanStop(): void {
+    const content = this.#read()
+    if (content !== null) this.#write({ ...content, isSettled: true })
+  }
+
+  /** Returns true once after each crash that `findCrash` has found. */
   takeUntoldCrash(): boolean {
     const content = this.#read()
     if (content?.hasUntoldCrash !== true) return false

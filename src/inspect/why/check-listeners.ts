@@ -6,7 +6,8 @@ import { addressText } from '../../client/bootstrap.ts'
 import { Cluster } from '../../client/cluster.ts'
 import { within } from '../../client/within.ts'
 import type { Clock } from '../../host/clock.ts'
-import { lookUpAddresses, ownAddresses } from '../../host/names.ts'
+import { ownAddresses } from '../../host/machine-facts.ts'
+import { lookUpAddresses } from '../../host/names.ts'
 import { connectOnly } from '../../host/probe.ts'
 import { metadata } from '../../protocol/apis/metadata.ts'
 import { KafkaError } from '../../protocol/errors.ts'
@@ -57,7 +58,9 @@ async function checkListener(
     return { verdict: 'unresolved', reason: "this machine can't resolve the name" }
   }
   const own = ownAddresses()
-  if (!found.value.some((address) => address.startsWith('127.') || own.includes(address))) {
+  if (!found.value.some((address) => address.startsWith('127.') || own?.includes(address))) {
+    if (own === null)
+      return { verdict: 'elsewhere', reason: "this machine's addresses are unknown" }
     return { verdict: 'elsewhere', reason: "it isn't an address of this machine" }
   }
   try {

@@ -26,7 +26,8 @@ import {
 } from '../../cluster/node-files.ts'
 import { choosePort } from '../../cluster/ports.ts'
 import { earlierRelease, keepCertificate, listenersOf } from '../../cluster/remote-listeners.ts'
-import { lookUpAddresses, ownAddresses } from '../../host/names.ts'
+import { ownAddresses } from '../../host/machine-facts.ts'
+import { lookUpAddresses } from '../../host/names.ts'
 import { describeAllTopics } from '../placements.ts'
 import type { Reporter } from '../reporter.ts'
 import { isStatic, makeDynamic } from '../voters.ts'
@@ -209,12 +210,12 @@ async function clusterFaults(
 /** The user must name the address: nothing is opened to other machines by a guess. */
 export async function hostFaults(given: string | undefined, isRemote: boolean): Promise<string[]> {
   const own = ownAddresses()
-  const outer = own.filter((each) => !isLoopback(each) && !each.startsWith('fe80:'))
+  const outer = (own ?? []).filter((each) => !isLoopback(each) && !each.startsWith('fe80:'))
   const choice = outer.length === 0 ? '' : `, such as ${outer.join(' or ')}`
   if (isRemote && (given === undefined || isLoopback(given))) {
     return [`--host must be the address at which the new nodes can reach this machine${choice}`]
   }
-  if (given === undefined || isLoopback(given)) return []
+  if (given === undefined || isLoopback(given) || own === null) return []
   const [address = ''] = await lookUpAddresses(given)
   return outer.includes(address) ? [] : [`--host must be an address of this machine${choice}`]
 }

@@ -7,7 +7,7 @@ import { describeConfigs } from '../../client/admin/configs.ts'
 import { Cluster } from '../../client/cluster.ts'
 import { ensureNone, orThrow } from '../../client/result.ts'
 import { isLoopback, listListeners } from '../../cluster/node-access.ts'
-import { ownAddresses } from '../../host/names.ts'
+import { ownAddresses } from '../../host/machine-facts.ts'
 import { aclOperations, everyAcl } from '../../protocol/acls.ts'
 import { describeAcls } from '../../protocol/apis/describe-acls.ts'
 import { metadata } from '../../protocol/apis/metadata.ts'
@@ -139,7 +139,7 @@ async function probeAnonymously(
   if (address === null || !('host' in address) || port === 0) return null
   const isWildcard = ['', '0.0.0.0', '::'].includes(host)
   // The loopback address of another machine would lead to this one.
-  if (isLoopback(host) && !isLoopback(address.host) && !ownAddresses().includes(address.host))
+  if (isLoopback(host) && !isLoopback(address.host) && !ownAddresses()?.includes(address.host))
     return null
   const anonymous = new Cluster({
     bootstrap: [{ host: isWildcard ? address.host : host, port }],

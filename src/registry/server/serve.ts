@@ -5,7 +5,7 @@ import type { Cluster } from '../../client/cluster.ts'
 import { serveHandedHttp } from '../../host/http.ts'
 import { inUrl, isEverywhere } from '../../host/http-hosts.ts'
 import { listenOn } from '../../host/listen-on.ts'
-import { ownAddresses } from '../../host/names.ts'
+import { ownAddresses } from '../../host/machine-facts.ts'
 import { systemRandom } from '../../host/random.ts'
 import { uuidText } from '../../schemas/guid.ts'
 import type { RegistryResponse } from '../core/request.ts'
@@ -101,7 +101,7 @@ async function readSchemas(
 /** Under this address, the other registries of the cluster pass changes on. */
 function addressForOthers(address: string): string {
   if (!isEverywhere(address)) return inUrl(address)
-  return ownAddresses().find((each) => /^(?!127\.)[\d.]+$/.test(each)) ?? '127.0.0.1'
+  return ownAddresses()?.find((each) => /^(?!127\.)[\d.]+$/.test(each)) ?? '127.0.0.1'
 }
 
 const leadershipOf = (cluster: Cluster, { host, port }: { host: string; port: number }) =>

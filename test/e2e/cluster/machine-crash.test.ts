@@ -1,5 +1,8 @@
 /** The note that the last writes may be missing, after the machine has restarted under a broker. */
+
+import { once } from 'node:events'
 import { readFileSync, writeFileSync } from 'node:fs'
+import { type AddressInfo, createServer } from 'node:net'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { hasRestarted } from '../../../src/host/boot.ts'
@@ -41,6 +44,38 @@ test('only an unclean stop in an earlier boot gets the note, once, and it is no 
       note,
     )
   }
+
+  // Each of these leaves a log directory without the mark of the clean stop.
+  const taken = createServer().listen(0, '127.0.0.1')
+  onTestFinished(() => void taken.close())
+  await once(taken, 'listening')
+  const { port } = taken.address() as AddressInfo
+  for (const [before, options] of [
+    [`! jackdaw start --override listeners=PLAINTEXT://127.0.0.1:${port}`, ''],
+    ['true', '--override "log.dirs=$JACKDAW_HOME/data/1,$PWD/second"'],
+    ['rm -r "$JACKDAW_HOME/data"', ''],
+  ]) {
+    await run(`jackdaw stop && ${before}`)
+    pretendRestart()
+    expect.soft(await run(`jackdaw start ${options}`), `${before} ${options}`).not.toMatch(note)
+  }
+})
+
+test('a cluster works where a sandbox denies the facts about the machine', async () => {
+  const session = newSession()
+  onTestFinished(() => session.end())
+  const sandbox = join(session.folder, 'sandbox.cjs')
+  writeFileSync(
+    sandbox,
+    `for (const name of ['uptime', 'hostname', 'networkInterfaces', 'userInfo', 'homedir'])
+      require('node:os')[name] = () => { throw new Error(name + ' returned EPERM') }`,
+  )
+  session.env.NODE_OPTIONS = `--require ${sandbox}`
+  const { code, stdout, stderr } = await session.sh(
+    'jackdaw produce orders hello && jackdaw kill 1 --hard && jackdaw start --secure && jackdaw why',
+  )
+  expect(code, stdout + stderr).toBe(0)
+  expect(stdout + stderr).not.toMatch(/EPERM|has restarted/)
 })
 
 test.each([
@@ -53,6 +88,7 @@ test.each([
     why: 'it has no IDs and booted after the last start',
   },
   { ids: ['', ''], startedAt: 900, is: false, why: 'it has no IDs and its boot time has drifted' },
+  { ids: ['', ''], startedAt: null, is: false, why: 'it has neither IDs nor an uptime' },
 ])('whether the machine has restarted is $is if $why', ({ ids, startedAt, is }) => {
   const earlier = { id: ids[0]!, startedAt: 0, seenAt: 5000 }
   expect(hasRestarted(earlier, { id: ids[1]!, startedAt, seenAt: 20_000 })).toBe(is)
