@@ -102,6 +102,12 @@ export function joinWords(words: Iterable<string>): string {
   return all.length < 2 ? all.join('') : `${all.slice(0, -1).join(', ')} and ${all.at(-1)}`
 }
 
+/** `a, b and 3 more` */
+export function joinSome(words: readonly string[], shownMax = 10): string {
+  const more = words.length - shownMax
+  return joinWords(more > 0 ? [...words.slice(0, shownMax), `${exactText(more)} more`] : words)
+}
+
 /** `broker 1`, `brokers 1, 2 and 3` */
 export const nameBrokers = (ids: readonly number[]): string =>
   `${ids.length === 1 ? 'broker' : 'brokers'} ${joinWords(ids.map(String))}`

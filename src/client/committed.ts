@@ -1,4 +1,5 @@
 /** Reads committed offsets, for the admin client and the consumer. */
+import { zeroUuid } from '../base/uuid.ts'
 import { offsetFetch } from '../protocol/apis/offset-fetch.ts'
 import { code } from '../protocol/errors.ts'
 import type { ResponseOf } from '../protocol/schema.ts'
@@ -14,10 +15,22 @@ export type CommittedOffset = {
   metadata: string
 }
 
+/** With a topic ID, a coordinator that supports it refuses another topic of the same name. */
+export type IdentifiedPartition = TopicPartition & { readonly topicId?: string | null | undefined }
+
+export const hasTopicId = ({ topicId }: IdentifiedPartition): boolean =>
+  (topicId ?? zeroUuid) !== zeroUuid
+
+/** The name of a topic in the response to a request for these partitions. */
+export const findTopicName = (
+  requested: readonly IdentifiedPartition[],
+  { name, topicId }: { readonly name: string; readonly topicId?: string },
+): string => name || (requested.find((at) => at.topicId === topicId)?.topic ?? '')
+
 export type WantedGroup = {
   groupId: string
   /** Null for all partitions with a committed offset. */
-  partitions: readonly TopicPartition[] | null
+  partitions: readonly IdentifiedPartition[] | null
   memberId?: string | null
   memberEpoch?: number
 }
@@ -50,7 +63,8 @@ export async function fetchCommitted(
   groups: readonly WantedGroup[],
   { requireStable }: { requireStable: boolean },
 ): Promise<Map<string, Result<CommittedPartition[]>>> {
-  const usable = { highest: topicNamesMax }
+  const hasIds = groups.every(({ partitions }) => partitions?.every(hasTopicId))
+  const usable = hasIds ? {} : { highest: topicNamesMax }
   const version = connection.version(offsetFetch, usable)
   if (version === null) throw unsupportedVersion(offsetFetch, connection.supported, usable)
   // Until version 7 a request names one group (KIP-709).
@@ -88,7 +102,7 @@ function toResult(
   { errorCode, topics }: { errorCode: number; topics: readonly TopicInResponse[] },
 ): Result<CommittedPartition[]> {
   if (errorCode !== code('GROUP_ID_NOT_FOUND') || wanted === undefined || wanted.memberId) {
-    return resultOf(errorCode, null, () => partitionsOf(topics))
+    return resultOf(errorCode, null, () => partitionsOf(topics, wanted?.partitions ?? []))
   }
   const result = done({ offset: -1n, leaderEpoch: null, metadata: '' })
   return done(
@@ -109,10 +123,11 @@ async function fetchOne(
   return toResult({ groupId, partitions }, response)
 }
 
-function topicsOf(partitions: readonly TopicPartition[] | null) {
+function topicsOf(partitions: readonly IdentifiedPartition[] | null) {
   if (partitions === null) return null
   return [...byTopic(partitions)].map(([name, list]) => ({
     name,
+    topicId: list[0]!.topicId ?? zeroUuid,
     partitionIndexes: list.map(({ partition }) => partition),
   }))
 }
@@ -121,16 +136,20 @@ type TopicInResponse =
   | ResponseOf<typeof offsetFetch>['topics'][number]
   | ResponseOf<typeof offsetFetch>['groups'][number]['topics'][number]
 
-function partitionsOf(topics: readonly TopicInResponse[]): CommittedPartition[] {
-  return topics.flatMap(({ name, partitions }) =>
-    partitions.map((each) => ({
-      topic: name,
+function partitionsOf(
+  topics: readonly TopicInResponse[],
+  requested: readonly IdentifiedPartition[],
+): CommittedPartition[] {
+  return topics.flatMap(({ partitions, ...names }) => {
+    const topic = findTopicName(requested, names)
+    return partitions.map((each) => ({
+      topic,
       partition: each.partitionIndex,
       result: resultOf(each.errorCode, null, () => ({
         offset: each.committedOffset,
         leaderEpoch: each.committedLeaderEpoch < 0 ? null : each.committedLeaderEpoch,
         metadata: each.metadata ?? '',
       })),
-    })),
-  )
+    }))
+  })
 }

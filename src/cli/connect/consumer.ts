@@ -1,4 +1,5 @@
 import { Cluster } from '../../client/cluster.ts'
+import type { ConsumerOptions } from '../../client/consumer/settings.ts'
 import type { RebalanceListener, Subscription } from '../../client/consumer/subscription.ts'
 import { Consumer } from '../../client/consumer.ts'
 import { illegalArgument, javaError } from '../../compat/exceptions.ts'
@@ -34,6 +35,8 @@ type Use = {
   readonly idleTimeoutMs?: number | undefined
   /** Properties that both the user's and the cluster profile's override. */
   readonly defaults?: readonly (readonly [string, string])[]
+  /** The settings that no property of Kafka's stands for. */
+  readonly own?: Pick<ConsumerOptions, 'onDeletion' | 'isOnlyMember'>
 }
 
 /** Creates a consumer from properties. It does not connect yet. */
@@ -49,6 +52,7 @@ export async function openConsumer(
     isAssigned = false,
     isReadOnly = false,
     defaults = [],
+    own = {},
     idleTimeoutMs = Number.POSITIVE_INFINITY,
   }: Use = {},
 ): Promise<OpenConsumer> {
@@ -71,7 +75,7 @@ export async function openConsumer(
   const connecting = await clusterOptions(configs, context).catch(throwConsumerConstruction)
   const defaultApiTimeoutMs = configs.get('default.api.timeout.ms')
   const cluster = new Cluster({ ...connecting, defaultApiTimeoutMs, isReadOnly })
-  return { consumer: new Consumer(cluster, wanted), configs }
+  return { consumer: new Consumer(cluster, { ...wanted, ...own }), configs }
 }
 
 type Topics = { readonly topic: string | undefined; readonly include?: string | undefined }

@@ -106,6 +106,11 @@ export class ClassicMember implements Membership {
     }
   }
 
+  /** This protocol assigns by name. */
+  ownsTopic(): boolean {
+    return true
+  }
+
   identity(): CommitIdentity {
     const { groupInstanceId } = this.#settings
     return {

@@ -52,6 +52,10 @@ export class ConsumerMember implements Membership {
   #intervalMs = 0
   /** The assignment from the coordinator, until `update` has applied it. */
   #target: Target | null = null
+  /** The topic ID with which each name was last assigned. */
+  #topicIds = new Map<string, string>()
+  /** The IDs of the subscribed topics in the last metadata. */
+  #listedIds: string | null = null
   #isFenced = false
   #hasStarted = false
   #error: KafkaError | null = null
@@ -100,7 +104,20 @@ export class ConsumerMember implements Membership {
   }
 
   topicsChanged(): void {
-    if (this.#hasStarted && this.#topicsText() !== this.#sentTopics) this.#heartbeats.start(0)
+    const { cache } = this.#cluster
+    const before = this.#listedIds
+    this.#listedIds = this.#callbacks
+      .topics()
+      .map((topic) => cache.idOf(topic))
+      .join()
+    const isStable = this.#epoch > joinEpoch && this.#target === null && !this.#isLeaving
+    const hasNewIds = isStable && before !== this.#listedIds
+    if (hasNewIds || (this.#hasStarted && this.#topicsText() !== this.#sentTopics))
+      this.#heartbeats.start(0)
+  }
+
+  ownsTopic(topic: string, topicId: string | null): boolean {
+    return this.#topicIds.get(topic) === topicId
   }
 
   identity(): CommitIdentity {
@@ -140,18 +157,22 @@ export class ConsumerMember implements Membership {
   async #reconcile(target: Target): Promise<void> {
     const assigned = await this.#withNames(target)
     if (assigned === null) return
-    const { added, removed } = assignmentChange(this.#callbacks.owned(), assigned)
+    const partitions = assigned.map(({ topic, partition }) => ({ topic, partition }))
+    const { added, removed } = assignmentChange(this.#callbacks.owned(), partitions)
     if (removed.length > 0) {
       await this.#callbacks.commitProcessed()
       await this.#callbacks.revoke(removed)
     }
+    const hasNewIds = assigned.some(({ topic, topicId }) => !this.ownsTopic(topic, topicId))
+    this.#topicIds = new Map(assigned.map(({ topic, topicId }) => [topic, topicId]))
     if (added.length > 0) await this.#callbacks.assign(added)
     if (this.#target === target) this.#target = null
-    if (added.length + removed.length > 0 && !this.#isLeaving) this.#heartbeats.start(0)
+    const hasChanged = hasNewIds || added.length + removed.length > 0
+    if (hasChanged && !this.#isLeaving) this.#heartbeats.start(0)
   }
 
   /** The assignment names topics by id. Null if the metadata does not have all of them. */
-  async #withNames(target: Target): Promise<TopicPartition[] | null> {
+  async #withNames(target: Target): Promise<(TopicPartition & { topicId: string })[] | null> {
     const { cache } = this.#cluster
     const areKnown = () => target.every(({ topicId }) => cache.nameOf(topicId) !== null)
     if (!areKnown()) {
@@ -169,7 +190,7 @@ export class ConsumerMember implements Membership {
       }
     }
     return target.flatMap(({ topicId, partitions }) =>
-      partitions.map((partition) => ({ topic: cache.nameOf(topicId)!, partition })),
+      partitions.map((partition) => ({ topic: cache.nameOf(topicId)!, topicId, partition })),
     )
   }
 
@@ -267,14 +288,10 @@ export class ConsumerMember implements Membership {
   }
 
   #ownedById() {
-    return [...byTopic(this.#callbacks.owned())].flatMap(([name, list]) => {
-      // A deleted topic has no id, and the coordinator has removed its partitions from the
-      // assignment.
-      const topicId = this.#cluster.cache.topics.get(name)?.topicId
-      return topicId === undefined
-        ? []
-        : [{ topicId, partitions: list.map(({ partition }) => partition) }]
-    })
+    return [...byTopic(this.#callbacks.owned())].map(([name, list]) => ({
+      topicId: this.#topicIds.get(name)!,
+      partitions: list.map(({ partition }) => partition),
+    }))
   }
 
   #topicsText(): string {

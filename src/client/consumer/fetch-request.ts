@@ -12,6 +12,8 @@ export type PartitionResponse = FetchResponse['responses'][number]['partitions']
 type Request = RequestOf<typeof fetch>
 
 const consumerId = -1
+/** From this version on, a request names topics by their IDs alone (KIP-516). */
+export const fetchTopicIdsMin = 13
 
 export type FetchSettings = Pick<
   ConsumerSettings,
@@ -25,6 +27,8 @@ export type FetchSettings = Pick<
 
 type PartitionFetch = TopicPartition & {
   readonly fetchOffset: bigint
+  /** The topic that the offset belongs to. By default, the one that has the name in the cache. */
+  readonly topicId?: string | null
   /** By default `max.partition.fetch.bytes`. */
   readonly bytesMax?: number
 }
@@ -36,10 +40,11 @@ export function fetchRequest(
 ): { request: Request; highest: number } {
   const topics = new Map<string, Request['topics'][number]>()
   let everyTopicHasId = true
-  for (const { topic: name, partition, fetchOffset, bytesMax } of partitions) {
+  for (const { topic: name, topicId: ownId, partition, fetchOffset, bytesMax } of partitions) {
     let topic = topics.get(name)
     if (topic === undefined) {
-      const topicId = cluster.cache.topics.get(name)?.topicId ?? zeroUuid
+      const listedId = cluster.cache.idOf(name)
+      const topicId = listedId === zeroUuid ? zeroUuid : (ownId ?? listedId ?? zeroUuid)
       if (topicId === zeroUuid) everyTopicHasId = false
       topic = { topic: name, topicId, partitions: [] }
       topics.set(name, topic)
@@ -68,8 +73,7 @@ export function fetchRequest(
       clusterId: null,
       replicaState: { replicaId: consumerId, replicaEpoch: -1n },
     },
-    // From version 13 on a request names topics by their ids alone (KIP-516).
-    highest: everyTopicHasId ? fetch.stable : 12,
+    highest: everyTopicHasId ? fetch.stable : fetchTopicIdsMin - 1,
   }
 }
 

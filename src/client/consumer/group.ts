@@ -31,6 +31,8 @@ export interface Membership {
   polled(): void
   /** Call this when the metadata or the subscription may have changed. */
   topicsChanged(): void
+  /** False if the member's partitions under this name are those of another topic. */
+  ownsTopic(topic: string, topicId: string | null): boolean
   identity(): CommitIdentity
   /** Leaves the group. A static member keeps its place until its session ends (KIP-345). */
   leave(): Promise<void>

@@ -11,6 +11,7 @@ import type { AbortedTransactions } from './aborted-transactions.ts'
 
 export type FetchedRecords = {
   readonly topic: string
+  readonly topicId?: string | null
   readonly partition: number
   /** The broker that sent them. */
   readonly brokerId?: number
@@ -63,6 +64,10 @@ export class RecordRun {
       }
       if (this.#isOver || !this.#enterBatch()) return false
     }
+  }
+
+  get topicId(): string | null {
+    return this.#fetched.topicId ?? null
   }
 
   get size(): number {

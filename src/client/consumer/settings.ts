@@ -27,6 +27,14 @@ export type ConsumerSettings = {
    * later responses.
    */
   reusesMemory: boolean
+  /**
+   * What happens when a topic is deleted. `drain` returns the fetched records, and `drop` discards
+   * them. Both then move on to the next topic of that name. `stay` is for a read up to fixed
+   * offsets, which mean nothing in another topic.
+   */
+  onDeletion: 'drain' | 'drop' | 'stay'
+  /** Nobody else can be in the group, so a partition that comes back keeps its position. */
+  isOnlyMember: boolean
   checkCrcs: boolean
   allowAutoCreateTopics: boolean
   excludeInternalTopics: boolean
@@ -59,6 +67,8 @@ export function consumerSettings(
     maxPartitionFetchBytes: 1024 * 1024,
     prefetchBytes: 4 * 1024 * 1024,
     reusesMemory: false,
+    onDeletion: 'drain',
+    isOnlyMember: false,
     checkCrcs: true,
     allowAutoCreateTopics: true,
     excludeInternalTopics: true,

@@ -153,7 +153,12 @@ async function work(counts: Map<string, number>): Promise<void> {
     }
     await producer.flush()
     const offset = { topic, partition, offset: run.position, leaderEpoch: run.positionEpoch }
-    await commitOffsets(cluster, coordinator, () => [offset], { identity, timeoutMs: 30_000 })
+    const bindings = { isDeleted: () => false, confirmDeletion: async () => false }
+    await commitOffsets(cluster, coordinator, () => [offset], {
+      identity,
+      bindings,
+      timeoutMs: 30_000,
+    })
   }
 }
 

@@ -6,24 +6,20 @@
 // How often to check whether a range has been read. Its last offsets may belong to transaction
 // markers, which poll does not return.
 export const sliceMs = 200
-/** A broker that has just started may not know a topic yet. */
-const missingTopicGraceMs = 2000
 
 export interface IdleTimers {
   /** Since the last record. It only runs if there is a timeout. */
   readonly idleMs: number
-  readonly missingMs: number
   readonly cutOffMs: number
 }
 
-export const startedTimers: IdleTimers = { idleMs: 0, missingMs: 0, cutOffMs: 0 }
+export const startedTimers: IdleTimers = { idleMs: 0, cutOffMs: 0 }
 
 export interface EmptyPoll {
   /** How long to wait for a record. Negative for no limit. */
   readonly timeoutMs: number
   /** Without that timeout, how long to wait while the read is cut off. */
   readonly apiTimeoutMs: number
-  readonly isTopicMissing: boolean
   /** Whether all that is left to read is in partitions without a leader that responds. */
   readonly isCutOff: boolean
 }
@@ -31,14 +27,12 @@ export interface EmptyPoll {
 /** Returns the timers after an empty poll, or why the read ends. */
 export function advanceTimers(
   timers: IdleTimers,
-  { timeoutMs, apiTimeoutMs, isTopicMissing, isCutOff }: EmptyPoll,
-): IdleTimers | 'timeout' | 'topic gone' | 'cut off' {
+  { timeoutMs, apiTimeoutMs, isCutOff }: EmptyPoll,
+): IdleTimers | 'timeout' | 'cut off' {
   const hasTimeout = timeoutMs >= 0
   const idleMs = hasTimeout ? timers.idleMs + sliceMs : 0
   if (hasTimeout && idleMs >= timeoutMs) return 'timeout'
-  const missingMs = isTopicMissing ? timers.missingMs + sliceMs : 0
-  if (missingMs >= missingTopicGraceMs) return 'topic gone'
   const cutOffMs = isCutOff && !hasTimeout ? timers.cutOffMs + sliceMs : 0
   if (cutOffMs > apiTimeoutMs) return 'cut off'
-  return { idleMs, missingMs, cutOffMs }
+  return { idleMs, cutOffMs }
 }

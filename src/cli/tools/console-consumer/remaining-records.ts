@@ -41,7 +41,7 @@ async function findPositions(
   consumer: Consumer,
   topics: ConsumePlan['topics'],
 ): Promise<Position[]> {
-  const assigned = consumer.assignment()
+  const assigned = consumer.assignment().filter(({ topic }) => !consumer.isDeleted(topic))
   const partitions = assigned.length > 0 ? assigned : await listPartitions(consumer, topics)
   const positions = partitions.map((at) => ({
     ...at,

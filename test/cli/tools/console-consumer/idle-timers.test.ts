@@ -4,16 +4,13 @@ import {
   startedTimers,
 } from '../../../../src/cli/tools/console-consumer/idle-timers.ts'
 
-// Each character is an empty poll of 200 ms: m while the topic is missing, c while cut off.
+// Each character is an empty poll of 200 ms: c while cut off.
 // biome-ignore format: one row per line
 test.each([
   ['a read without a timeout waits', -1, '.'.repeat(50), 'waiting'],
   ['the timeout is not reached', 1000, '....', 'waiting'],
   ['the timeout is reached', 1000, '.....', 'timeout'],
   ['a timeout of 0 ends at the first poll', 0, '.', 'timeout'],
-  ['a topic is missing for two seconds', -1, 'm'.repeat(10), 'topic gone'],
-  ['a topic that reappears starts again', -1, 'mmmmmmmmm.mmmmmmmmm', 'waiting'],
-  ['the timeout wins over a missing topic', 2000, 'm'.repeat(10), 'timeout'],
   ['the leaders stay out for longer than a call may take', -1, 'cccc', 'cut off'],
   ['a leader that comes back starts again', -1, 'ccc.ccc', 'waiting'],
   ['a timeout replaces the limit for an outage', 5000, 'c'.repeat(20), 'waiting'],
@@ -24,7 +21,6 @@ test.each([
     timers = advanceTimers(timers, {
       timeoutMs,
       apiTimeoutMs: 600,
-      isTopicMissing: poll === 'm',
       isCutOff: poll === 'c',
     })
   }

@@ -12,7 +12,7 @@ export class Bounds {
   readonly #ends = new Map<string, bigint | null>()
   /** Whether an empty assignment means that there is nothing to read. */
   #isSettled = false
-  readonly #topicIds = new Map<string, string | undefined>()
+  readonly #topics = new Set<string>()
   readonly #onLeave: (at: TopicPartition) => void
 
   /** `onLeave` is called for each partition that the group takes away. */
@@ -25,8 +25,7 @@ export class Bounds {
   add(ranges: readonly Range[]): void {
     const consumer = this.#consumer
     for (const { topic, partition, end } of ranges) {
-      const id = this.#topicIds.get(topic) ?? consumer.cluster.cache.topics.get(topic)?.topicId
-      this.#topicIds.set(topic, id)
+      this.#topics.add(topic)
       this.#ends.set(`${topic}:${partition}`, end)
     }
     // A member of a group has paused the partitions that had no range.
@@ -59,22 +58,23 @@ export class Bounds {
     return end === undefined ? 0n : end
   }
 
-  /** The topics that the latest metadata lacks, or has under another ID. */
-  listReplacedTopics(): string[] {
-    return [...this.#topicIds].flatMap(([topic, id]) => {
-      const now = this.#consumer.cluster.cache.topics.get(topic)
-      const isGone = now === undefined || now.error === 'UNKNOWN_TOPIC_OR_PARTITION'
-      return id !== undefined && (isGone || (now.error === 'NONE' && now.topicId !== id))
-        ? topic
-        : []
-    })
+  /** Whether all that is left to read is in deleted topics. */
+  get isRestDeleted(): boolean {
+    const left = this.#listUnfinished().map(({ topic }) => topic)
+    const topics = left.length > 0 ? left : [...this.#topics]
+    return topics.length > 0 && topics.every((topic) => this.#consumer.isDeleted(topic))
+  }
+
+  #listUnfinished(): TopicPartition[] {
+    return this.#consumer.assignment().filter((at) => !this.isFinished(at))
   }
 
   /** Whether all that is left to read is in partitions without a leader that responds. */
   get isCutOff(): boolean {
     const { cluster } = this.#consumer
-    const left = this.#consumer.assignment().filter((at) => !this.isFinished(at))
+    const left = this.#listUnfinished()
     const isOut = ({ topic, partition }: TopicPartition) =>
+      !this.#consumer.isReadable({ topic, partition }) ||
       !cluster.outages.isResponsive(cluster.leaderOf(topic, partition)?.id ?? -1)
     return left.length > 0 && left.every(isOut)
   }
