@@ -18,6 +18,7 @@ export function openConsumer(cluster: Cluster, autoOffsetReset: 'earliest' | 'no
     enableAutoCommit: false,
     isolationLevel: 'read_committed',
     autoOffsetReset,
+    onDeletion: 'stay',
     allowAutoCreateTopics: false,
     fetchMaxBytes: fetchBytesMax,
     prefetchBytes,

@@ -1,12 +1,14 @@
 /** Reads a range of offsets in one partition. */
 import { UserError } from '../base/user-error.ts'
 import { KafkaError } from '../protocol/errors.ts'
+import type { IdentifiedPartition } from './committed.ts'
 import type { RecordRun } from './consumer/record-run.ts'
 import type { Consumer } from './consumer.ts'
-import { keyOf, type TopicPartition } from './topic-partition.ts'
+import { TopicDeleted } from './deleted-topic.ts'
+import { keyOf } from './topic-partition.ts'
 
-/** `end` is exclusive. */
-export type PartitionRange = TopicPartition & { readonly start: bigint; readonly end: bigint }
+/** `end` is exclusive. Without a topic ID, the range is of the topic in the cached metadata. */
+export type PartitionRange = IdentifiedPartition & { readonly start: bigint; readonly end: bigint }
 
 /** Returns false to stop reading. */
 export type RecordVisitor = (run: RecordRun, offset: bigint) => boolean | Promise<boolean>
@@ -27,7 +29,8 @@ export const silenceError = (topic: string): KafkaError =>
 
 /**
  * Visits each record that still exists, then closes the consumer. Throws if the log is truncated
- * meanwhile, because the records that were visited may no longer be in it.
+ * meanwhile, because the records that were visited may no longer be in it, and if the topic is
+ * deleted. The consumer's `onDeletion` must be `stay`.
  */
 export async function visitRange(
   consumer: Consumer,
@@ -36,12 +39,17 @@ export async function visitRange(
 ): Promise<void> {
   const { clock } = consumer.cluster.settings.host
   try {
+    consumer.bind(range.topic, range.topicId)
     consumer.assign([range])
     consumer.seek(range, range.start)
     let previous = range.start - 1n
     let heardAt = clock.monotonic()
     while ((consumer.position(range) ?? range.start) < range.end) {
       const run = await consumer.poll(pollMs)
+      if (run === null && consumer.isDeleted(range.topic)) {
+        const rest = `offsets ${previous + 1n} to ${range.end - 1n} of ${keyOf(range)}`
+        throw new TopicDeleted(range.topic, `${range.topic} was deleted before ${rest} were read`)
+      }
       if (run === null && clock.monotonic() - heardAt > silenceMsMax)
         throw silenceError(range.topic)
       while (run?.next()) {

@@ -1,9 +1,9 @@
 /** Fetches raw batches of one topic at given offsets, without a consumer. */
 
+import { zeroUuid } from '../base/uuid.ts'
 import { pause } from '../host/clock.ts'
 import { fetch } from '../protocol/apis/fetch.ts'
-import { type ErrorName, errorName, KafkaError } from '../protocol/errors.ts'
-import type { Connection } from '../wire/connection.ts'
+import { errorName, KafkaError } from '../protocol/errors.ts'
 import type { Cluster } from './cluster.ts'
 import type { Purpose } from './connections.ts'
 import { AbortedTransactions } from './consumer/aborted-transactions.ts'
@@ -13,6 +13,7 @@ import {
   type PartitionResponse,
   responsesByPartition,
 } from './consumer/fetch-request.ts'
+import { checkExistence, TopicDeleted } from './deleted-topic.ts'
 import { errorOf } from './result.ts'
 import { partitionKey } from './topic-partition.ts'
 
@@ -36,6 +37,8 @@ export type Fetched = {
 export type Answer = Fetched | 'moved'
 
 type ReaderOptions = {
+  /** The topic that the offsets belong to. Without it, the reader follows the name. */
+  readonly topicId?: string | null
   readonly isCommittedOnly: boolean
   /** How long the broker waits for records. */
   readonly waitMs?: number
@@ -43,17 +46,12 @@ type ReaderOptions = {
   readonly bytesMin?: number
 }
 
-/**
- * A topic counts as deleted after this time. A broker that has just started may not know all topics
- * yet. If the broker has served the topic on the same connection, there is no doubt.
- */
-const deletedAfterMs = 3000
-const unknownErrors: readonly ErrorName[] = ['UNKNOWN_TOPIC_ID', 'UNKNOWN_TOPIC_OR_PARTITION']
 const responseBytesMax = 64 * 1024 * 1024
 
 export class TopicReader {
   readonly #cluster: Cluster
   readonly #topic: string
+  readonly #topicId: string | null
   readonly #settings: FetchSettings
   /**
    * Selects the connection. A broker answers the requests of a connection in order, so fetches that
@@ -61,18 +59,15 @@ export class TopicReader {
    */
   readonly #purpose: Purpose
   #failingSince: number | null = null
-  /** The connections on which a broker has served the topic. */
-  readonly #served = new WeakSet<Connection>()
-  /** Whether it has said since that it does not know the topic. */
-  #isForgotten = false
 
   constructor(
     cluster: Cluster,
     topic: string,
-    { isCommittedOnly, waitMs = 0, bytesMin = 0 }: ReaderOptions,
+    { topicId = null, isCommittedOnly, waitMs = 0, bytesMin = 0 }: ReaderOptions,
   ) {
     this.#cluster = cluster
     this.#topic = topic
+    this.#topicId = topicId
     this.#purpose = waitMs === 0 ? 'general' : 'fetch'
     this.#settings = {
       fetchMaxWaitMs: waitMs,
@@ -92,8 +87,9 @@ export class TopicReader {
     const answers = new Map<number, Answer>()
     const byLeader = new Map<number, Wanted[]>()
     const errors: KafkaError[] = []
+    const isListed = this.#isListed
     for (const each of wanted) {
-      const leader = this.#cluster.leaderOf(this.#topic, each.partition)
+      const leader = isListed ? this.#cluster.leaderOf(this.#topic, each.partition) : null
       const ofLeader = leader === null ? undefined : byLeader.get(leader.id)
       if (leader === null) errors.push(this.#explainLeaderless(each.partition))
       else if (ofLeader === undefined) byLeader.set(leader.id, [each])
@@ -110,11 +106,12 @@ export class TopicReader {
       }),
     )
     if (errors.length > 0) await this.#recover(errors)
-    else {
-      this.#failingSince = null
-      this.#isForgotten = false
-    }
+    else this.#failingSince = null
     return answers
+  }
+
+  get #isListed(): boolean {
+    return this.#cluster.cache.lists(this.#topic, this.#topicId ?? zeroUuid)
   }
 
   #explainLeaderless(partition: number): KafkaError {
@@ -131,6 +128,7 @@ export class TopicReader {
     const topic = this.#topic
     const partitions = wanted.map(({ partition, offset, bytesMax }) => ({
       topic,
+      topicId: this.#topicId,
       partition,
       fetchOffset: offset,
       bytesMax,
@@ -149,8 +147,6 @@ export class TopicReader {
     return wanted.flatMap(({ partition }, index) => {
       const received = responses.get(partitionKey(topic, partition))
       const error = received === undefined ? 'UNKNOWN_TOPIC_ID' : errorName(received.errorCode)
-      if (unknownErrors.includes(error)) this.#isForgotten ||= this.#served.has(connection)
-      else this.#served.add(connection)
       if (received === undefined) return new KafkaError(error)
       if (error === 'OFFSET_OUT_OF_RANGE') answers.set(partition, 'moved')
       else if (error !== 'NONE') return errorOf(received.errorCode)
@@ -183,10 +179,9 @@ export class TopicReader {
     await refreshing.catch((error) => {
       if (!(error instanceof KafkaError) || error.fate === 'final') throw error
     })
-    const known = this.#cluster.cache.topics.get(this.#topic)?.error
-    const isCertain = this.#isForgotten || now - this.#failingSince > deletedAfterMs
-    if (known === 'UNKNOWN_TOPIC_OR_PARTITION' && isCertain) {
-      throw new KafkaError(known, `topic ${this.#topic} was deleted`)
-    }
+    if (this.#isListed) return
+    const wanted = { topic: this.#topic, topicId: this.#topicId ?? zeroUuid }
+    if ((await checkExistence(this.#cluster, wanted)) === 'deleted')
+      throw new TopicDeleted(this.#topic)
   }
 }

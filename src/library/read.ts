@@ -1,11 +1,14 @@
+import { joinSome } from '../base/format.ts'
 import { nearest } from '../base/nearest.ts'
 import { describeTopics, type TopicDescription } from '../client/admin/describe-topics.ts'
 import { listTopics, noSuchTopic } from '../client/admin/topics.ts'
 import { Cluster } from '../client/cluster.ts'
 import type { RecordRun } from '../client/consumer/record-run.ts'
 import { Consumer } from '../client/consumer.ts'
+import { TopicDeleted } from '../client/deleted-topic.ts'
 import { orThrow } from '../client/result.ts'
 import type { ClientOptions } from '../client/settings.ts'
+import { keyOf, type TopicPartition } from '../client/topic-partition.ts'
 import { type Clock, pause } from '../host/clock.ts'
 import { recordHeaders, recordKey, recordValue } from '../protocol/batch/reader.ts'
 import { KafkaError } from '../protocol/errors.ts'
@@ -50,7 +53,8 @@ const storedTimeoutMs = 10_000
 
 /**
  * Without a count, reads each partition up to the end offset that its first fetch returns. With
- * `newDecoder`, keys and values with a schema are JSON.
+ * one, goes on in a recreated topic, whose records come last. With `newDecoder`,
+ * keys and values with a schema are JSON.
  */
 export async function readTopic(
   options: ClientOptions,
@@ -67,22 +71,26 @@ export async function readTopic(
     fetchMaxWaitMs: Math.max(0, Math.min(fetchMaxWaitMs, Math.floor(timeoutMs))),
     // After a rollback, a reader that still waits must not create its topic again.
     allowAutoCreateTopics: false,
+    onDeletion: count === undefined ? 'stay' : 'drain',
   })
   const { clock } = cluster.settings.host
   const deadline = clock.monotonic() + timeoutMs
   const storedDeadline = clock.monotonic() + storedTimeoutMs
   const records: ReadRecord[] = []
+  const byTopicId = new Map<string | null, ReadRecord[]>()
   let decoder: RecordDecoder | null = null
   try {
     const described = await findTopic(cluster, topic, count ? deadline : null)
     if (described === null) return []
     const all = described.partitions.map(({ partition }) => ({ topic, partition }))
+    consumer.bind(topic, described.topicId)
     consumer.assign(all)
     for (const at of all) {
       const [first] = findHidden(described, at.partition)
       if (first?.start === 0n) consumer.seek(at, first.end)
     }
-    const isRead = (at: (typeof all)[number]) => {
+    if (count !== undefined) consumer.follow({ topics: [topic] })
+    const isRead = (at: TopicPartition) => {
       const position = consumer.position(at)
       const end = consumer.endOffset(at)
       return position !== null && end !== null && position >= end
@@ -90,26 +98,49 @@ export async function readTopic(
     const isEnough = () => (count === undefined ? all.every(isRead) : records.length >= count)
     let unread = all
     while (!isEnough()) {
-      unread = unread.filter((at) => !isRead(at))
+      const isGone = consumer.isDeleted(topic) || consumer.isRecreated(topic)
+      unread = isGone && count !== undefined ? [] : unread.filter((at) => !isRead(at))
       const now = clock.monotonic()
       if (now >= deadline && (unread.length === 0 || now >= storedDeadline)) {
-        throw tooFew(topic, records, { count, timeoutMs })
+        throw tooFew(isGone ? `${topic} (deleted during the read)` : topic, records, {
+          count,
+          timeoutMs,
+        })
       }
       const run = await consumer.poll(Math.max(hurrying.pollMs, Math.min(deadline - now, pollMs)))
+      if (run === null && isGone && count === undefined)
+        throw explainDeletion(
+          consumer,
+          all.filter((at) => !isRead(at)),
+        )
       if (run === null) continue
-      const hidden = findHidden(described, run.partition)
+      const hidden = consumer.isRecreated(topic) ? [] : findHidden(described, run.partition)
+      const ofTopic = byTopicId.get(run.topicId) ?? []
+      byTopicId.set(run.topicId, ofTopic)
       while (run.next()) {
         if (hidden.some(({ start, end }) => run.offset() >= start && run.offset() < end)) continue
         const isSimple = newDecoder === undefined || !mayHaveSchema(run.cursor)
         decoder ??= isSimple ? null : await newDecoder()
         records.push(await recordOf(run, isSimple ? null : decoder))
+        ofTopic.push(records.at(-1)!)
       }
     }
   } finally {
     await consumer.close()
     cluster.close()
   }
-  return records.sort((a, b) => a.partition - b.partition || a.offset - b.offset)
+  return [...byTopicId.values()].flatMap((ofTopic) =>
+    ofTopic.sort((a, b) => a.partition - b.partition || a.offset - b.offset),
+  )
+}
+
+function explainDeletion(consumer: Consumer, unread: readonly TopicPartition[]): TopicDeleted {
+  const { topic } = unread[0]!
+  const rest = unread.map((at) => `${keyOf(at)} from offset ${consumer.position(at) ?? 0}`)
+  return new TopicDeleted(
+    topic,
+    `${topic} was deleted during the read; not read: ${joinSome(rest)}`,
+  )
 }
 
 /**

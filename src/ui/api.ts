@@ -11,6 +11,7 @@ import type {
   Positions,
   SearchProgress,
   SearchResult,
+  TopicChange,
 } from '../inspect/messages/types.ts'
 import type {
   ClusterView,
@@ -162,12 +163,15 @@ export interface MessageUpdate {
   /** So many more matches came in the same moment. */
   readonly skipped?: number
   readonly progress?: SearchProgress
+  /** With `recreated`, all earlier records are obsolete. */
+  readonly topicChange?: TopicChange
   /** At the end, without records. */
   readonly result?: SearchResult
 }
 
 export interface RecordPlace {
   readonly topic: string
+  readonly topicId?: string | undefined
   readonly partition: number
   readonly offset: bigint
 }

@@ -653,8 +653,8 @@ redriveTest('a chosen offset only applies to its own partition', async ({ kafka 
     [0, 0, 1, 1].map((partition) => ({ value: 'v', partition })),
   )
   expect(await findRanges(kafka.cluster, 't', [at(0n), at(1n, 1)])).toEqual([
-    { topic: 't', partition: 0, start: 0n, end: 1n },
-    { topic: 't', partition: 1, start: 1n, end: 2n },
+    { topic: 't', topicId: kafka.cluster.cache.idOf('t'), partition: 0, start: 0n, end: 1n },
+    { topic: 't', topicId: kafka.cluster.cache.idOf('t'), partition: 1, start: 1n, end: 2n },
   ])
 })
 

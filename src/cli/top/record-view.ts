@@ -79,7 +79,8 @@ export class RecordView implements View {
     try {
       const found = await readDecoded(this.#console.cluster, message, this.#decoder)
       if (found === null || this.#message !== message) return
-      this.#message = decodedView(found.message, found.decoded, partBytesMax)
+      const { topicId } = message
+      this.#message = { ...decodedView(found.message, found.decoded, partBytesMax), topicId }
       this.#problem = found.problem
     } catch {
       // If the record has been deleted, its beginning stays on the screen.

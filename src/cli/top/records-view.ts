@@ -8,8 +8,9 @@ import { exactText } from '../../base/format.ts'
 import { terminalText } from '../../base/terminal-text.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { filterOf } from '../../inspect/messages/filter-text.ts'
+import { followName } from '../../inspect/messages/follow-name.ts'
 import { type Match, matchBytesMax, matchOf } from '../../inspect/messages/match.ts'
-import { notSearched } from '../../inspect/messages/not-searched.ts'
+import { notSearched, topicChangeTexts } from '../../inspect/messages/not-searched.ts'
 import { searchMessages } from '../../inspect/messages/search.ts'
 import type {
   MessageQuery,
@@ -17,6 +18,7 @@ import type {
   PartView,
   Positions,
   SearchProgress,
+  TopicChange,
 } from '../../inspect/messages/types.ts'
 import type { Tone } from '../../inspect/watch/columns.ts'
 import { withFormats } from '../../record-json/format-decoder.ts'
@@ -75,6 +77,9 @@ export class RecordsView implements View {
   #isAtEnd = true
   #older: Positions | null = null
   #newer: Positions | null = null
+  /** The topic that the records and positions belong to. */
+  #topicId: string | undefined
+  #topicChange: TopicChange | null = null
   #text = ''
   #progress: SearchProgress | null = null
   #state: 'reading' | 'following' | 'resting' = 'reading'
@@ -111,11 +116,16 @@ export class RecordsView implements View {
     this.#abort.abort()
     this.#abort = new AbortController()
     this.#begun++
-    this.#messages = []
-    this.#index = this.#top = this.#skipped = 0
-    this.#older = this.#newer = this.#progress = this.#error = null
+    this.#clear()
     this.#isAtEnd = from === 'newest'
     void this.#read(from)
+  }
+
+  #clear(): void {
+    this.#messages = []
+    this.#index = this.#top = this.#skipped = 0
+    this.#older = this.#newer = this.#progress = this.#error = this.#topicChange = null
+    this.#topicId = undefined
   }
 
   async #read(from: MessageQuery['from']): Promise<void> {
@@ -160,8 +170,18 @@ export class RecordsView implements View {
     this.#state = 'following'
     const query = { ...this.#query, from: { newer: this.#newer! }, follows: true, limit: portion }
     const begun = this.#begun
-    const result = await searchMessages(this.#cluster, query, {
+    const result = await followName(this.#cluster, query, {
       signal,
+      onTopicChange: (change) => {
+        if (signal.aborted) return
+        if (change === 'recreated') this.#clear()
+        this.#isAtEnd ||= change === 'recreated'
+        this.#topicChange = change
+        this.#console.redraw()
+      },
+      onProgress: ({ topicId }) => {
+        if (!signal.aborted) this.#topicId = topicId
+      },
       decoder: this.#decoder,
       onFound: (found, { skipped }) => {
         if (signal.aborted) return
@@ -177,6 +197,7 @@ export class RecordsView implements View {
     const { topic, partition } = this.#of
     return {
       topic,
+      topicId: this.#topicId,
       partBytesMax: this.#text === '' ? partBytesMax : matchBytesMax,
       ...(partition === undefined ? {} : { partitions: [partition] }),
       ...(this.#text === '' ? {} : { filter: filterOf(this.#text) }),
@@ -199,6 +220,7 @@ export class RecordsView implements View {
   #report(progress: SearchProgress, signal: AbortSignal): void {
     if (signal.aborted) return
     this.#progress = progress
+    this.#topicId = progress.topicId
     if (this.#text !== '') this.#console.redraw()
   }
 
@@ -279,7 +301,7 @@ export class RecordsView implements View {
       const index = this.#messages.indexOf(opened)
       if (index >= 0) this.#index = index
       this.scroll(by)
-      opened = this.#messages[this.#index]!
+      opened = this.#messages[this.#index] ?? opened
       return opened
     }
     this.#console.open(new RecordView(this.#console, { message, step, decoder: this.#decoder }))
@@ -406,10 +428,14 @@ export class RecordsView implements View {
 
   #drawState(grid: Grid, area: Area): void {
     if (this.#error !== null) return grid.putAtBottom(area, this.#error, { tone: 'bad' })
+    const change = this.#topicChange === null ? [] : [topicChangeTexts[this.#topicChange]]
+    if (this.#topicChange === 'deleted') return grid.putAtBottom(area, change[0]!, { tone: 'bad' })
     const missing = this.#progress === null ? [] : notSearched(this.#progress)
     const isWhole = missing.length === 0
     const [text, tone] = this.#stateText({ isWhole })
-    grid.putAtBottom(area, [text, ...missing].join('; '), { tone: isWhole ? tone : 'warning' })
+    grid.putAtBottom(area, [...change, text, ...missing].join('; '), {
+      tone: isWhole ? tone : 'warning',
+    })
   }
 
   #stateText({ isWhole }: { isWhole: boolean }): [string, Tone] {

@@ -3,7 +3,7 @@
  * Only a `read_committed` fetch lists aborted transactions, so this reads the batches again.
  */
 import type { Cluster } from '../../client/cluster.ts'
-import type { TopicPartition } from '../../client/topic-partition.ts'
+import type { IdentifiedPartition } from '../../client/committed.ts'
 import { keyOf } from '../../client/topic-partition.ts'
 import { TopicReader } from '../../client/topic-reader.ts'
 import { RecordCursor } from '../../protocol/batch/cursor.ts'
@@ -39,15 +39,20 @@ export class AbortedRecords {
     this.#cluster = cluster
   }
 
-  async includes(at: TopicPartition, offset: bigint): Promise<boolean> {
+  async includes(at: IdentifiedPartition, offset: bigint): Promise<boolean> {
     return (await this.findOutcome(at, offset)) === 'aborted'
   }
 
   /** `unknown` while the record's transaction or an earlier one is open, or if the fetch fails. */
-  async findOutcome(at: TopicPartition, offset: bigint): Promise<Outcome> {
+  async findOutcome(
+    { topic, topicId, partition }: IdentifiedPartition,
+    offset: bigint,
+  ): Promise<Outcome> {
+    const at = { topic, partition, topicId: topicId ?? this.#cluster.cache.idOf(topic) }
+    const key = `${at.topicId} ${keyOf(at)}`
     const { clock } = this.#cluster.settings.host
     const has = ({ first, last }: Range) => first <= offset && offset <= last
-    let window = this.#windows.get(keyOf(at))
+    let window = this.#windows.get(key)
     if (window === undefined || !has(window) || window.expiresAt < clock.monotonic()) {
       window = await this.#read(at, offset - (offset % windowStep))
       if (window === undefined || !has(window)) window = await this.#read(at, offset)
@@ -57,14 +62,18 @@ export class AbortedRecords {
         aborted: [],
         expiresAt: clock.monotonic() + openMs,
       }
-      this.#windows.set(keyOf(at), window)
+      this.#windows.set(key, window)
     }
     if (Number.isFinite(window.expiresAt)) return 'unknown'
     return window.aborted.some(has) ? 'aborted' : 'committed'
   }
 
-  async #read({ topic, partition }: TopicPartition, first: bigint): Promise<Window | undefined> {
-    const reader = new TopicReader(this.#cluster, topic, { isCommittedOnly: true })
+  async #read(
+    { topic, topicId = null, partition }: IdentifiedPartition,
+    first: bigint,
+  ): Promise<Window | undefined> {
+    if (topicId !== null && !this.#cluster.cache.lists(topic, topicId)) return undefined
+    const reader = new TopicReader(this.#cluster, topic, { topicId, isCommittedOnly: true })
     try {
       const answer = (
         await reader.fetch([{ partition, offset: first, bytesMax: windowBytes }])

@@ -1,19 +1,28 @@
 import { describeMissingName } from '../../base/missing-name.ts'
 import { noSuchTopic } from '../../client/admin/topics.ts'
 import type { Cluster } from '../../client/cluster.ts'
+import { isDeleted, TopicDeleted } from '../../client/deleted-topic.ts'
 import { knowTopics } from '../../client/know-topics.ts'
 import type { TopicMetadata } from '../../client/metadata-cache.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 
-/** Throws immediately if the topic does not exist. Does not create it. */
-export async function findExistingTopic(cluster: Cluster, name: string): Promise<TopicMetadata> {
-  await knowTopics({ cluster }, [{ topic: name, partition: 0 }])
+/**
+ * Throws immediately if the topic does not exist. Does not create it. With `topicId`, throws
+ * TopicDeleted if that topic is gone, even if another one has its name.
+ */
+export async function findExistingTopic(
+  cluster: Cluster,
+  name: string,
+  topicId?: string,
+): Promise<TopicMetadata> {
+  if (topicId === undefined) await knowTopics({ cluster }, [{ topic: name, partition: 0 }])
+  else if (await isDeleted(cluster, { topic: name, topicId })) throw new TopicDeleted(name)
   if (cluster.cache.topics.get(name)?.error === 'UNKNOWN_TOPIC_OR_PARTITION')
     throw new KafkaError('UNKNOWN_TOPIC_OR_PARTITION', await noSuchTopic(cluster, name))
   return getCachedTopic(cluster, name)
 }
 
-/** The same, for a topic whose metadata has just been requested. */
+/** Like `findExistingTopic`, for a topic whose metadata has just been requested. */
 export function getCachedTopic(cluster: Cluster, name: string): TopicMetadata {
   const known = cluster.cache.topics.get(name)
   const error = known?.error ?? 'UNKNOWN_TOPIC_OR_PARTITION'

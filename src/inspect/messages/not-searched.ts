@@ -1,5 +1,5 @@
 import { groupBy } from '../../base/group-by.ts'
-import type { SearchOutage, SearchProgress } from './types.ts'
+import type { SearchOutage, SearchProgress, TopicChange } from './types.ts'
 
 const partitionsMax = 5
 
@@ -24,4 +24,9 @@ export function notSearched({
   if (unreadable === 1) sentences.push('1 corrupt batch could not be read')
   else if (unreadable > 1) sentences.push(`${unreadable} corrupt batches could not be read`)
   return sentences
+}
+
+export const topicChangeTexts: Readonly<Record<TopicChange, string>> = {
+  deleted: 'the topic was deleted; waiting for it to be recreated',
+  recreated: 'the topic was recreated',
 }

@@ -11,7 +11,12 @@ import { nextOffset } from './windows.ts'
 
 const bytesMax = 64 * 1024
 
-type Place = { readonly topic: string; readonly partition: number; readonly offset: bigint }
+type Place = {
+  readonly topic: string
+  readonly topicId?: string | undefined
+  readonly partition: number
+  readonly offset: bigint
+}
 
 /** The record at this offset. Null if it no longer exists. */
 export async function readMessage(cluster: Cluster, place: Place): Promise<Message | null> {
@@ -48,13 +53,19 @@ export async function readDecoded(
 
 async function readMatch(
   cluster: Cluster,
-  { topic, partition, offset }: Place,
+  { topic, topicId, partition, offset }: Place,
 ): Promise<Match | null> {
   const found: Match[] = []
-  await readRecords(cluster, topic, [{ partition, offset }], (matches) => {
-    found.push(...matches)
-    return true
-  })
+  await readRecords(
+    cluster,
+    topic,
+    [{ partition, offset }],
+    (matches) => {
+      found.push(...matches)
+      return true
+    },
+    topicId,
+  )
   return found[0] ?? null
 }
 
@@ -74,10 +85,11 @@ export async function readRecords(
   topic: string,
   places: Positions,
   onMatches: (matches: readonly Match[]) => Promise<boolean> | boolean,
+  ofTopicId?: string,
 ): Promise<Positions> {
   if (places.length === 0) return []
-  await findExistingTopic(cluster, topic)
-  const reader = new TopicReader(cluster, topic, { isCommittedOnly: false })
+  const { topicId } = await findExistingTopic(cluster, topic, ofTopicId)
+  const reader = new TopicReader(cluster, topic, { topicId, isCommittedOnly: false })
   let chosen = byPartition(places)
   while (chosen.length > 0) {
     const wanted = chosen.map(({ partition, left }) => ({ partition, offset: left[0]!, bytesMax }))

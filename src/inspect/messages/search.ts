@@ -1,7 +1,10 @@
 /** Searches the records of a topic, and can follow it. */
 
+import { joinSome } from '../../base/format.ts'
 import { partitionForKey } from '../../base/murmur2.ts'
+import { zeroUuid } from '../../base/uuid.ts'
 import type { Cluster } from '../../client/cluster.ts'
+import { TopicDeleted } from '../../client/deleted-topic.ts'
 import { TopicReader } from '../../client/topic-reader.ts'
 import { toGap, Unavailable } from '../../client/unavailable.ts'
 import type { RecordDecoder } from '../../record-json/record-view.ts'
@@ -43,7 +46,11 @@ export type SearchEvents = {
 /** The events for code that needs the bytes of the records. */
 export type MatchEvents = Omit<SearchEvents, 'onFound'> & {
   /** Called with the matches. The search waits until the promise resolves. */
-  readonly onMatches: (matches: readonly Match[], skipped: number) => Promise<void> | void
+  readonly onMatches: (
+    matches: readonly Match[],
+    skipped: number,
+    topicId: string,
+  ) => Promise<void> | void
 }
 
 const progressMs = 100
@@ -72,16 +79,16 @@ export function searchMessages(
   return searchMatches(cluster, query, {
     ...events,
     allowsGaps: true,
-    onMatches: async (matches, skipped) => {
+    onMatches: async (matches, skipped, topicId) => {
       const messages: MessageView[] = []
       for (const match of matches) {
         const message = messageOf(topic, match)
         const record = recordOf(topic, match)
         const asked = decoder?.decode(record) ?? record
         const decoded = asked instanceof Promise ? await asked : asked
-        const view = decodedView(message, decoded, partBytesMax)
+        const view = { ...decodedView(message, decoded, partBytesMax), topicId }
         const outcome = match.isTransactional
-          ? await aborted.findOutcome(message, match.offset)
+          ? await aborted.findOutcome(view, match.offset)
           : 'committed'
         messages.push(markOutcome(view, outcome))
       }
@@ -100,7 +107,7 @@ export async function searchMatches(
   const { clock } = cluster.settings.host
   const guarded = { guard: new PatternGuard(clock), signal: events.signal }
   const compiled = filterFor(filter, { now: clock.now(), since, until, ...guarded }, events.decoder)
-  const { partitions, partitionOfKey } = await choosePartitions(cluster, query)
+  const { topicId, partitions, partitionOfKey } = await choosePartitions(cluster, query)
   // Without gaps, the lookup waits for an election.
   const leaderless = (events.allowsGaps ? partitions : []).flatMap((partition) => {
     const error = cluster.outages.findSkippable({ topic: query.topic, partition })
@@ -117,7 +124,7 @@ export async function searchMatches(
     skipped.set(partition, error)
   }
   const outages = [...skipped].map(([partition, error]) => ({ partition, ...toGap(error) }))
-  const search = new Search(cluster, query, { ranges, outages, filter: compiled, events })
+  const search = new Search(cluster, query, { topicId, ranges, outages, filter: compiled, events })
   return { ...(await search.run()), partitionOfKey }
 }
 
@@ -134,7 +141,8 @@ export async function searchRange(
     begins: [range.start],
     outages: new Map(),
   }
-  await new Search(cluster, query, { ranges, outages: [], filter: null, events }).run()
+  const topicId = cluster.cache.idOf(query.topic) ?? zeroUuid
+  await new Search(cluster, query, { topicId, ranges, outages: [], filter: null, events }).run()
 }
 
 /** The text of a decoded key doesn't say which partition its bytes hash to. */
@@ -159,9 +167,9 @@ function filterFor(
 /** The partitions that the query names, or all. */
 async function choosePartitions(
   cluster: Cluster,
-  { topic, partitions, from, filter }: MessageQuery,
+  { topic, topicId, partitions, from, filter }: MessageQuery,
 ) {
-  const known = await findExistingTopic(cluster, topic)
+  const known = await findExistingTopic(cluster, topic, topicId)
   const positions = positionsIn(from)
   const isAnywhere = filter?.isInAnyPartition === true || known.partitions.length === 1
   const key = isAnywhere ? undefined : filter?.key
@@ -173,10 +181,15 @@ async function choosePartitions(
       (positions === null || positions.get(partition) !== undefined) &&
       (partitionOfKey === null || partition === partitionOfKey),
   )
-  return { partitions: wanted.map(({ partition }) => partition), partitionOfKey }
+  return {
+    topicId: known.topicId,
+    partitions: wanted.map(({ partition }) => partition),
+    partitionOfKey,
+  }
 }
 
 type Given = {
+  readonly topicId: string
   readonly ranges: SearchRanges
   readonly outages: SearchOutage[]
   readonly filter: RecordFilter | null
@@ -230,6 +243,7 @@ class Search {
 
   /** Drops the partitions of a leader that has gone out. The other windows are read again. */
   #skip(windows: readonly Window[], error: unknown): [] {
+    if (error instanceof TopicDeleted) throw this.#explainDeletion(error)
     if (!(error instanceof Unavailable) || !this.#given.events.allowsGaps) throw error
     const lost = windows.filter(({ partition }) => {
       const leader = this.#cluster.leaderOf(this.#query.topic, partition)
@@ -243,6 +257,16 @@ class Search {
     return []
   }
 
+  #explainDeletion({ topic, message }: TopicDeleted): TopicDeleted {
+    const rest = new Map(this.#plan.rest()?.map(({ partition, offset }) => [partition, offset]))
+    const unread = this.#given.ranges.ranges.flatMap(({ partition, start, end }) => {
+      const reached = rest.get(partition)!
+      const [from, to] = this.#plan.direction === 'older' ? [start, reached] : [reached, end]
+      return from < to ? `${from} to ${to - 1n} of partition ${partition}` : []
+    })
+    return new TopicDeleted(topic, `${message}, so offsets ${joinSome(unread)} weren't searched`)
+  }
+
   get #follows(): boolean {
     const { from, follows = false } = this.#query
     return (follows || from === 'live') && this.#plan.direction === 'newer'
@@ -250,10 +274,10 @@ class Search {
 
   #windowReader(limit: number): WindowReader {
     const { topic, isCommittedOnly = false } = this.#query
-    const { filter, events } = this.#given
+    const { topicId, filter, events } = this.#given
     return new WindowReader({
       ...{ cluster: this.#cluster, topic, filter, limit },
-      reader: new TopicReader(this.#cluster, topic, { isCommittedOnly }),
+      reader: new TopicReader(this.#cluster, topic, { topicId, isCommittedOnly }),
       direction: this.#plan.direction,
       signal: events.signal,
       onScanned: (scanned, bytes) => this.#count(scanned, bytes),
@@ -262,11 +286,11 @@ class Search {
 
   async #follow(): Promise<ReadonlyMap<number, bigint>> {
     const { topic, isCommittedOnly = false } = this.#query
-    const { ranges, filter, events } = this.#given
+    const { topicId, ranges, filter, events } = this.#given
     const positions = new Map(ranges.ranges.map(({ partition, end }) => [partition, end]))
     const { min, max, perPartition } = followWaitMs
     const waitMs = Math.min(max, Math.max(min, perPartition * positions.size))
-    const waits = { isCommittedOnly, waitMs, bytesMin: 1 }
+    const waits = { topicId, isCommittedOnly, waitMs, bytesMin: 1 }
     await follow(positions, {
       ...{ cluster: this.#cluster, topic, filter, limit: this.#limit },
       reader: new TopicReader(this.#cluster, topic, waits),
@@ -281,7 +305,7 @@ class Search {
 
   #handOut(matches: readonly Match[], skipped: number): Promise<void> | void {
     this.#progress.found += matches.length + skipped
-    return this.#given.events.onMatches(matches, skipped)
+    return this.#given.events.onMatches(matches, skipped, this.#given.topicId)
   }
 
   #count({ tested, unreadable }: Scanned, bytes: number): void {
@@ -299,11 +323,12 @@ class Search {
   }
 
   #progressNow(): SearchProgress {
-    const { outages } = this.#given
+    const { topicId, outages } = this.#given
     const withoutLeader = outages.map(({ partition }) => partition)
     const { share, reached } = this.#plan
     return {
       ...this.#progress,
+      topicId,
       withoutLeader,
       ...(outages.length > 0 && { outages }),
       share,

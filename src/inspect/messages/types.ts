@@ -28,6 +28,8 @@ export interface HeaderView {
 
 export interface MessageView {
   readonly topic: string
+  /** Set by a search, so that the record can be read again. */
+  readonly topicId?: string | undefined
   readonly partition: number
   readonly offset: bigint
   /** In milliseconds. −1 if the record has none. */
@@ -80,6 +82,8 @@ export type SearchStart =
 
 export interface MessageQuery {
   readonly topic: string
+  /** The topic that the query's offsets belong to. By default, the one that has the name now. */
+  readonly topicId?: string | undefined
   /** All by default. */
   readonly partitions?: readonly number[]
   readonly from: SearchStart
@@ -107,6 +111,8 @@ export interface MessageQuery {
 }
 
 export interface SearchProgress {
+  /** The topic that is being searched. */
+  readonly topicId: string
   /** The number of records that were tested. */
   readonly tested: number
   readonly fetchedBytes: number
@@ -123,6 +129,9 @@ export interface SearchProgress {
   /** Why, for each of them. */
   readonly outages?: readonly SearchOutage[]
 }
+
+/** What has happened to the topic that a search follows. */
+export type TopicChange = 'deleted' | 'recreated'
 
 export interface SearchOutage {
   readonly partition: number
@@ -144,6 +153,8 @@ export interface SearchResult {
 /** Copies records to another topic, or to the topic from which they came. */
 export interface ResendRequest {
   readonly topic: string
+  /** As in `MessageQuery`. */
+  readonly topicId?: string | undefined
   /** Single records to copy. */
   readonly records?: Positions
   /** Also copies all matching records, the oldest first. `{}` matches the whole topic. */

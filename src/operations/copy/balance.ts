@@ -91,10 +91,11 @@ export async function drawBalance(
   return { remainders, notes }
 }
 
-/**
- * Clients follow a name to a new topic, whose offsets the journal would attribute to the old one.
- */
-async function ensureSameTopics(side: Side, topics: readonly TopicDescription[]): Promise<void> {
+/** A request by name would reach a new topic, in which the journal's offsets mean nothing. */
+export async function ensureSameTopics(
+  side: Side,
+  topics: readonly TopicDescription[],
+): Promise<void> {
   const current = await describeTopics(
     side.cluster,
     topics.map(({ name }) => name),

@@ -18,7 +18,7 @@ import type { SettingChange } from '../cluster-settings.ts'
 import { journalTopic } from '../journal-topic.ts'
 import { planAccess } from './access.ts'
 import type { Need } from './access-rules.ts'
-import { drawBalance } from './balance.ts'
+import { drawBalance, ensureSameTopics } from './balance.ts'
 import { copyGroups, type Groups, movable, readGroups } from './groups.ts'
 import { type Journals, linkTopics, openJournals } from './journal.ts'
 import { describeOverview, describePrepared, hasChanges, type Overview } from './overview.ts'
@@ -250,6 +250,10 @@ async function executePlan(job: Job, overview: Overview): Promise<boolean> {
     return transfer(topics, { ...shared, ids, isTransactional, again, isOfMany: one === null })
   })
   if (overview.groups !== null && !interruption.isRequested) {
+    await ensureSameTopics(
+      sides.target,
+      topics.flatMap(({ copy }) => copy ?? []),
+    )
     if (!(await copyGroups(topics, overview.groups, shared))) isComplete = false
   }
   for (const change of overview.settings.changes) {

@@ -71,13 +71,17 @@ export class RecordCopier {
 
   /** Resolves when everything is committed, or after a stop everything that was read. */
   async run(): Promise<void> {
-    const { writer, clock, isStopped, onCopied } = this.#options
+    const { consumer, writer, ranges, clock, isStopped, onCopied } = this.#options
     this.#beginRanges()
     let heardAt = clock.monotonic()
     while (this.#reading.size > 0 && !isStopped() && writer.failure === null) {
       const run = await this.#poll()
+      if (run === null && consumer.isDeleted(ranges[0]!.topic)) {
+        await this.#commit()
+        throw new UserError(`${ranges[0]!.topic} was deleted during the copy`)
+      }
       if (run === null && clock.monotonic() - heardAt > silenceMsMax) {
-        throw silenceError(this.#options.ranges[0]!.topic)
+        throw silenceError(ranges[0]!.topic)
       }
       if (run !== null && (await this.#take(run))) onCopied(0, run.size)
       this.#advance()

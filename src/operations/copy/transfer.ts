@@ -127,6 +127,7 @@ async function copyTopic(
   const ranges = findMissingRanges(bounds, (partition) => presentOffsets(journals, link, partition))
   const ids = options.ids.get(origin.name) ?? null
   const consumer = openConsumer(sides.source.cluster, 'none')
+  consumer.bind(origin.name, origin.topicId)
   interruption.wake = () => consumer.wakeup()
   const progress = reporter.trackRecords(Number(offsetsIn(ranges)))
   let size = 0
@@ -172,7 +173,7 @@ async function copyTopic(
   if (ids !== null) reportIds(ids, sides.target, reporter)
 }
 
-/** Clients follow a name to a new topic, whose offsets the journal would give to the old one. */
+/** A producer follows a name to a new topic, whose offsets the journal would give to the old one. */
 function ensureSame({ cluster, name: side }: Side, { name, topicId }: TopicDescription): void {
   const current = cluster.cache.topics.get(name)?.topicId ?? zeroUuid
   if (topicId === null || current === zeroUuid || current === topicId) return

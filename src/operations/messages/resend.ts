@@ -35,7 +35,7 @@ export async function resendMessages(
   request: ResendRequest,
   { onProgress, signal }: ResendOptions = {},
 ): Promise<ResendResult> {
-  const { topic, records = [], to, keepsTime = false, isDryRun = false } = request
+  const { topic, topicId, records = [], to, keepsTime = false, isDryRun = false } = request
   if (to !== undefined && 'topic' in to) await ensureWritable(cluster, to)
   const matching = request.matching && (await boundAtEnd(cluster, topic, request.matching))
   const sender = new RecordSender(cluster, { topicOf: targetOf(request), keepsTime, isDryRun })
@@ -57,15 +57,21 @@ export async function resendMessages(
   let readError: KafkaError | null = null
   const problems: string[] = []
   try {
-    const unread = await readRecords(cluster, topic, records, (matches) => {
-      for (const match of matches) chosen.delete(idOf(match))
-      return send(matches)
-    })
+    const unread = await readRecords(
+      cluster,
+      topic,
+      records,
+      (matches) => {
+        for (const match of matches) chosen.delete(idOf(match))
+        return send(matches)
+      },
+      topicId,
+    )
     missing = chosen.size - unread.length
     chosen.clear()
     for (const place of unread) chosen.set(idOf(place), place)
     if (matching !== undefined && !stop.signal.aborted) {
-      const query: MessageQuery = { ...matching, topic, from: matching.from ?? 'oldest' }
+      const query: MessageQuery = { ...matching, topic, topicId, from: matching.from ?? 'oldest' }
       const { newer, why, progress } = await searchMatches(cluster, query, {
         signal: stop.signal,
         allowsGaps: true,

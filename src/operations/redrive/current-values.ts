@@ -46,7 +46,7 @@ export class CurrentValues {
   /** Reads the records that were written since the last call. */
   async catchUp(): Promise<void> {
     const cluster = this.#cluster
-    const { topic, partitionCount } = this.#target
+    const { topic, topicId, partitionCount } = this.#target
     const all = { topic, partitions: Array.from({ length: partitionCount }, (_, index) => index) }
     this.#starts = await readOffsets(cluster, all, 'earliest')
     const stableEnds = await readOffsets(cluster, all, 'latest', 'read_committed')
@@ -55,7 +55,7 @@ export class CurrentValues {
     for (const [partition, stableEnd] of stableEnds) {
       const start = larger(this.#positions.get(partition) ?? 0n, this.#starts.get(partition)!)
       if (start < stableEnd) {
-        await readRange(cluster, { topic, partition, start, end: stableEnd }, (run) =>
+        await readRange(cluster, { topic, topicId, partition, start, end: stableEnd }, (run) =>
           this.#note(this.#committed, run),
         )
       }
@@ -67,8 +67,9 @@ export class CurrentValues {
         autoOffsetReset: 'earliest',
         allowAutoCreateTopics: false,
         fetchMaxWaitMs: 10,
+        onDeletion: 'stay',
       })
-      await visitRange(consumer, { topic, partition, start: stableEnd, end }, (run) =>
+      await visitRange(consumer, { topic, topicId, partition, start: stableEnd, end }, (run) =>
         this.#note(this.#unstable, run),
       )
     }

@@ -60,10 +60,12 @@ export async function findRanges(
   cluster: Cluster,
   topic: string,
   chosen?: Positions,
+  ofTopicId?: string,
 ): Promise<PartitionRange[]> {
-  const partitions = (await listPartitions(cluster, topic)).filter(
-    (partition) => chosen?.some((place) => place.partition === partition) ?? true,
-  )
+  const { topicId, partitions: all } = await findExistingTopic(cluster, topic, ofTopicId)
+  const partitions = all
+    .map(({ partition }) => partition)
+    .filter((partition) => chosen?.some((place) => place.partition === partition) ?? true)
   const starts = await readOffsets(cluster, { topic, partitions }, 'earliest')
   const ends = await readOffsets(cluster, { topic, partitions }, 'latest', 'read_committed')
   return partitions.flatMap((partition) => {
@@ -72,6 +74,7 @@ export async function findRanges(
     return (offsets === undefined ? [whole] : coverOffsets(offsets))
       .map(({ start, end }) => ({
         topic,
+        topicId,
         partition,
         start: larger(start, whole.start),
         end: smaller(end, whole.end),

@@ -38,6 +38,8 @@ export const defaultMaxAttempts = 3
 /** A dead letter is selected if it meets all conditions. */
 export type Selection = {
   readonly records?: Positions | undefined
+  /** The topic in which `records` were chosen. */
+  readonly topicId?: string | undefined
   /** A text in the exception's class or message, in any case. */
   readonly reason?: string | undefined
   /** The dead letter's timestamp, in milliseconds. `to` is exclusive. */
@@ -140,7 +142,10 @@ class Redrive {
     const { topic, records } = this.#request
     const { reporter } = this.#options
     await this.#warnOfHiddenLetters()
-    this.#ranges = await requiring(`READ on ${topic}`, findRanges(cluster, topic, records))
+    this.#ranges = await requiring(
+      `READ on ${topic}`,
+      findRanges(cluster, topic, records, this.#request.topicId),
+    )
     const topicId = await this.#readTopicId()
     this.#topicId = topicId
     if (topicId === null) {
@@ -204,7 +209,7 @@ class Redrive {
   async #handle(chunk: readonly Letter[]): Promise<boolean> {
     const summary = this.#summary
     const { rate, topic } = this.#request
-    // Consumers follow the name, so a new topic's letters would be noted under the old ID.
+    // These letters may have been fetched before their topic was deleted.
     if ((await this.#readTopicId()) !== this.#topicId) {
       throw new TopicRecreated(`${topic} was recreated while it was read`)
     }

@@ -8,10 +8,14 @@ import { describeMissingHeaders, describeRefusal, listWarnings } from './summary
 
 export async function sendBack(
   cluster: Cluster,
-  { topic, records }: { readonly topic: string; readonly records: Positions },
+  {
+    topic,
+    topicId,
+    records,
+  }: { readonly topic: string; readonly topicId?: string | undefined; readonly records: Positions },
   { signal, isDryRun = false }: { signal?: AbortSignal; isDryRun?: boolean } = {},
 ): Promise<ResendResult> {
-  const request = { topic, records, maxAttempts, isDryRun, isTransactional: true }
+  const request = { topic, topicId, records, maxAttempts, isDryRun, isTransactional: true }
   const { summary, error, isPermanent } = await redrive(cluster, request, { signal })
   const { sentEarlier, skipped, withoutHeaders, total } = summary
   const isComplete = error === null && signal?.aborted !== true
@@ -31,6 +35,6 @@ export async function sendBack(
     error,
     uncertain: summary.uncertain,
     // The journal keeps a second attempt from repeating the first.
-    left: isComplete || isPermanent ? null : { topic, records },
+    left: isComplete || isPermanent ? null : { topic, topicId, records },
   }
 }

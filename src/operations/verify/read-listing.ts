@@ -42,6 +42,7 @@ export async function visitRecords(
     // Records that are deleted during the comparison count as deleted before it.
     autoOffsetReset: 'earliest',
     fetchMaxWaitMs: 10,
+    onDeletion: 'stay',
   })
   await visitRange(consumer, span, (run, offset) => {
     visit(run.cursor, offset)

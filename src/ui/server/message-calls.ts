@@ -7,11 +7,12 @@ import type { Cluster } from '../../client/cluster.ts'
 import { AbortedRecords, markOutcome } from '../../inspect/messages/aborted.ts'
 import { csvHead, csvRow } from '../../inspect/messages/csv.ts'
 import { parseFailure } from '../../inspect/messages/dead-letter-formats.ts'
+import { followName } from '../../inspect/messages/follow-name.ts'
 import { matchBytesMax, matchOf } from '../../inspect/messages/match.ts'
 import { decodedView, messageView } from '../../inspect/messages/message-view.ts'
 import { readDecoded, readRecords } from '../../inspect/messages/records-at.ts'
 import { recordOf } from '../../inspect/messages/scan.ts'
-import { searchMatches, searchMessages } from '../../inspect/messages/search.ts'
+import { searchMatches } from '../../inspect/messages/search.ts'
 import type {
   MessageFilter,
   MessageView,
@@ -91,16 +92,16 @@ export function messageCalls(
     resend: {
       isChange: true,
       run: async (request: ResendRequest, { signal }) => {
-        const { topic, records, ...copyOptions } = request
+        const { topic, topicId, records, ...copyOptions } = request
         if (records === undefined || Object.keys(copyOptions).length > 0) {
           return resendMessages(cluster, request, { signal })
         }
         const { sendBack } = await import('../../operations/redrive/send-back.ts')
-        return sendBack(cluster, { topic, records }, { signal })
+        return sendBack(cluster, { topic, topicId, records }, { signal })
       },
     },
     previewSendBack: {
-      run: async (request: { topic: string; records: Positions }, { signal }) => {
+      run: async (request: { topic: string; topicId?: string; records: Positions }, { signal }) => {
         const { sendBack } = await import('../../operations/redrive/send-back.ts')
         return sendBack(cluster, request, { signal, isDryRun: true })
       },
@@ -161,7 +162,7 @@ async function search(
     }
     sending = null
   }
-  const result = await searchMessages(
+  const result = await followName(
     cluster,
     { ...query, partBytesMax: filter === null && steps.length === 0 ? rowBytesMax : matchBytesMax },
     {
@@ -172,6 +173,11 @@ async function search(
         const late = Math.max(0, waiting.length - waitingMax)
         waiting = waiting.slice(late)
         update = { ...update, skipped: (update?.skipped ?? 0) + skipped + late }
+        sending ??= sendAll()
+      },
+      onTopicChange: (topicChange) => {
+        waiting = []
+        update = { topicChange }
         sending ??= sendAll()
       },
       onProgress: (progress) => {

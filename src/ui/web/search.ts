@@ -1,6 +1,11 @@
 /** A search for records that runs on the server, and what it has found so far. */
 import { signal } from '@preact/signals'
-import type { SearchProgress, SearchResult, SearchStart } from '../../inspect/messages/types.ts'
+import type {
+  SearchProgress,
+  SearchResult,
+  SearchStart,
+  TopicChange,
+} from '../../inspect/messages/types.ts'
 import type { MessageRow, MessageUpdate, RowsInput } from '../api.ts'
 import { fromWire, toWire } from '../wire.ts'
 import { messageOf, stream } from './server.ts'
@@ -15,6 +20,7 @@ export interface SearchState {
   /** Of a live search, now. */
   readonly perSecond: number
   readonly error: string | null
+  readonly topicChange: TopicChange | null
 }
 
 const fresh: SearchState = {
@@ -24,6 +30,7 @@ const fresh: SearchState = {
   skipped: 0,
   perSecond: 0,
   error: null,
+  topicChange: null,
 }
 
 /** Nobody reads faster, and each drawing costs processor time. */
@@ -48,6 +55,9 @@ const since = (time: number, query: RowsInput): RowsInput => ({
 export class Search {
   readonly state = signal(fresh)
   readonly rows = signal<TailView<MessageRow>>(new Tail<MessageRow>().view({ isReversed: false }))
+  /** The topic that the rows belong to. */
+  topicId: string | undefined
+  onRecreated = (): void => {}
   #tail = new Tail<MessageRow>()
   #query: RowsInput | null = null
   #running: AbortController | null = null
@@ -62,6 +72,7 @@ export class Search {
     const first = this.#isLive && isSameBut(query, this.#query!) ? this.#tail.first : undefined
     this.#tail = new Tail()
     this.#query = query
+    this.topicId = undefined
     this.#draw()
     void this.#run(first === undefined ? query : since(first.timestamp, query))
   }
@@ -102,7 +113,7 @@ export class Search {
     // A search through old records goes on while somebody looks at another tab.
     const hidden = abortedWhenHidden({ isPatient: !this.#isLive })
     hidden.signal.addEventListener('abort', () => controller.abort())
-    const tail = this.#tail
+    let tail = this.#tail
     let state: SearchState = { ...fresh, phase: 'running' }
     this.state.value = state
     let timer: ReturnType<typeof setTimeout> | undefined
@@ -114,15 +125,33 @@ export class Search {
       this.state.value = { ...state, perSecond: tail.perSecond(performance.now()) }
     }
     try {
-      await stream<MessageUpdate>('messages', query, {
-        signal: controller.signal,
-        parse: parseUpdate,
-        onValue: ({ found, skipped = 0, progress = state.progress, result = null }) => {
-          tail.add(found)
-          state = { ...state, progress, result, skipped: state.skipped + skipped }
-          timer ??= setTimeout(show, drawMs)
+      await stream<MessageUpdate>(
+        'messages',
+        { ...query, topicId: this.topicId },
+        {
+          signal: controller.signal,
+          parse: parseUpdate,
+          onValue: ({
+            found,
+            skipped = 0,
+            progress = state.progress,
+            result = null,
+            topicChange,
+          }) => {
+            if (this.#running !== controller) return
+            if (topicChange === 'recreated') {
+              tail = this.#tail = new Tail()
+              this.rows.value = tail.view({ isReversed: true })
+              this.onRecreated()
+            }
+            if (topicChange !== undefined) state = { ...state, topicChange }
+            this.topicId = progress?.topicId ?? this.topicId
+            tail.add(found)
+            state = { ...state, progress, result, skipped: state.skipped + skipped }
+            timer ??= setTimeout(show, drawMs)
+          },
         },
-      })
+      )
     } catch (error) {
       if (!controller.signal.aborted) state = { ...state, error: messageOf(error) }
     }

@@ -5,6 +5,7 @@ import type { Console, FormOptions, View } from '../../../src/cli/top/view.ts'
 import { Cluster } from '../../../src/client/cluster.ts'
 import { encodeBatch } from '../../../src/protocol/batch/encode.ts'
 import { type RecordDecoder, withParts } from '../../../src/record-json/record-view.ts'
+import { append } from '../../client/support/lone-consumer.ts'
 import { endOffset, ScriptedCluster } from '../../client/support/scripted-cluster.ts'
 import { pass } from '../../client/support/time.ts'
 import { noSchemas } from '../../support/no-schemas.ts'
@@ -56,6 +57,7 @@ async function begin(count: number, decoder: RecordDecoder = noSchemas) {
   }
   await pass(scripted.clock, 500)
   return {
+    scripted,
     view,
     write,
     press,
@@ -202,4 +204,15 @@ test('f decodes the values with a format, and rejects an unknown one', async () 
   await records.pass(1000)
   // The value ends with "-0", which is 0x2d30.
   expect(records.lines().join('\n')).toContain('long 11568')
+})
+
+test('the list waits for a deleted topic, and shows the recreated one from its start', async () => {
+  const { scripted, lines, shown, pass } = await begin(3)
+  scripted.topics.delete('t')
+  await pass(2000)
+  expect(lines().at(-1)).toContain('the topic was deleted; waiting')
+  append(scripted.recreateTopic('t', [1])[0]!, ['new-0', 'new-1', 'new-2', 'new-3'])
+  await pass(2000)
+  expect(shown()).toEqual(['new-0', 'new-3'])
+  expect(lines().at(-1)).toContain('the topic was recreated; live')
 })

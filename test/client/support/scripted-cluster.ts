@@ -89,6 +89,14 @@ export class ScriptedCluster {
     return partitions
   }
 
+  /** Like `addTopic`, with another topic ID. */
+  recreateTopic(name: string, leaders: readonly number[]): ScriptedPartition[] {
+    const partitions = this.addTopic(name, leaders)
+    const id = Buffer.from(name.padEnd(16, '+').slice(0, 16)).toString('base64url')
+    this.topics.set(name, { id, partitions })
+    return partitions
+  }
+
   /** Elects another leader, which has the whole log. */
   move(topic: string, partition: number, leader: number): void {
     const found = this.topics.get(topic)!.partitions[partition]!

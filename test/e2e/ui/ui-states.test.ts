@@ -43,6 +43,27 @@ describe.skipIf(!hasBrowser)(`states in a browser${missingBrowser}`, { timeout: 
     await page.waitForURL(/topics\/payments/)
   })
 
+  test('a live view shows a recreated topic from its start, and an old list opens none of it', async () => {
+    await run('jackdaw produce phoenix old-0')
+    await open('/topics/phoenix')
+    await page.getByText('old-0').waitFor()
+    const asked = page.waitForRequest(/record$/)
+    await page.getByText('old-0').click()
+    const opening = await asked
+    await run('jackdaw topics delete phoenix && jackdaw produce phoenix old-1')
+    expect(await (await page.request.fetch(opening)).text()).toContain('Topic phoenix was deleted')
+
+    await open('/topics/phoenix?from=live')
+    await page.getByText('0 records scanned').waitFor()
+    await run('jackdaw topics delete phoenix')
+    await page.getByText('The topic was deleted; waiting').waitFor()
+    await page.getByTitle('Size on disk').waitFor({ state: 'hidden' })
+    await run('jackdaw produce phoenix new-0')
+    await page.getByText('The topic was recreated.').waitFor()
+    await page.getByText('new-0').waitFor()
+    await run('jackdaw topics delete phoenix')
+  })
+
   test('the Produce form of a topic begins at its value', async () => {
     await open('/topics/v2')
     await page

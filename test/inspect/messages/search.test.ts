@@ -4,6 +4,7 @@ import { Cluster } from '../../../src/client/cluster.ts'
 import { notSearched } from '../../../src/inspect/messages/not-searched.ts'
 import { searchMessages } from '../../../src/inspect/messages/search.ts'
 import type { MessageQuery, MessageView } from '../../../src/inspect/messages/types.ts'
+import { fetch } from '../../../src/protocol/apis/fetch.ts'
 import { controlKey } from '../../../src/protocol/batch/control.ts'
 import { encodeBatch, type NewRecord } from '../../../src/protocol/batch/encode.ts'
 import type { BatchFields } from '../../../src/protocol/batch/fields.ts'
@@ -289,4 +290,27 @@ test('rare matches keep their bytes when the response is released', async () => 
 test('a missing topic is reported at once', async () => {
   const { search } = await begin(1)
   await expect(search({ topic: 'u' })).rejects.toThrow('there is no topic u')
+})
+
+test("a search doesn't continue at its positions in a recreated topic", async () => {
+  const { search, scripted } = await filled(1)
+  const { newer, progress } = (await search({ from: 'oldest', limit: 1 })).result
+  append(scripted.recreateTopic('t', [1])[0]!, [{ value: 'x' }, { value: 'y' }])
+  await expect(search({ topicId: progress.topicId, from: { newer } })).rejects.toThrow(
+    'topic t was deleted',
+  )
+})
+
+test('a search whose topic is recreated names the offsets that it has not read', async () => {
+  const { search, scripted } = await filled(1)
+  const broker = scripted.brokers.get(1)!
+  const answer = broker.scriptOf(fetch)!
+  broker.on(fetch, (request, call) => {
+    append(scripted.recreateTopic('t', [1])[0]!, [{ value: 'x' }])
+    broker.on(fetch, answer as never)
+    return answer(request, call) as never
+  })
+  await expect(search({ from: 'oldest' })).rejects.toThrow(
+    "offsets 0 to 9 of partition 0 weren't searched",
+  )
 })

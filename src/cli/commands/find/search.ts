@@ -22,7 +22,11 @@ export async function searchEverywhere(
   const hasShortcut = quick.partitionOfKey !== null || query.until !== undefined
   if (quick.progress.found > 0 || quick.why === 'stopped' || !hasShortcut) return quick
   const filter = { ...query.filter, isInAnyPartition: true }
-  return searchWithLate(cluster, { ...query, filter, allowsUnorderedTimes: true }, events)
+  return searchWithLate(
+    cluster,
+    { ...query, topicId: quick.progress.topicId, filter, allowsUnorderedTimes: true },
+    events,
+  )
 }
 
 /**
@@ -42,7 +46,7 @@ async function searchWithLate(
       return events.onMatches(matches)
     },
   })
-  const { outages = [], found, tested, unreadable } = first.progress
+  const { topicId, outages = [], found, tested, unreadable } = first.progress
   const isBack = (partition: number) =>
     cluster.outages.isResponsive(cluster.leaderOf(query.topic, partition)?.id ?? -1)
   const partitions = outages
@@ -50,7 +54,11 @@ async function searchWithLate(
     .filter((at) => isBack(at) && !matched.has(at))
   const limit = (query.limit ?? Number.POSITIVE_INFINITY) - found
   if (first.why !== 'end' || partitions.length === 0 || limit <= 0) return first
-  const { why, progress } = await searchToLimit(cluster, { ...query, partitions, limit }, events)
+  const { why, progress } = await searchToLimit(
+    cluster,
+    { ...query, topicId, partitions, limit },
+    events,
+  )
   const left = outages
     .filter((at) => !partitions.includes(at.partition))
     .concat(progress.outages ?? [])
@@ -77,10 +85,10 @@ async function searchToLimit(
   const { limit = Number.POSITIVE_INFINITY } = query
   const total = { found: 0, tested: 0, unreadable: 0 }
   const outages = new Map<number, SearchOutage>()
-  for (let { from } = query; ; ) {
+  for (let { from, topicId } = query; ; ) {
     const result = await searchMatches(
       cluster,
-      { ...query, from, limit: limit - total.found },
+      { ...query, topicId, from, limit: limit - total.found },
       {
         ...events,
         allowsGaps: true,
@@ -103,6 +111,7 @@ async function searchToLimit(
         },
       }
     }
+    topicId = result.progress.topicId
     from = query.from === 'oldest' ? { newer: result.newer } : { older: result.older! }
   }
 }

@@ -5,7 +5,7 @@ import { countText, plural, rateText } from '../../../base/format.ts'
 import { isDate } from '../../../base/is-date.ts'
 import { fieldName } from '../../../inspect/messages/field-name.ts'
 import type { Match } from '../../../inspect/messages/match.ts'
-import { notSearched } from '../../../inspect/messages/not-searched.ts'
+import { notSearched, topicChangeTexts } from '../../../inspect/messages/not-searched.ts'
 import type { MessageQuery, SearchStart } from '../../../inspect/messages/types.ts'
 import type { Column } from '../../../inspect/watch/columns.ts'
 import type { MessageRow, RowsInput, SaveInput, TopicSchemas } from '../../api.ts'
@@ -194,7 +194,13 @@ function Records({ topic, partitions }: MessagesOptions) {
     isFirst.current = false
     return () => clearTimeout(timer)
   }, [askedText])
-  useEffect(() => () => search.stop(), [])
+  useEffect(() => {
+    search.onRecreated = () => {
+      selected.value = new Map()
+      changeQuery({ open: null })
+    }
+    return () => search.stop()
+  }, [])
   const open = query.value.get('open')
   const rows = search.rows.value
   // Reading the state draws this again while records arrive that are not shown.
@@ -264,6 +270,7 @@ function Records({ topic, partitions }: MessagesOptions) {
             key={`${open} ${toWire(choice)}`}
             choice={choice}
             topic={topic}
+            topicId={search.topicId}
             place={open}
             onClose={() => changeQuery({ open: null })}
           />
@@ -283,6 +290,7 @@ function Records({ topic, partitions }: MessagesOptions) {
       {isSending.value && (
         <SendAgain
           topic={topic}
+          topicId={search.topicId}
           records={[...selected.value.values()].map(placeOf)}
           onClose={() => {
             isSending.value = false
@@ -313,7 +321,7 @@ function Save({ search, asked }: { search: Search; asked: RowsInput }) {
     isBusy.value = true
     error.value = null
     const lines: string[] = []
-    const input: SaveInput = { ...asked, limit: search.added, format }
+    const input: SaveInput = { ...asked, topicId: search.topicId, limit: search.added, format }
     const { type, ending } = formats[format]
     try {
       await stream<string>('recordLines', input, { onValue: (some) => lines.push(some) })
@@ -347,7 +355,7 @@ function Save({ search, asked }: { search: Search; asked: RowsInput }) {
 
 /** How far the search is, and how it goes on. */
 function Status({ search, asked }: { search: Search; asked: RowsInput }) {
-  const { phase, error, progress } = search.state.value
+  const { phase, error, progress, topicChange } = search.state.value
   if (error !== null) return <span class="error">{error}</span>
   const missing = progress === null ? [] : notSearched(progress)
   const isLive = asked.from === 'live'
@@ -355,6 +363,9 @@ function Status({ search, asked }: { search: Search; asked: RowsInput }) {
   return (
     <>
       {isLive ? <LiveStatus search={search} /> : <Found search={search} asked={asked} />}
+      {topicChange !== null && (
+        <span class="error">{sentence(topicChangeTexts[topicChange])}.</span>
+      )}
       {missing.map((reason) => (
         <span key={reason} class="error">
           {sentence(reason)}.

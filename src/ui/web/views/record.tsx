@@ -20,11 +20,13 @@ import { describeTransaction } from './transaction-state.ts'
 
 export function RecordPanel({
   topic,
+  topicId,
   place,
   choice = {},
   onClose,
 }: {
   topic: string
+  topicId: string | undefined
   /** `PARTITION-OFFSET` */
   place: string
   choice?: FormatChoice
@@ -37,10 +39,13 @@ export function RecordPanel({
   const isCut = parts.some((part) => part?.isCut)
   useEffect(() => {
     const [, partition, offset] = /^(\d+)-(\d+)$/.exec(place) ?? ['', '0', '0']
-    call<FullRecord>('record', { topic, partition: Number(partition), offset, ...choice }).then(
-      setRecord,
-      (cause) => setError(messageOf(cause)),
-    )
+    call<FullRecord>('record', {
+      topic,
+      topicId,
+      partition: Number(partition),
+      offset,
+      ...choice,
+    }).then(setRecord, (cause) => setError(messageOf(cause)))
   }, [])
   return (
     <aside

@@ -13,30 +13,32 @@ import { TopicNames } from './produce.tsx'
 
 export function SendAgain({
   topic,
+  topicId,
   records,
   onClose,
   onSent,
 }: {
   topic: string
+  topicId: string | undefined
   records: Positions
   onClose: () => void
   onSent: () => void
 }) {
   // The selection ends when the records are sent.
-  const [chosen] = useState(records)
+  const [chosen] = useState({ topic, topicId, records })
   const [target, setTarget] = useState('')
   /** More than one if the first attempt has left some records. */
   const [results, setResults] = useState<readonly ResendResult[]>([])
   const last = results.at(-1)
   return (
     <Dialog
-      title={`Resend ${plural(chosen.length, 'record')}`}
+      title={`Resend ${plural(chosen.records.length, 'record')}`}
       action={last === undefined ? 'Send' : 'Send the rest'}
       isDone={last?.left === null}
       onClose={onClose}
       onAction={async () => {
         const to = target === '' ? {} : { to: { topic: target } }
-        const request: ResendRequest = last?.left ?? { topic, records: chosen, ...to }
+        const request: ResendRequest = last?.left ?? { ...chosen, ...to }
         setResults([...results, await call<ResendResult>('resend', request)])
         onSent()
         return false
@@ -56,7 +58,7 @@ export function SendAgain({
         />
         <TopicNames />
       </Field>
-      {last === undefined && <Preview topic={topic} records={chosen} target={target} />}
+      {last === undefined && <Preview {...chosen} target={target} />}
       {results.map((result, index) => (
         <Outcome key={index} result={result} />
       ))}
@@ -69,14 +71,16 @@ const groupsShownMax = 10
 /** Where the records would go, and who would get them there. */
 function Preview({
   topic,
+  topicId,
   records,
   target,
 }: {
   topic: string
+  topicId: string | undefined
   records: Positions
   target: string
 }) {
-  const { value, error } = useAnswer<ResendResult>('previewSendBack', { topic, records })
+  const { value, error } = useAnswer<ResendResult>('previewSendBack', { topic, topicId, records })
   const sent = target === '' ? (value?.sent ?? []) : [{ topic: target, count: records.length }]
   const problems = target === '' ? [value?.problems ?? [], value?.error ?? error ?? []].flat() : []
   return (

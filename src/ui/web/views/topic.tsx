@@ -1,5 +1,5 @@
 import { useSignal } from '@preact/signals'
-import { useEffect } from 'preact/hooks'
+import { useEffect, useRef } from 'preact/hooks'
 import { bytesText, formatRecordsMax, rateText } from '../../../base/format.ts'
 import type { TopicView } from '../../../inspect/types.ts'
 import { partitionColumns } from '../../../inspect/watch/columns.ts'
@@ -35,7 +35,13 @@ export function TopicPage() {
   useEffect(() => {
     if (tab !== 'groups') focus.value = { topic: name }
   }, [name, tab])
-  const topic = topics.value.find((each) => each.name === name)
+  const listed = topics.value.find((each) => each.name === name)
+  // A live search outlasts its topic, so that it misses no record of the next one.
+  const lastListed = useRef(listed)
+  const isLive = tab === 'messages' && query.value.get('from') === 'live'
+  const topic =
+    listed ?? (isLive && lastListed.current?.name === name ? lastListed.current : undefined)
+  lastListed.current = topic
   const parent = { name: 'Topics', path: 'topics' }
   if (topic === undefined) {
     return (
@@ -51,7 +57,7 @@ export function TopicPage() {
   return (
     <>
       <Header title={name} parent={parent}>
-        <span class="quiet">
+        <span class="quiet" hidden={listed === undefined}>
           {records === null ? '? records' : formatRecordsMax(records)} ·{' '}
           <span title="Size on disk, including all replicas">{bytesText(bytes)} on disk</span> ·{' '}
           {rateText(recordsPerSecond)}

@@ -1,0 +1,46 @@
+/** For a live view, whose search goes on in the next topic of the same name. */
+import type { Cluster } from '../../client/cluster.ts'
+import { TopicDeleted } from '../../client/deleted-topic.ts'
+import { pause } from '../../host/clock.ts'
+import { type SearchEvents, searchMessages } from './search.ts'
+import type { MessageQuery, SearchResult, TopicChange } from './types.ts'
+import { untilAborted } from './until-aborted.ts'
+
+const lookEveryMs = 500
+
+type Events = SearchEvents & { readonly onTopicChange: (change: TopicChange) => void }
+
+/** Like `searchMessages`, but a search that follows takes a recreated topic from its start. */
+export async function followName(
+  cluster: Cluster,
+  first: MessageQuery,
+  { onTopicChange, ...events }: Events,
+): Promise<SearchResult> {
+  for (let query = first; ; ) {
+    try {
+      return await searchMessages(cluster, query, events)
+    } catch (error) {
+      if (!(error instanceof TopicDeleted) || !(query.follows || query.from === 'live')) throw error
+      onTopicChange('deleted')
+      const topicId = await awaitTopic(cluster, query.topic, events.signal)
+      if (topicId === null) throw error
+      onTopicChange('recreated')
+      query = { ...query, topicId, from: 'oldest', follows: true }
+    }
+  }
+}
+
+/** Returns the topic's ID, or null after the signal. */
+async function awaitTopic(
+  cluster: Cluster,
+  topic: string,
+  signal: AbortSignal | undefined,
+): Promise<string | null> {
+  while (signal?.aborted !== true) {
+    await cluster.metadata([topic])
+    const topicId = cluster.cache.idOf(topic)
+    if (topicId !== null) return topicId
+    await untilAborted(pause(cluster.settings.host.clock, lookEveryMs), signal)
+  }
+  return null
+}
