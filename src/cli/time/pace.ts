@@ -6,6 +6,8 @@ import type { Clock } from '../../host/clock.ts'
  * longer one is a stall.
  */
 const latenessMsMax = 20
+/** Node's timers fire at once after a longer delay. */
+const timerMsMax = 2 ** 31 - 1
 
 /** Spaces records evenly for `--rate`. After a stall, the schedule starts again without a burst. */
 export class Pace {
@@ -22,7 +24,7 @@ export class Pace {
 
   /** The whole milliseconds until the next record may pass. */
   get waitMs(): number {
-    return Math.max(0, Math.ceil(this.#dueAt - this.#clock.monotonic()))
+    return Math.min(timerMsMax, Math.max(0, Math.ceil(this.#dueAt - this.#clock.monotonic())))
   }
 
   /** Lets the records pass that are due, but at least one. Call it when `waitMs` is 0. */
@@ -46,7 +48,7 @@ export class Pace {
 /** The value of `--rate`, in records per second. */
 export function parseRate(text: string | undefined): number | undefined {
   if (text === undefined) return undefined
-  if (/^(\d{1,12}|\d{0,12}\.\d{1,12})$/.test(text) && Number(text) > 0) return Number(text)
+  if (/^(\d{1,12}|\d{0,12}\.\d+)(e-\d+)?$/i.test(text) && Number(text) > 0) return Number(text)
   throw refused(
     `--rate must be a positive number of records per second, such as 10 or 0.5, not "${text}"`,
   )

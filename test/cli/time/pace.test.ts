@@ -34,7 +34,15 @@ test('a stall is not made up for', () => {
   expect(times).toEqual([0, 100, 5200, 5300, 5400])
 })
 
-test.each(['10', '0.5', '.5', '1000000'])('%s is a rate', (text) => {
+test.each([
+  '10',
+  '0.5',
+  '.5',
+  '1000000',
+  '0.016666666666666666',
+  '.01666666666666666666',
+  '1.15e-05',
+])('%s is a rate', (text) => {
   expect(parseRate(text)).toBe(Number(text))
 })
 
