@@ -22,6 +22,7 @@ import {
   producerSettings,
   type Unconfirmed,
 } from './producer/settings.ts'
+import { type TopicEvents, TopicFollower } from './producer/topic-follower.ts'
 import { requestIdentity, Transaction } from './producer/transaction.ts'
 import type { ClientOptions } from './settings.ts'
 import type { TopicPartition } from './topic-partition.ts'
@@ -37,6 +38,7 @@ export class Producer {
   readonly #transaction: Transaction | null
   readonly #topics = new Map<string, TopicPartitions>()
   readonly #invalidTopics = new Set<string>()
+  #follower: TopicFollower | null = null
   /** The generation of the metadata that `#topics` reflects. */
   #generation = -1
   /** The record count at the end of the last transaction. */
@@ -72,7 +74,10 @@ export class Producer {
     return this.#buffer.bytes
   }
 
-  /** How long ago the oldest finished batch without an outcome was begun. 0 if there is none. */
+  /**
+   * How long ago the oldest finished batch without an outcome was begun. 0 if there is none.
+   * A partition whose last batch has timed out doesn't count.
+   */
   get oldestBatchAgeMs(): number {
     return this.#buffer.oldestBatchAgeMs
   }
@@ -102,6 +107,17 @@ export class Producer {
     if (this.#invalidTopics.has(name)) throw new KafkaError('INVALID_TOPIC_EXCEPTION', name)
     if (!this.#topics.has(name)) await this.#findTopic(name)
     return new ProducerTopic(this, this.#partitioner, this.#sender, this.#topics.get(name)!)
+  }
+
+  /** Lets the producer go on in a recreated topic, and in a new cluster. Call it before `topic`. */
+  followTopics(events: TopicEvents): void {
+    this.#follower = new TopicFollower(this.cluster, events)
+    this.#sender.beforeSending = () => this.updatePartitions()
+  }
+
+  /** Fails all records that aren't in flight, and all later ones. Nothing is sent any more. */
+  abort(error: KafkaError): void {
+    this.#sender.abort(error)
   }
 
   /** Sends all records, and resolves when each is delivered or has failed. */
@@ -147,10 +163,12 @@ export class Producer {
     const { generation } = this.cluster.cache
     if (generation === this.#generation) return
     this.#generation = generation
+    if (this.#follower?.checkCluster()) this.#sender.useIdentity(null)
     for (const topic of this.#topics.values()) this.#update(topic)
   }
 
   #update(topic: TopicPartitions): void {
+    this.#follower?.update(topic)
     const partitions = this.cluster.cache.topics.get(topic.topic)?.partitions ?? []
     while (topic.queues.length < partitions.length) {
       topic.queues.push(new PartitionQueue(topic.topic, topic.queues.length, this.#buffer))

@@ -22,7 +22,7 @@ const awaited = "doesn't exist yet, so this waits for it"
 const notCreated = "doesn't exist, and the cluster hasn't created it, so this waits for it"
 
 /** A cluster that creates topics automatically usually has a new one by then. */
-const creationMs = 1500
+export const creationMs = 1500
 
 export interface TopicUser {
   /** The name of the tool. */

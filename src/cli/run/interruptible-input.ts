@@ -9,6 +9,8 @@ import type { Signal } from './machine.ts'
 /** How long the writer of a pipe gets to finish. `docker stop` waits ten seconds. */
 const drainMs = 5000
 const drainBytesMax = 64 * 1024 * 1024
+/** How long a pipe that isn't drained gets to show that input is waiting in it. */
+const peekMs = 20
 /** How long drained input waits for a cluster that hasn't responded yet. */
 const setupMsMax = 10_000
 
@@ -32,6 +34,12 @@ export class Interrupted extends Error {
   }
 }
 
+interface OnSignal {
+  readonly drainsPipe: boolean
+  /** Whether a pipe that isn't drained only has a rest if input is waiting in it. */
+  readonly peeksAtPipe?: boolean
+}
+
 type Take = Parameters<Input['start']>[0]
 
 /**
@@ -44,6 +52,7 @@ export class InterruptibleInput implements Input {
   readonly #input: Input
   readonly #clock: Clock
   readonly #drains: boolean
+  readonly #peeks: boolean
   readonly #signalled = deferred<void>()
   readonly #ended = deferred<void>()
   /** What was drained before `start`. */
@@ -57,10 +66,11 @@ export class InterruptibleInput implements Input {
   #setupDeadline: number | undefined
   #cancelDrain: Cancel = () => {}
 
-  constructor(input: Input, clock: Clock, { drainsPipe }: { drainsPipe: boolean }) {
+  constructor(input: Input, clock: Clock, { drainsPipe, peeksAtPipe = false }: OnSignal) {
     this.#input = input
     this.#clock = clock
     this.#drains = drainsPipe && input.drain !== undefined
+    this.#peeks = peeksAtPipe && input.drain !== undefined
     this.isTerminal = input.isTerminal
   }
 
@@ -85,9 +95,10 @@ export class InterruptibleInput implements Input {
     this.signal = signal
     this.#signalled.resolve()
     if (this.#ending !== null) return
-    if (!this.#drains) return this.#cut()
+    if (!this.#drains && !this.#peeks) return this.#cut()
     this.#read()
     this.#input.drain!()
+    if (!this.#drains) return void this.#endIfQuiet()
     this.#cancelDrain = this.#clock.schedule(drainMs, () => this.#cut(), { keepAlive: true })
   }
 
@@ -127,6 +138,7 @@ export class InterruptibleInput implements Input {
 
   #takeChunk(bytes: Uint8Array): void {
     if (this.#ending !== null) return
+    if (this.isAbandoned) return this.#cut()
     this.#hasBytes = true
     this.#endsWithLine = bytes.at(-1) === 10
     if (this.#take === null) this.#early.push(bytes)
@@ -146,9 +158,16 @@ export class InterruptibleInput implements Input {
     this.#end(cause ?? (this.signal === null ? undefined : new Interrupted({ hasRest: false })))
   }
 
-  #cut(): void {
+  /** The second timer lets a busy process read the pipe first. */
+  async #endIfQuiet(): Promise<void> {
+    await pause(this.#clock, peekMs)
+    await pause(this.#clock, peekMs)
+    if (this.#ending === null) this.#cut({ hasRest: false })
+  }
+
+  #cut({ hasRest } = { hasRest: !this.isTerminal }): void {
     if (this.#isReading) this.#input.pause()
-    this.#end(new Interrupted({ hasRest: !this.isTerminal }))
+    this.#end(new Interrupted({ hasRest }))
   }
 
   #end(cause: Error | undefined): void {

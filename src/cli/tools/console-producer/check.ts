@@ -4,7 +4,7 @@ import { heldBytesMax, LookAhead } from '../../../host/look-ahead.ts'
 import { Interrupted } from '../../run/interruptible-input.ts'
 import { suggest } from '../../run/invocation.ts'
 import { rejectInput } from './doubts.ts'
-import { CheckedHead } from './head.ts'
+import { CheckedHead, pacedHeadBytes } from './head.ts'
 import { isEmptyTopic } from './key-layout.ts'
 import type { Job } from './open.ts'
 import { planPartitions, RecordCheck } from './preflight.ts'
@@ -17,34 +17,34 @@ export interface Checked {
   readonly isEmpty: boolean
   /** Set if the topic needs more partitions than a new one gets by default. */
   readonly createTopic: (() => Promise<void>) | undefined
+  /** Decides on `createTopic` again. Throws if the command wouldn't create the topic. */
+  readonly planCreation: (warn: (text: string) => void) => Promise<Checked['createTopic']>
 }
-
-/** A slow write would hold a larger head in memory for hours. */
-const pacedHeadBytes = 1024 * 1024
 
 export async function check(job: Job): Promise<Checked> {
   const { plan, invocation, producer, doubts } = job
   const { topic, partition } = plan
   const { cluster } = producer
-  const { warn } = invocation.presentation
   const { source, highestPartition } =
     plan.checksInput && !plan.isTyped
       ? await checkSource(job)
       : { source: job.source, highestPartition: -1 }
-  const createTopic = await planPartitions({
-    cluster,
-    topic,
-    warn,
-    suggest: (words) => suggest(words, invocation),
-    partition: partition ?? highestPartition,
-    isOption: partition !== undefined,
-    mayCreate: plan.mayCreatePartitions,
-  })
+  const planCreation: Checked['planCreation'] = (warn) =>
+    planPartitions({
+      cluster,
+      topic,
+      warn,
+      suggest: (words) => suggest(words, invocation),
+      partition: partition ?? highestPartition,
+      isOption: partition !== undefined,
+      mayCreate: plan.mayCreatePartitions,
+    })
+  const createTopic = await planCreation(invocation.presentation.warn)
   const isEmpty =
     partition === undefined && highestPartition >= 0 && (await isEmptyTopic(cluster, topic))
   doubts.settle()
   source.review?.()
-  return { source, isEmpty, createTopic }
+  return { source, isEmpty, createTopic, planCreation }
 }
 
 /** Parses as much of the input as can be held back. */

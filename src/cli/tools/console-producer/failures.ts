@@ -3,7 +3,7 @@ import { javaText } from '../../../compat/exceptions.ts'
 import { ToolError } from '../../../compat/tool-error.ts'
 import type { Cancel } from '../../../host/clock.ts'
 import type { Suggest } from '../../../inspect/connect-options.ts'
-import { KafkaError } from '../../../protocol/errors.ts'
+import { isErrorIn, KafkaError } from '../../../protocol/errors.ts'
 import { kafkaException } from '../../../record-input/reader.ts'
 import { type Writer, writeRefusal } from '../../connect/write-refusal.ts'
 import { clientTopicsRefusedEvent, logEvent } from '../../output/log.ts'
@@ -15,6 +15,13 @@ import { LineSet } from './line-set.ts'
 type Failure = KafkaError | ToolError
 type FailedLine = { topic: string; line: number; keySize: number; valueSize: number }
 
+/** The error of the records that were waiting when the tool gave up. Its closing line says why. */
+export class Aborted extends KafkaError {
+  constructor(reason: string) {
+    super('INVALID_RECORD', reason)
+  }
+}
+
 /** The lines that have failed for one reason, and haven't been reported yet. */
 interface Cause {
   readonly topic: string
@@ -23,6 +30,9 @@ interface Cause {
   lines: LineSet
   isExplained: boolean
 }
+
+/** How many ranges of lines a message names. The failed ones have to be sent again. */
+const rangesMax = { failed: 1000, unconfirmed: 4 }
 
 /** The time until repeated failures are counted. It doubles with each count. */
 const countAfterMs = { first: 10_000, max: 600_000 }
@@ -48,7 +58,7 @@ interface Setting {
 
 /**
  * Reports records that were not delivered, and determines the exit code. Each cause is explained
- * once, and then only counted.
+ * once, and then only its lines are named.
  */
 export class Failures {
   /** The number of records that failed. */
@@ -60,6 +70,8 @@ export class Failures {
   linesBefore = 0
   /** The first error, for `--sync`. */
   first: Failure | null = null
+  /** Called for each batch that was given up for lack of a response. */
+  onTimeout = (): void => {}
   readonly #machine: Machine
   readonly #style: FailureStyle
   readonly #setting: Setting
@@ -80,7 +92,8 @@ export class Failures {
     return this.count === 0 || isKafkaScript(this.#machine) ? 0 : 1
   }
 
-  take({ topic, records, count, fate }: DeliveryFailure): void {
+  take({ topic, records, count, fate, error: cause }: DeliveryFailure): void {
+    if (isErrorIn(cause.error, 'noResponse')) this.onTimeout()
     this.#setting.ledger.noteFailure({ fate, count })
     for (const { number, keySize, valueSize, isBystander, ...failed } of records()) {
       const error = isBystander ? kafkaException(failed.error.message) : failed.error
@@ -114,7 +127,13 @@ export class Failures {
     const key = `${isUnknown} ${name} ${error.message.replace(/\d+/g, '')}`
     let cause = this.#causes.get(key)
     if (cause === undefined) {
-      cause = { topic: record.topic, error, isUnknown, lines: new LineSet(), isExplained: false }
+      cause = {
+        topic: record.topic,
+        error,
+        isUnknown,
+        lines: new LineSet(rangesMax.failed),
+        isExplained: error instanceof Aborted,
+      }
       this.#causes.set(key, cause)
     }
     cause.lines.add(record.line, 1)
@@ -149,7 +168,7 @@ export class Failures {
 
   /** Such as `lines 3 to 7`. There must be at least one batch. */
   formatLines(batches: readonly Unconfirmed[]): string {
-    const lines = new LineSet()
+    const lines = new LineSet(rangesMax.unconfirmed)
     for (const batch of batches) {
       for (const { first, count } of batch.listRanges())
         lines.add(this.linesBefore + first + 1, count)
@@ -165,7 +184,7 @@ export class Failures {
   #report(cause: Cause): void {
     const { topic, error, isUnknown, lines, isExplained } = cause
     const { unit = 'line', user = null } = this.#style
-    cause.lines = new LineSet()
+    cause.lines = new LineSet(rangesMax.failed)
     cause.isExplained = true
     const subject = `${lines.format(unit)} ${lines.count === 1 ? 'was' : 'were'}`
     const outcome = isUnknown ? 'not acknowledged, but may have been stored' : 'not delivered'
@@ -174,7 +193,7 @@ export class Failures {
       ? `, for the same reason (${simpleName(error)})`
       : `: ${refusal?.reason ?? `${error.message} (${simpleName(error)})`}`
     this.#setting.clearProgress?.()
-    this.#machine.stderr.write(`${subject} ${outcome}${reason}\n`)
+    this.#machine.stderr.write(`${subject} ${outcome}${error instanceof Aborted ? '' : reason}\n`)
     if (refusal === null || this.#hasRemedy) return
     this.#hasRemedy = true
     this.#machine.stderr.write(`${refusal.remedy}\n`)

@@ -7,6 +7,9 @@ import { type HeldGroup, holdGroup, measureLines } from '../../../record-input/g
 import { packedCutter } from '../../../record-input/packed-records.ts'
 import type { CutLines, Cutter, Parts, Taken } from '../../../record-input/parts.ts'
 
+/** A slow write would hold a larger head in memory for hours. */
+export const pacedHeadBytes = 1024 * 1024
+
 /** With Node.js itself and the producer's buffers, the process then stays below 250 MB. */
 const memoryBytesMax = 120 * 1024 * 1024
 

@@ -1,7 +1,7 @@
 import { Slabs } from '../../../base/slabs.ts'
 import { UserError } from '../../../base/user-error.ts'
 import { ToolError } from '../../../compat/tool-error.ts'
-import { replayChunks } from '../../../host/look-ahead.ts'
+import { type Head, replayChunks } from '../../../host/look-ahead.ts'
 import { type HeldGroup, holdGroup, measureLines } from '../../../record-input/groups.ts'
 import { packedCutter } from '../../../record-input/packed-records.ts'
 import type { CutLines, Parts } from '../../../record-input/parts.ts'
@@ -60,6 +60,20 @@ export async function holdRecords(source: Source, recordBytesMax: number): Promi
     })
   })
   return { ...source, input: replayChunks([], cause), cutter: packedCutter, held }
+}
+
+/** Throws at the first faulty record. It uses up the parser, but leaves the chunks as they are. */
+export function checkRecords({ cutter, parts }: Source, { chunks, isComplete }: Head): void {
+  const check = (lines: CutLines | null) => {
+    const fault = lines && (parts as Parts).take(lines).fault
+    if (fault) throw fault
+  }
+  try {
+    for (const chunk of chunks) for (const lines of cutter.push(Buffer.from(chunk))) check(lines)
+    if (isComplete) check(cutter.finish())
+  } catch (error) {
+    throw error instanceof UserError ? rejectAll(error) : error
+  }
 }
 
 function rejectAll(cause: UserError): ToolError {

@@ -1,7 +1,9 @@
 /** Warns of options that won't do what they seem to say. */
+import { durationText } from '../../../base/duration.ts'
 import { plainWord } from '../../../base/shell-word.ts'
 import { isKafkaScript } from '../../run/audience.ts'
 import type { Invocation } from '../../run/invocation.ts'
+import type { ConsoleProducerOption } from './declaration.ts'
 import type { ProducePlan } from './plan.ts'
 
 const serializerFormats = new Map(
@@ -11,6 +13,25 @@ const serializerFormats = new Map(
 )
 /** These write the input as it is, and so does `produce`. */
 const neutralTypes = ['String', 'ByteArray', 'ByteBuffer', 'Bytes']
+
+/** Nobody notices bursts that are closer together than this. */
+const burstMsMin = 100
+
+/** `--timeout` is `linger.ms` here, although it limits the whole run of `consume`. */
+export function warnOfBursts(
+  { rate }: ProducePlan,
+  { lingerMs }: { readonly lingerMs: number },
+  { options, presentation }: Invocation<ConsoleProducerOption>,
+): void {
+  if (rate === undefined || options.has('sync') || lingerMs <= Math.max(burstMsMin, 1000 / rate))
+    return
+  const effect = `holds records back for up to ${durationText(lingerMs)}, so they arrive in bursts despite --rate`
+  if (!options.has('timeout')) return presentation.warn(`linger.ms ${effect}`)
+  presentation.warn(
+    `--timeout sets linger.ms, which ${effect}`,
+    `To limit the run instead, start the command with "timeout ${Math.ceil(lingerMs / 1000)}", or cut its input with head.`,
+  )
+}
 
 export function warnOfIdleOptions(
   plan: ProducePlan,

@@ -8,6 +8,8 @@ export type Counts = Readonly<Record<Fate, number>>
 export class WriteLedger {
   /** Whether the user has been told of trouble with the cluster, and may take the write for lost. */
   hasWarned = false
+  /** Called for each acknowledged batch. */
+  onAcknowledged = (): void => {}
   readonly #topic: string
   readonly #listUnconfirmed: () => readonly Unconfirmed[]
   readonly #settled = { acknowledged: 0, refused: 0, unknown: 0, 'not sent': 0 }
@@ -22,6 +24,7 @@ export class WriteLedger {
   noteDelivery(delivery: Delivery): void {
     this.#settled[delivery.fate] += delivery.count
     this.#lastDelivery = delivery
+    if (delivery.fate === 'acknowledged') this.onAcknowledged()
   }
 
   noteFailure({ fate, count }: { readonly fate: Fate; readonly count: number }): void {

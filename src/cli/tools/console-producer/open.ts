@@ -15,7 +15,7 @@ import type { ConsoleProducerOption } from './declaration.ts'
 import { Doubts } from './doubts.ts'
 import { Failures } from './failures.ts'
 import { listGivenValues } from './given-values.ts'
-import { warnOfIdleOptions } from './idle-options.ts'
+import { warnOfBursts, warnOfIdleOptions } from './idle-options.ts'
 import { InputReader, type OpenInput } from './input.ts'
 import { WriteLedger } from './ledger.ts'
 import { prepareLineReader } from './line-reader.ts'
@@ -38,6 +38,8 @@ export interface Job {
   readonly readAt: OpenInput['readAt']
   /** Registers new schemas, and returns the source with their IDs. */
   readonly register?: (() => Promise<Source>) | undefined
+  /** Whether the records have schema IDs. */
+  readonly hasSchema: boolean
   readonly recordBytesMax: number
   readonly readRules: () => Promise<TopicRules>
 }
@@ -77,6 +79,7 @@ export async function open(
   await lineReader.ensurePaired?.(cluster)
   await confirmNewNames('topic', [topic], { cluster, machine })
   if (lineReader.ensurePaired === undefined) warnOfIdleOptions(plan, readProperties(), invocation)
+  warnOfBursts(plan, producer.settings, invocation)
   explainTyping(plan, invocation)
   if (plan.readsDash) doubts.raise(doubtDash(plan))
 
@@ -84,7 +87,8 @@ export async function open(
   const { reading, input, readAt } = await reader.open(given, recordBytesMax)
   const { lineParts } = lineReader
   const setup = { reading, options: request, topic, onDoubt: doubts.raise, lineParts }
-  const job = { plan, invocation, recordBytesMax }
+  const hasSchema = request.hasSchema === true || lineReader.ensurePaired !== undefined
+  const job = { plan, invocation, recordBytesMax, hasSchema }
   const { source, register } = request.hasSchema
     ? await (await import('./schema-source.ts')).encodeSource(input, setup, { ...job, cluster })
     : { source: { ...(await createParser(setup)), input }, register: undefined }

@@ -5,7 +5,7 @@ import { int32At } from '../../../base/bytes.ts'
 import { Slabs } from '../../../base/slabs.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import { refused, ToolError } from '../../../compat/tool-error.ts'
-import { replayChunks } from '../../../host/look-ahead.ts'
+import { LookAhead, replayChunks } from '../../../host/look-ahead.ts'
 import type { Input } from '../../../host/stdio.ts'
 import { type Slices, spanWidth } from '../../../protocol/batch/spans.ts'
 import { topicNameFault } from '../../../protocol/names.ts'
@@ -15,7 +15,8 @@ import { planTargets, type Targets } from '../../../registry/client/targets.ts'
 import { findRegistryForWrites } from '../../connect/registry-owner.ts'
 import type { Invocation } from '../../run/invocation.ts'
 import type { ConsoleProducerOption } from './declaration.ts'
-import { holdRecords } from './held-records.ts'
+import { pacedHeadBytes } from './head.ts'
+import { checkRecords, holdRecords } from './held-records.ts'
 import type { ProducePlan } from './plan.ts'
 import { createSchemaSteps } from './schema-steps.ts'
 import type { Source } from './source.ts'
@@ -29,7 +30,7 @@ export interface Encoding {
 
 /**
  * Nothing is registered or sent before the whole input fits, except from a terminal and with
- * --sync or --rate, which send the records as they come.
+ * --sync or --rate, which send the records as they come. --rate checks those that have arrived.
  */
 export async function encodeSource(
   given: Input,
@@ -60,18 +61,23 @@ export async function encodeSource(
     { key, value },
     { needsHistory: !isSingle, warn: presentation.warn },
   )
-  const encode = async (input: Input, targets: Targets) => {
+  const encode = async (input: Input, targets: Targets, { onDoubt } = setup) => {
     // A format replaces the schema that the topic's subject would imply.
     const choose = (side: Side) =>
       request[`${side}Format`] === undefined
         ? targets[side]
         : { ...targets[side], schema: undefined }
-    const schema = createSchemaSteps({ key: choose('key'), value: choose('value') }, setup.onDoubt)
-    const source: Source = { ...(await createParser({ ...setup, schema })), input }
+    const schema = createSchemaSteps({ key: choose('key'), value: choose('value') }, onDoubt)
+    const source: Source = { ...(await createParser({ ...setup, onDoubt, schema })), input }
     return { source, encoder: schema.encoder }
   }
-  if ((isTyped || isSync || rate !== undefined) && !isSingle)
+  if ((isTyped || isSync || rate !== undefined) && !isSingle) {
+    if (plan.isNew && !isTyped && !isSync && given instanceof LookAhead) {
+      const { source } = await encode(given, plan.draft, { ...setup, onDoubt() {} })
+      checkRecords(source, await given.holdArrived(pacedHeadBytes))
+    }
     return { source: (await encode(given, await plan.register())).source }
+  }
   const encodeAll = async (input: Input, targets: Targets) =>
     holdRecords((await encode(input, targets)).source, recordBytesMax)
   if (!plan.isNew) return { source: await encodeAll(given, plan.draft) }

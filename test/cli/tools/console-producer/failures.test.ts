@@ -46,7 +46,7 @@ test.each([
   [[4], 'line 5 was'],
   [[0, 1, 2, 7], 'lines 1 to 3 and 8 were'],
   [[2, 0, 1], 'lines 1 to 3 were'],
-  [[0, 2, 4, 6, 8], '5 lines between 1 and 9 were'],
+  [[0, 2, 4, 6, 8], 'lines 1, 3, 5, 7 and 9 were'],
   [[0, 2, 4, 6, 8, 1, 3, 5, 7], 'lines 1 to 9 were'],
 ])('the records %j of one batch are reported in one message', (numbers, subject) => {
   expect(taken(failed('MESSAGE_TOO_LARGE', ...numbers), { isKafkaScript: false })).toEqual({
@@ -56,9 +56,9 @@ test.each([
   })
 })
 
-test('each cause is explained once and then counted, after the progress line is erased', () => {
+test('each cause is explained once and then names its lines, after the progress line is erased', () => {
   const { failures, take, err } = begin()
-  for (let first = 0; first < 600; first += 10) {
+  for (let first = 0; first < 70; first += 10) {
     take(failed('NOT_ENOUGH_REPLICAS', first, first + 1))
     take(failed('MESSAGE_TOO_LARGE', first + 5))
   }
@@ -66,11 +66,22 @@ test('each cause is explained once and then counted, after the progress line is 
   expect(err().split('\n')).toEqual([
     '^lines 1 to 2 were not delivered: the reason (NotEnoughReplicas)',
     '^line 6 was not delivered: the reason (RecordTooLarge)',
-    '^118 lines between 11 and 592 were not delivered, for the same reason (NotEnoughReplicas)',
-    '^59 lines between 16 and 596 were not delivered, for the same reason (RecordTooLarge)',
+    '^lines 11 to 12, 21 to 22, 31 to 32, 41 to 42, 51 to 52 and 61 to 62 were not delivered, for the same reason (NotEnoughReplicas)',
+    '^lines 16, 26, 36, 46, 56 and 66 were not delivered, for the same reason (RecordTooLarge)',
     '',
   ])
 })
+
+test.each(['ascending', 'descending'])(
+  'of too many lines in %s order, the first are named',
+  (order) => {
+    const numbers = Array.from({ length: 2500 }, (_, index) => 2 * index)
+    if (order === 'descending') numbers.reverse()
+    expect(taken(failed('MESSAGE_TOO_LARGE', ...numbers), { isKafkaScript: false }).text).toMatch(
+      /^lines 1, 3, (\d+, ){997}1999 and 1,500 more between 2001 and 4999 were not delivered/,
+    )
+  },
+)
 
 test('messages that differ only in their numbers have one cause', () => {
   const { take, err } = begin()

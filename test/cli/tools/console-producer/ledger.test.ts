@@ -60,6 +60,11 @@ test.each<{ attempts: (Fault | null)[]; fate: Fate; why: string; settings?: Prod
   },
   { attempts: [failWith('UNKNOWN_SERVER_ERROR')], fate: 'unknown', why: 'the error says nothing' },
   { attempts: [failWith('KAFKA_STORAGE_ERROR')], fate: 'unknown', why: 'a disk failed midway' },
+  {
+    attempts: [failWith('KAFKA_STORAGE_ERROR'), failWith('NOT_LEADER_OR_FOLLOWER')],
+    fate: 'unknown',
+    why: 'a disk failed before the leader moved',
+  },
   { attempts: [null], fate: 'not sent', why: 'it is too large', settings: { maxRequestSize: 10 } },
   { attempts: [null], fate: 'acknowledged', why: 'acks=0 is clean', settings: { acks: 0 } },
   { attempts: [lost], fate: 'unknown', why: 'acks=0 loses its connection', settings: { acks: 0 } },

@@ -1,5 +1,7 @@
 /** `produce --rate` with a simulated clock. */
 import { expect, test } from 'vitest'
+import { InterruptibleInput } from '../../../../src/cli/run/interruptible-input.ts'
+import type { Input } from '../../../../src/host/stdio.ts'
 import { pass, play } from '../../../client/support/time.ts'
 import { beginCluster, write } from './scripted-write.ts'
 
@@ -61,3 +63,50 @@ test('a signal ends the wait at once, and the rest is not sent', async () => {
     "jackdaw produce: Stopped before the end of the input; the rest wasn't sent. Wrote 1 record to t-0 at offset 0.\n",
   )
 })
+
+test('a write stops once a batch has expired and nothing else gets through', async () => {
+  const { cluster } = await beginCluster()
+  const { code } = write(cluster, { count: 1000, rate: 10, settings: { deliveryTimeoutMs: 5000 } })
+  await pass(cluster.clock, 450)
+  cluster.move('t', 0, -1)
+  await expect(play(cluster.clock, code)).rejects.toMatchObject({
+    message: 'no record has got through for 5s (delivery.timeout.ms)',
+    hint: expect.stringMatching(/^Wrote 5 of \d\d records to t; .* Any later input wasn't sent\.$/),
+  })
+})
+
+test('a write goes on at its rate if only one partition is out', async () => {
+  const { cluster } = await beginCluster()
+  const [working] = cluster.addTopic('t', [1, -1])
+  let turn = 0
+  const settings = { deliveryTimeoutMs: 5000, partitioner: () => turn++ % 2 }
+  const beganAt = cluster.clock.now()
+  expect(await play(cluster.clock, write(cluster, { count: 200, rate: 10, settings }).code)).toBe(1)
+  expect(working!.values).toHaveLength(100)
+  // The input takes 20 s. The first expiry holds it up, and the last one ends the write.
+  expect(cluster.clock.now() - beganAt).toBeLessThan(31_000)
+})
+
+test.each([
+  { waiting: '', hasRest: false },
+  { waiting: 'more\n', hasRest: true },
+])(
+  'after a signal, a pipe with $waiting in it has a rest: $hasRest',
+  async ({ waiting, hasRest }) => {
+    const { clock } = (await beginCluster()).cluster
+    let deliver = (_: Uint8Array) => {}
+    const pipe: Input = {
+      isTerminal: false,
+      start({ chunk }) {
+        deliver = chunk
+      },
+      drain: () => void (waiting && clock.schedule(5, () => deliver(Buffer.from(waiting)))),
+      pause() {},
+      resume() {},
+    }
+    const input = new InterruptibleInput(pipe, clock, { drainsPipe: false, peeksAtPipe: true })
+    const ended = new Promise((end) => input.start({ chunk: () => expect.unreachable(), end }))
+    input.interrupt('SIGINT')
+    expect(await play(clock, ended)).toMatchObject({ hasRest })
+  },
+)

@@ -45,6 +45,37 @@ test('produce --rate encodes with a schema', async () => {
   expect(stdout.match(/"id": ?\d/g), stderr).toHaveLength(3)
 })
 
+test.each(['cat rides.jsonl |', '< rides.jsonl'])(
+  '%s produce --rate registers no schema that the input contradicts',
+  async (input) => {
+    const topic = `rides-${input.length}`
+    const rides = writeFile('rides.jsonl', `${many((id) => `{"id": ${id}}`)}{"id": 0.5}`)
+    const write = (name: string, type: string) => {
+      const schema = writeFile(
+        'ride.avsc',
+        JSON.stringify({ type: 'record', name, fields: [{ name: 'id', type }] }),
+      )
+      return sh(
+        `${input.replace('rides.jsonl', rides)} jackdaw produce ${topic} --schema ${schema} --rate 20000`,
+      )
+    }
+    expect(await write('Wrong', 'int')).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining('Line 301'),
+    })
+    expect(await write('Ride', 'double')).toMatchObject({ code: 0 })
+  },
+)
+
+test.each([
+  ['--rate 5 --timeout 30s', true],
+  ['--rate 5 --timeout 100', false],
+  ['--timeout 30s', false],
+])('produce %s warns of bursts: %s', async (options, isWarned) => {
+  const { stderr } = await sh(`jackdaw produce bursts one ${options}`)
+  expect(/sets linger\.ms.*"timeout 30"/s.test(stderr), stderr).toBe(isWarned)
+})
+
 beforeAll(() =>
   sh(`jackdaw topics create read -p 3 &&
     seq 60 | awk '{ print $1 % 20 ":{\\"n\\": " $1 "}" }' | jackdaw produce read -K :`),

@@ -1,0 +1,142 @@
+/** Deleted topics on older and stale brokers. `sim/world/deletions.test.ts` has random histories. */
+import { expect, test } from 'vitest'
+import { Producer } from '../../src/client/producer.ts'
+import { readRange } from '../../src/client/read-committed.ts'
+import { readTopic } from '../../src/library/read.ts'
+import { describeTopicPartitions } from '../../src/protocol/apis/describe-topic-partitions.ts'
+import { fetch } from '../../src/protocol/apis/fetch.ts'
+import { metadata } from '../../src/protocol/apis/metadata.ts'
+import { offsetCommit } from '../../src/protocol/apis/offset-commit.ts'
+import { producerIdOf } from '../../src/protocol/batch/layout.ts'
+import { code } from '../../src/protocol/errors.ts'
+import { Place } from './support/group-of-readers.ts'
+import { append, at, begin } from './support/lone-consumer.ts'
+import type { ScriptedCluster } from './support/scripted-cluster.ts'
+import { pass, play } from './support/time.ts'
+
+const recreate = (cluster: ScriptedCluster, values: string[]) =>
+  append(cluster.recreateTopic('t', [1])[0]!, values)
+
+/** Returns the function that ends the change. */
+function changeMetadata(cluster: ScriptedCluster, changes: object) {
+  const broker = cluster.brokers.get(1)!
+  const answer = broker.scriptOf(metadata)!
+  broker.on(
+    metadata,
+    async (request, call) =>
+      ({ ...((await answer(request, call)) as object), ...changes }) as never,
+  )
+  return () => broker.on(metadata, answer as never)
+}
+
+test('a topic that stale metadata omits is neither deleted nor read again', async () => {
+  const { cluster, partitions, consumer, read } = await begin([1])
+  consumer.follow({ topics: ['t'] })
+  append(partitions[0]!, ['a'])
+  expect(await read(1)).toEqual(['a'])
+  const restore = changeMetadata(cluster, {
+    topics: [{ name: 't', errorCode: code('UNKNOWN_TOPIC_OR_PARTITION'), partitions: [] }],
+  })
+  consumer.cluster.markStale()
+  expect(await read(1, 10_000)).toEqual([])
+  expect([consumer.isReadable(at()), consumer.isDeleted('t')]).toEqual([false, false])
+  restore()
+  append(partitions[0]!, ['b'])
+  expect(await read(2, 5000)).toEqual(['b'])
+})
+
+test('with auto.offset.reset=none, a recreated topic has no position', async () => {
+  const { cluster, partitions, consumer, assign, read } = await begin([1], {
+    autoOffsetReset: 'none',
+  })
+  append(partitions[0]!, ['a'])
+  assign()
+  consumer.seek(at(), 0n)
+  await read(1)
+  recreate(cluster, ['x', 'y'])
+  await expect(read(1, 5000)).rejects.toThrow('Undefined offset with no reset policy')
+})
+
+test.each([
+  { isRecreated: true, committed: [], why: 'has been recreated' },
+  { isRecreated: false, committed: [1n, 1n], why: 'is only unknown to a lagging coordinator' },
+])(
+  'a commit by name is sent as $committed if its topic $why',
+  async ({ isRecreated, committed }) => {
+    const { cluster, partitions, consumer, assign, read } = await begin([1], {
+      groupId: 'g',
+      enableAutoCommit: false,
+    })
+    new Place(cluster)
+    const sent: bigint[] = []
+    cluster.brokers.get(1)!.on(offsetCommit, ({ topics }) => {
+      sent.push(topics[0]!.partitions[0]!.committedOffset)
+      const errorCode = sent.length === 1 ? code('UNKNOWN_TOPIC_OR_PARTITION') : 0
+      return { topics: [{ name: 't', partitions: [{ partitionIndex: 0, errorCode }] }] } as never
+    })
+    cluster.brokers.get(1)!.limit(offsetCommit, 9)
+    append(partitions[0]!, ['a'])
+    assign()
+    await read(1)
+    // No fetch tells it of the change, as during a suspension.
+    consumer.pause([at()])
+    await pass(cluster.clock, 2000)
+    if (isRecreated) recreate(cluster, ['x', 'y'])
+    await play(cluster.clock, consumer.commit())
+    expect(sent).toEqual(committed)
+  },
+)
+
+test("a range isn't read from a recreated topic", async () => {
+  const { cluster, partitions, consumer } = await begin([1])
+  append(partitions[0]!, ['a', 'b'])
+  const range = { ...at(), topicId: cluster.topics.get('t')!.id, start: 0n, end: 2n }
+  recreate(cluster, ['x', 'y'])
+  await expect(
+    play(
+      cluster.clock,
+      readRange(consumer.cluster, range, () => true),
+    ),
+  ).rejects.toThrow('t was deleted before offsets 0 to 1 of t-0 were read')
+})
+
+test('a test that waits for records gets those of a recreated topic from its start', async () => {
+  const { cluster, partitions } = await begin([1])
+  append(partitions[0]!, ['a', 'b'])
+  cluster.brokers.get(1)!.limit(describeTopicPartitions, -1)
+  const reading = readTopic(cluster.options(), 't', { count: 5 })
+  await pass(cluster.clock, 1000)
+  recreate(cluster, ['x', 'y', 'z'])
+  expect((await play(cluster.clock, reading)).map(({ value }) => value)).toEqual([...'abxyz'])
+})
+
+test('a test that reads to the end fails if the topic is recreated', async () => {
+  const { cluster, partitions } = await begin([1])
+  append(partitions[0]!, ['a', 'b'])
+  const broker = cluster.brokers.get(1)!.limit(describeTopicPartitions, -1)
+  const answer = broker.scriptOf(fetch)!
+  broker.on(fetch, (request, call) => {
+    recreate(cluster, ['x'])
+    broker.on(fetch, answer as never)
+    return answer(request, call) as never
+  })
+  await expect(play(cluster.clock, readTopic(cluster.options(), 't', {}))).rejects.toThrow(
+    't was deleted during the read; not read: t-0 from offset 0',
+  )
+})
+
+test('a producer takes a new ID in a new cluster, which may have given its old one away', async () => {
+  const { cluster, partitions } = await begin([1])
+  const producer = new Producer(cluster.options())
+  producer.followTopics({ onMissing() {}, onRecreated() {}, onNewCluster() {} })
+  const topic = await play(cluster.clock, producer.topic('t'))
+  const send = () => {
+    topic.append(1, null, Buffer.from('v'))
+    return play(cluster.clock, producer.flush())
+  }
+  await send()
+  changeMetadata(cluster, { clusterId: 'another' })
+  const [successor] = cluster.recreateTopic('t', [1])
+  await send()
+  expect(producerIdOf(successor!.batches[0]!)).not.toBe(producerIdOf(partitions[0]!.batches[0]!))
+})
