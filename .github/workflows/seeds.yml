@@ -25,6 +25,7 @@ jobs:
         check:
           - simulate -- --seeds 300 --workers 4 --first
           - simulate -- --readers --seeds 300 --workers 4 --first
+          - simulate -- --deletions --seeds 300 --workers 4 --first
           - simulate -- --shares --seeds 300 --workers 4 --first
           - simulate -- --transactions --seeds 300 --workers 4 --first
           - simulate -- --offsets --seeds 300 --workers 4 --first

@@ -4,6 +4,7 @@ import { playLogsSeed } from './logs/logs-play.ts'
 import { playRaftSeed } from './raft-play.ts'
 import type { Trace } from './trace.ts'
 import { playDamageSeed } from './world/damage-play.ts'
+import { playDeletionsSeed } from './world/deletions-play.ts'
 import { playDisastersSeed } from './world/disasters-play.ts'
 import { playElectionsSeed } from './world/elections-play.ts'
 import { playHandoversSeed } from './world/handovers-play.ts'
@@ -23,6 +24,7 @@ export type Sim =
   | 'brokers'
   | 'groups'
   | 'readers'
+  | 'deletions'
   | 'shares'
   | 'transactions'
   | 'offsets'
@@ -48,6 +50,8 @@ export const plays: Record<Sim, Play> = {
   groups: playGroupsSeed,
   /** Whole brokers with a consumer group. */
   readers: playReadersSeed,
+  /** Whole brokers with readers and a writer whose topic is deleted. */
+  deletions: playDeletionsSeed,
   /** Whole brokers with a share group. */
   shares: playSharesSeed,
   /** Whole brokers with transactions. */
