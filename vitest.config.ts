@@ -44,6 +44,9 @@ const thorough = [
   'test/inspect/messages/plan.test.ts',
 ]
 
+/** The one quick file that runs dist/. Its own project spares the others a build. */
+const mainJob = 'test/main-job.test.ts'
+
 /** The other tests need a POSIX shell, unix sockets or signals. See `npm run test:windows`. */
 const portable = [
   'test/{raft,metadata,partition,groups,transactions,shares}/**/*.test.ts',
@@ -59,7 +62,15 @@ export default defineConfig({
         test: {
           name: 'quick',
           include: process.platform === 'win32' ? portable : ['test/**/*.test.ts'],
-          exclude: thorough,
+          exclude: [...thorough, mainJob],
+        },
+      },
+      {
+        extends: true as const,
+        test: {
+          name: 'main-job',
+          include: process.platform === 'win32' ? [] : [mainJob],
+          globalSetup: ['test/support/current-build.ts'],
         },
       },
       {
@@ -70,7 +81,7 @@ export default defineConfig({
           globalSetup: ['test/support/current-build.ts'],
         },
       },
-    ].slice(0, level === 'quick' ? 1 : 2),
+    ].slice(0, level === 'quick' ? 2 : 3),
     tags: [
       { name: 'slow', description: 'A test that CI leaves out' },
       { name: 'slow-file', description: 'A file that .ci/run leaves out, and test:ci runs' },

@@ -27,7 +27,7 @@ async function listThorough(filters) {
   const found = []
   for (const filter of filters) {
     const files = await finder.globTestSpecifications([filter.replace(/:\d+$/, '')])
-    if (files.length > 0 && files.every(({ project }) => project.name !== 'quick'))
+    if (files.length > 0 && files.every(({ project }) => project.name === 'thorough'))
       found.push(filter)
   }
   await finder.close()
