@@ -1,44 +1,88 @@
 #!/usr/bin/env bash
-# Prints what the tools on the PATH say of the cluster in JACKDAW_HOME, in an order that does not change.
-export NO_COLOR=1 TZ=UTC
+# Usage: describe.sh SAMPLE
+# Prints what the tools on the PATH say of that sample's cluster, which runs in JACKDAW_HOME.
+export NO_COLOR=1 TZ=UTC JACKDAW_NO_START=1
 
 section() {
   echo "== $*"
   "$@" 2>&1 | sort
 }
 
-topics --list | sort
-for topic in orders changes payments packed; do
-  # Leaders and replicas in sync depend on who started first.
-  topics --describe --topic $topic 2>&1 | sed -E 's/(Leader|Isr|Elr|LastKnownElr): [^\t]*//g'
-done
-section configs --describe --entity-type topics --entity-name orders
-section configs --describe --entity-type users --entity-name ann
-section get-offsets --topic 'orders|payments|packed'
-section consumer-groups --list | grep -v '^console-consumer-'
-section consumer-groups --describe --group billing
-section consumer-groups --describe --group shipping
+records() { console-consumer --from-beginning --to end --topic "$@" 2> /dev/null; }
 
-shown=()
-for name in key headers partition offset timestamp; do
-  shown+=(--formatter-property print.$name=true)
-done
-# Each consumer waits for more until its time is over, so they read at the same time.
-parts=$(mktemp -d)
-trap 'rm -r "$parts"' EXIT
-for topic in orders payments packed; do
-  for isolation in read_committed read_uncommitted; do
-    section console-consumer --topic $topic --from-beginning --isolation-level $isolation \
-      --timeout-ms 8000 "${shown[@]}" > "$parts/$topic-$isolation" &
+describeRecords() {
+  topics --list | sort
+  for topic in orders changes payments packed; do
+    # Leaders and replicas in sync depend on who started first.
+    topics --describe --topic $topic 2>&1 | sed -E 's/(Leader|Isr|Elr|LastKnownElr): [^\t]*//g'
   done
-done
-wait
-cat "$parts"/{orders,payments,packed}-{read_committed,read_uncommitted} |
-  grep -vE 'TimeoutException|ERROR Error processing|^\[20'
+  section configs --describe --entity-type topics --entity-name orders
+  section configs --describe --entity-type users --entity-name ann
+  section get-offsets --topic 'orders|payments|packed'
+  section consumer-groups --list | grep -v '^console-consumer-'
+  section consumer-groups --describe --group billing
+  section consumer-groups --describe --group shipping
 
-# Compaction may have removed older values since.
-echo '== changes, newest value of each key'
-console-consumer --topic changes --from-beginning --timeout-ms 8000 \
-  --formatter-property print.key=true 2> /dev/null |
-  awk -F'\t' '{ value[$1] = $2 } END { for (key in value) print key, value[key] }' | sort
+  local shown=() command
+  for name in key headers partition offset timestamp; do
+    shown+=(--formatter-property print.$name=true)
+  done
+  for topic in orders payments packed; do
+    for isolation in read_committed read_uncommitted; do
+      command=(console-consumer --topic $topic --from-beginning --isolation-level $isolation "${shown[@]}")
+      echo "== ${command[*]}"
+      "${command[@]}" --to end 2>&1 | grep -v '^console-consumer: ' | sort
+    done
+  done
+
+  # Compaction may have removed older values since.
+  echo '== changes, newest value of each key'
+  records changes --formatter-property print.key=true |
+    awk -F'\t' '{ value[$1] = $2 } END { for (key in value) print key, value[key] }' | sort
+}
+
+describeSecured() {
+  topics --describe --topic orders
+  acls --list
+  configs --describe --entity-type users --entity-name alice
+  records orders | sort -n
+}
+
+describeTeam() {
+  local registry
+  registry=$(jackdaw status --json | grep -oE 'http://[0-9.]+:[0-9]+' | head -n 1)
+  topics --list | sort
+  jackdaw schemas
+  for topic in orders clicks notes; do jackdaw schemas show $topic-value; done
+  jackdaw schemas show orders-value 1
+  for topic in orders clicks notes; do
+    jackdaw consume $topic --to end --output objects --registry "$registry" 2> /dev/null
+  done
+  share-groups --describe --group workers 2>&1
+  jackdaw given-up workers 2>&1
+  configs --describe --group workers
+  records copied --isolation-level read_committed
+  get-offsets --topic _jackdaw_copies
+}
+
+# This one changes the cluster, because it finishes the redrive.
+describeIncident() {
+  export XDG_CONFIG_HOME=$JACKDAW_HOME/config
+  local address
+  address=$(jackdaw status | grep -oE '127\.0\.0\.1:[0-9]+' | head -n 1)
+  records seeded --isolation-level read_committed --formatter-property print.offset=true
+  jackdaw redrive dlq --execute > /dev/null 2>&1
+  records orders --isolation-level read_committed | sort
+  # The read-only profile must read this cluster, and must not change it.
+  sed -i.old "s/localhost:1\"/$address\"/" "$XDG_CONFIG_HOME/jackdaw/clusters.json"
+  topics --delete --topic seeded --cluster prod > /dev/null 2>&1
+  topics --list --cluster prod | grep -x seeded
+}
+
+case ${1:?name a sample} in
+  secured) describeSecured ;;
+  team) describeTeam ;;
+  incident) describeIncident ;;
+  *) describeRecords ;;
+esac
 exit 0

@@ -2,6 +2,7 @@
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
+import { freePorts } from '../../support/ports.ts'
 import { run } from '../../support/processes.ts'
 import { projectRoot } from '../../support/project.ts'
 import { newSession } from '../session.ts'
@@ -11,6 +12,8 @@ const releases = readdirSync(folder, { withFileTypes: true })
   .filter((entry) => entry.isDirectory())
   .map(({ name }) => name)
 
+let surface: ReturnType<typeof run> | undefined
+
 describe.each(releases)('release %s', (release) => {
   const archives = readdirSync(join(folder, release)).filter((name) => name.endsWith('.tgz'))
 
@@ -19,8 +22,9 @@ describe.each(releases)('release %s', (release) => {
     try {
       await unpack(join(folder, release, archive), session.home)
       expect(await session.sh('jackdaw start')).toMatchObject({ code: 0 })
-      const described = await session.sh(join(folder, 'describe.sh'), 120_000)
-      const text = readFileSync(join(folder, release, archive.replace('.tgz', '.txt')), 'utf8')
+      const name = archive.replace('.tgz', '')
+      const described = await session.sh(`'${join(folder, 'describe.sh')}' ${name}`, 120_000)
+      const text = readFileSync(join(folder, release, `${name}.txt`), 'utf8')
       expect(described.stdout).toBe(text)
     } finally {
       await session.end()
@@ -28,13 +32,17 @@ describe.each(releases)('release %s', (release) => {
   })
 
   test('the commands and options of the release still exist', { timeout: 120_000 }, async () => {
-    const offered = await run(
+    surface ??= run(
       { command: join(folder, 'surface.sh'), args: [], env: { NODE_OPTIONS: '' } },
       { timeoutMs: 110_000 },
     )
-    // An option at the end of a sentence is listed with the period.
-    const split = (text: string) => text.replaceAll(/\.$/gm, '').trim().split('\n')
-    const now = new Set(split(offered.stdout.toString()))
+    // The oldest list has some options with the period or hyphen that followed them.
+    const split = (text: string) =>
+      text
+        .replaceAll(/[.-]+$/gm, '')
+        .trim()
+        .split('\n')
+    const now = new Set(split((await surface).stdout.toString()))
     const then = split(readFileSync(join(folder, release, 'surface.txt'), 'utf8'))
       // These came from the examples in the text that `jackdaw help` printed. They aren't options.
       .filter((line) => !line.startsWith('jackdaw help'))
@@ -43,7 +51,7 @@ describe.each(releases)('release %s', (release) => {
   })
 })
 
-/** Unpacks a home and writes its new place into the properties of its brokers. */
+/** Unpacks a home and writes its new place and free ports into the properties of its brokers. */
 async function unpack(archive: string, home: string): Promise<void> {
   mkdirSync(home)
   const unpacked = await run({
@@ -51,8 +59,14 @@ async function unpack(archive: string, home: string): Promise<void> {
     args: ['xzf', archive, '-C', home, '--strip-components=1'],
   })
   expect(unpacked.stderr.toString()).toBe('')
+  const [registryPort] = await freePorts(1)
   for (const name of readdirSync(home).filter((name) => name.endsWith('.properties'))) {
     const path = join(home, name)
-    writeFileSync(path, readFileSync(path, 'utf8').replaceAll('@HOME@', home))
+    const [port] = await freePorts(1)
+    const text = readFileSync(path, 'utf8')
+      .replaceAll('@HOME@', home)
+      .replace(/^(listeners=.*:)\d+$/m, `$1${port}`)
+      .replace(/^(jackdaw\.registry\.port=)\d+$/m, `$1${registryPort}`)
+    writeFileSync(path, text)
   }
 }
