@@ -97,6 +97,6 @@ export default defineConfig({
     // Transforming the sources takes longer than most test files run.
     experimental: { fsModuleCache: true },
     sequence: { sequencer: WaitingFirst },
-    reporters: ['default'],
+    reporters: ['default', ...(process.env.JACKDAW_LIST_SKIPS ? ['./.ci/skip-reporter.ts'] : [])],
   },
 })

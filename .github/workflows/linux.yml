@@ -11,6 +11,10 @@ on:
 permissions:
   contents: read
 
+env:
+  # Ends each test run with a line for each skipped test. Only .ci/run fails for one.
+  JACKDAW_LIST_SKIPS: '1'
+
 jobs:
   quick:
     runs-on: ${{ matrix.runner }}
@@ -25,6 +29,9 @@ jobs:
       - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
           node-version: ${{ matrix.node-version }}
+      # Ubuntu denies them to the runner's user, which would skip the full-disk, Compose and sandbox tests.
+      - name: Allow user namespaces
+        run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - run: npm ci && npm run build && npm run demo
       - run: npm test
 
@@ -35,7 +42,11 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
       - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
+          # .ci/run reads this version.
           node-version: 24
+      - name: Allow user namespaces
+        run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
+      - run: sudo apt-get update && sudo apt-get install -y kcat
       - run: npm ci && npm run build
       - run: npm run typecheck && npm run lint
       - run: npm run test:ci -- --project thorough

@@ -14,6 +14,8 @@ permissions:
 env:
   # Lets the tests download Apache Kafka and the clients, instead of skipping them.
   JACKDAW_FETCH: '1'
+  # Ends each test run with a line for each skipped test. Only .ci/run fails for one.
+  JACKDAW_LIST_SKIPS: '1'
 
 jobs:
   compare:
@@ -37,6 +39,9 @@ jobs:
       - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
           node-version: 24
+      # Ubuntu denies them to the runner's user, which would skip the full-disk, Compose and sandbox tests.
+      - name: Allow user namespaces
+        run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - run: sudo apt-get update && sudo apt-get install -y jq kcat libnss-wrapper openssh-server
       - run: npm ci && npm run build
       - name: Download Apache Kafka

@@ -24,3 +24,14 @@ test('every world but --disasters gets new seeds each night, which no release wa
   expect(worlds.filter((world) => !checks.includes(` ${world} `))).toEqual(['--disasters'])
   expect(Object.keys(on)).toEqual(['schedule', 'workflow_dispatch'])
 })
+
+test.each([
+  ['linux.yml', 'quick'],
+  ['linux.yml', 'thorough'],
+  ['nightly.yml', 'compare'],
+])('%s allows user namespaces before the tests of %s, and lists their skips', (name, job) => {
+  const { env, jobs } = parse(read(name))
+  const commands = jobs[job].steps.map(({ run }: { run?: string }) => run).join('\n')
+  expect(commands).toMatch(/apparmor_restrict_unprivileged_userns=0.*npm ci/s)
+  expect(env).toMatchObject({ JACKDAW_LIST_SKIPS: '1' })
+})

@@ -1,5 +1,5 @@
 /**
- * How much the tests run. `quick` only has the tests that need no build. `ci` adds the others, and
+ * How much the tests run. `quick` has the main job and the unit tests. `ci` adds the others, and
  * `all` also gives them more seeds, clients and records. Tags decide which tests run within a level.
  */
 const levels = ['quick', 'ci', 'all']

@@ -7,6 +7,7 @@ import type { Browser } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { hasBrowser, startBrowser, visit } from '../../support/browser.ts'
 import { runFullScreen } from '../../support/full-screen.ts'
+import { optionalRows } from '../../support/optional-rows.ts'
 import { end, start } from '../../support/processes.ts'
 import { atTerminal, hasTerminals } from '../../support/terminal.ts'
 import { type Breakage, splitBreakages } from './breakages.ts'
@@ -40,6 +41,8 @@ beforeAll(async () => {
   if (hasBrowser && hasTerminals) browser = await startBrowser()
 })
 afterAll(() => Promise.all([stage.close(), browser?.close()]))
+
+const openers = [openTop, ...optionalRows('a browser', hasBrowser, [openWebUi])]
 
 async function startClient({ addresses, topic, group }: Scene) {
   const script = fileURLToPath(new URL('probe.mjs', import.meta.url))
@@ -195,8 +198,7 @@ async function judgeScreens(row: Breakage, scene: Scene): Promise<void> {
   // Consoles that are already open have connections to the victim.
   const [client, ...consoles] = await Promise.all([
     startClient(scene),
-    openTop(scene),
-    ...(browser ? [openWebUi(scene)] : []),
+    ...openers.map((open) => open(scene)),
   ])
   try {
     await scene.begin()

@@ -15,6 +15,7 @@ import { canRunAsMacOs, runAsMacOs } from '../../macos/simulation.ts'
 import { SeededRandom } from '../../sim/random.ts'
 import { gone } from '../../support/jackdaw-cluster.ts'
 import { connect } from '../../support/one-broker.ts'
+import { optionalRows } from '../../support/optional-rows.ts'
 import { sendBatches } from '../../support/send-batches.ts'
 import { newSession, type Session } from '../session.ts'
 
@@ -178,7 +179,10 @@ class Scenario {
   }
 }
 
-const systems = ['this system', ...(canRunAsMacOs ? ['macOS', 'macOS without ps'] : [])]
+const systems = [
+  'this system',
+  ...optionalRows('the simulation of macOS', canRunAsMacOs, ['macOS', 'macOS without ps']),
+]
 const cases = systems.flatMap((system, index) =>
   Array.from({ length: seeds }, (_, round) => ({ system, seed: round * 3 + index + 1 })),
 )
