@@ -17,7 +17,7 @@ const handshakeMsMax = 2000
 
 const markMeanings = {
   '≤': 'counts offsets, which may include compacted records and transaction markers',
-  '+': "lacks the replicas of a broker that didn't answer",
+  '+': "is a lower bound, because a replica's broker didn't answer",
   '?': "has no leader, wasn't answered within a second, or needs a permission",
 }
 
