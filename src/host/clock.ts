@@ -122,3 +122,8 @@ function scheduleOnBeat(delayMs: number, run: () => void): Cancel | null {
     beats.delete(at)
   }
 }
+
+/** Waits without returning to the event loop. */
+export function block(ms: number): void {
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms)
+}

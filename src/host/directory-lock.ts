@@ -20,6 +20,7 @@
 import fs from 'node:fs'
 import net from 'node:net'
 import { join } from 'node:path'
+import { block } from './clock.ts'
 import { takeFileLock } from './file-lock.ts'
 import { checkMark } from './lock-holder.ts'
 import {
@@ -235,7 +236,7 @@ class MarkedLock implements DirectoryLock {
       const descriptor = takeFileLock(this.#path)
       if (descriptor === 'held') {
         if (attempt >= lockAttemptsMax) return false
-        sleep(lockRetryMs)
+        block(lockRetryMs)
         continue
       }
       this.#fileLock?.close()
@@ -299,7 +300,7 @@ class MarkedLock implements DirectoryLock {
     const before = readText(this.#path)
     const theirs = parseMark(before)
     if (theirs !== null && checkMark(this.#path, theirs) === 'alive') throw this.#describeHolder()
-    sleep(settleMs)
+    block(settleMs)
     if (fs.existsSync(this.#path) && readText(this.#path) === before) {
       this.#take(patienceMs)
       this.#settle()
@@ -308,7 +309,7 @@ class MarkedLock implements DirectoryLock {
 
   /** If another process replaces the same dead holder, the last one to write gets the directory. */
   #settle(): void {
-    sleep(settleMs)
+    block(settleMs)
     if (readText(this.#path) !== this.#written) throw this.#describeHolder()
   }
 
@@ -346,15 +347,11 @@ class MarkedLock implements DirectoryLock {
 function changesWithin(path: string, before: string, patienceMs: number): boolean {
   const stepMs = 50
   for (let waitedMs = 0; waitedMs < patienceMs; waitedMs += stepMs) {
-    sleep(stepMs)
+    block(stepMs)
     const now = readText(path)
     if (now !== before) return now !== ''
   }
   return false
-}
-
-function sleep(ms: number): void {
-  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms)
 }
 
 /** Null if the system has no abstract sockets. */

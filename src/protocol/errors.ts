@@ -130,3 +130,9 @@ export class KafkaError extends Error {
     return fateOf(this.error)
   }
 }
+
+/** For the `catch` of a request whose result a caller can do without. */
+export function ignoreKafkaError(error: unknown): null {
+  if (error instanceof KafkaError) return null
+  throw error
+}

@@ -212,3 +212,9 @@ function isEscaped(text: string, quote: number): boolean {
   while (text[first - 1] === '\\') first--
   return (quote - first) % 2 === 1
 }
+
+export function sortMembers(value: JsonValue): JsonValue {
+  if (isJsonArray(value)) return value.map(sortMembers)
+  if (!isJsonObject(value)) return value
+  return new Map([...value.keys()].sort().map((name) => [name, sortMembers(value.get(name)!)]))
+}

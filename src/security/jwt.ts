@@ -1,4 +1,5 @@
 /** JSON Web Tokens (RFC 7519): what both kinds of validation of OAUTHBEARER need. */
+import type { Validated } from './sasl/oauthbearer.ts'
 
 export type Claims = { readonly [name: string]: unknown }
 
@@ -51,3 +52,9 @@ export const isText = (value: unknown): value is string => typeof value === 'str
 /** Whether each of these members is a text, or not there. */
 export const haveText = (object: Claims, names: readonly string[]): boolean =>
   names.every((name) => object[name] == null || isText(object[name]))
+
+export const rejectToken = (why: string): Validated => ({
+  ok: false,
+  why: `the token was rejected: ${why}`,
+  status: 'invalid_token',
+})

@@ -2,9 +2,10 @@
  * Signed tokens of OAUTHBEARER (KIP-768). The keys are those of a JSON Web Key Set (RFC 7517). A
  * token or a key that Kafka refuses is refused here, too.
  */
+
 import { constants, createPublicKey, type JsonWebKey, type KeyObject, verify } from 'node:crypto'
 import { trimmed } from '../protocol/configs.ts'
-import { type Claims, haveText, isText, type Jwt, parseJwt, timeOf } from './jwt.ts'
+import { type Claims, haveText, isText, type Jwt, parseJwt, rejectToken, timeOf } from './jwt.ts'
 import type { Validated, ValidateToken } from './sasl/oauthbearer.ts'
 
 export interface SignedTokenOptions {
@@ -48,24 +49,24 @@ export const signedTokenValidator =
   (options: SignedTokenOptions): ValidateToken =>
   async (token) => {
     const jwt = parseJwt(token)
-    if (jwt === null) return invalid('it is not a complete JWT')
+    if (jwt === null) return rejectToken('it is not a complete JWT')
     const { header, claims } = jwt
     const { alg } = header
     if (!isText(alg) || !Object.hasOwn(algorithms, alg)) {
-      return invalid('it is unsigned, or uses an unsupported algorithm')
+      return rejectToken('it is unsigned, or uses an unsupported algorithm')
     }
     const fault = headerFault(header)
-    if (fault !== null) return invalid(fault)
+    if (fault !== null) return rejectToken(fault)
     try {
       const fitting = await options.keysThat((key) => isFor(key, header, algorithms[alg]!))
       // As in Kafka, `alg` of a key only decides between several.
       const isNamed = (key: Claims) => key.alg == null || key.alg === alg
       const keys = fitting.length > 1 ? fitting.filter(isNamed) : fitting
-      if (keys.length === 0) return invalid('the key set has no matching key')
+      if (keys.length === 0) return rejectToken('the key set has no matching key')
       const faults = keys.map((key) => signatureFault(jwt, alg, key))
-      if (!faults.includes(null)) return invalid(faults[0]!)
+      if (!faults.includes(null)) return rejectToken(faults[0]!)
     } catch (error) {
-      return invalid(unreadable(error))
+      return rejectToken(unreadable(error))
     }
     return validated(claims, options)
   }
@@ -118,24 +119,25 @@ function validated(claims: Claims, options: SignedTokenOptions): Validated {
   const { issuer, nameClaim, scopeClaim, skewMs } = options
   const now = options.now()
   if (!haveText(claims, ['iss', 'sub', 'jti']))
-    return invalid('the iss, sub or jti claim is not a string')
+    return rejectToken('the iss, sub or jti claim is not a string')
   const [expiresAt, issuedAt, notBefore] = [claims.exp, claims.iat, claims.nbf].map(timeOf)
-  if (expiresAt == null) return invalid('it has no exp claim')
-  if (issuedAt == null || issuedAt < 0) return invalid('it has no iat claim')
-  if (notBefore == null && claims.nbf != null) return invalid("the nbf claim isn't a timestamp")
-  if (now - skewMs >= expiresAt) return invalid('it has expired')
-  if (notBefore != null && now + skewMs < notBefore) return invalid('it is not valid yet')
+  if (expiresAt == null) return rejectToken('it has no exp claim')
+  if (issuedAt == null || issuedAt < 0) return rejectToken('it has no iat claim')
+  if (notBefore == null && claims.nbf != null) return rejectToken("the nbf claim isn't a timestamp")
+  if (now - skewMs >= expiresAt) return rejectToken('it has expired')
+  if (notBefore != null && now + skewMs < notBefore) return rejectToken('it is not valid yet')
   if (expiresAt < Math.max(issuedAt, notBefore ?? 0))
-    return invalid('the token expires before it becomes valid')
-  if (issuer !== null && claims.iss !== issuer) return invalid('its issuer is not the expected one')
+    return rejectToken('the token expires before it becomes valid')
+  if (issuer !== null && claims.iss !== issuer)
+    return rejectToken('its issuer is not the expected one')
   if (options.audiences !== null && !isForUs(claims.aud, options.audiences))
-    return invalid('its audience is not an expected one')
+    return rejectToken('its audience is not an expected one')
   const scope = claims[scopeClaim]
   const scopes = isText(scope) ? [scope] : Array.isArray(scope) ? scope : []
   const named = new Set(scopes.map((each) => isText(each) && trimmed(each)).filter(Boolean))
-  if (named.size < scopes.length) return invalid(`its ${scopeClaim} claim is malformed`)
+  if (named.size < scopes.length) return rejectToken(`its ${scopeClaim} claim is malformed`)
   const name = claims[nameClaim]
-  if (!isText(name) || trimmed(name) === '') return invalid(`it has no ${nameClaim} claim`)
+  if (!isText(name) || trimmed(name) === '') return rejectToken(`it has no ${nameClaim} claim`)
   return { ok: true, name: trimmed(name), expiresAt }
 }
 
@@ -145,9 +147,3 @@ function isForUs(audience: unknown, ours: readonly string[]): boolean {
   const meant = [audience].flat()
   return meant.every(isText) && meant.some((each) => ours.includes(each))
 }
-
-const invalid = (why: string): Validated => ({
-  ok: false,
-  why: `the token was rejected: ${why}`,
-  status: 'invalid_token',
-})

@@ -2,9 +2,10 @@
  * Kafka's unsecured tokens for development: nobody has signed them, so every client can be every
  * user. The options stand in `sasl.jaas.config`.
  */
+
 import { trimmed } from '../protocol/configs.ts'
 import { KafkaError } from '../protocol/errors.ts'
-import { isText, parseJwt, timeOf, unsecuredJwt } from './jwt.ts'
+import { isText, parseJwt, rejectToken, timeOf, unsecuredJwt } from './jwt.ts'
 import type { Validated, ValidateToken } from './sasl/oauthbearer.ts'
 
 type Options = ReadonlyMap<string, string>
@@ -26,24 +27,24 @@ export function unsecuredValidator(options: Options, now: () => number): Validat
 
   return (token): Validated => {
     const jwt = parseJwt(token)
-    if (jwt === null) return invalid('it is not a complete JWT')
+    if (jwt === null) return rejectToken('it is not a complete JWT')
     const { header, claims } = jwt
     if (header.alg !== 'none' || !token.endsWith('.')) {
-      return invalid('it is signed, and only unsecured tokens are accepted here')
+      return rejectToken('it is signed, and only unsecured tokens are accepted here')
     }
     const name = claims[nameClaim]
-    if (!isText(name) || trimmed(name) === '') return invalid(`it has no ${nameClaim} claim`)
+    if (!isText(name) || trimmed(name) === '') return rejectToken(`it has no ${nameClaim} claim`)
     const [expiresAt, issuedAt] = [timeOf(claims.exp), timeOf(claims.iat)]
-    if (expiresAt === null) return invalid('it has no exp claim')
+    if (expiresAt === null) return rejectToken('it has no exp claim')
     if (claims.iat !== undefined && issuedAt === null)
-      return invalid('the iat claim is not a number')
-    if (now() - skewMs >= expiresAt) return invalid('it has expired')
+      return rejectToken('the iat claim is not a number')
+    if (now() - skewMs >= expiresAt) return rejectToken('it has expired')
     if (issuedAt !== null && issuedAt > now() + skewMs)
-      return invalid('it was issued in the future')
+      return rejectToken('it was issued in the future')
     if (issuedAt !== null && issuedAt >= expiresAt)
-      return invalid('it expires before it was issued')
+      return rejectToken('it expires before it was issued')
     const scope = claims[scopeClaim]
-    if (typeof scope === 'number') return invalid(`its ${scopeClaim} claim is a number`)
+    if (typeof scope === 'number') return rejectToken(`its ${scopeClaim} claim is a number`)
     // A text is one scope, even with blanks in it.
     const scopes = [scope ?? []].flat().map((each) => trimmed(String(each)))
     if (required.some((each) => !scopes.includes(each))) {
@@ -53,12 +54,6 @@ export function unsecuredValidator(options: Options, now: () => number): Validat
     return { ok: true, name, expiresAt }
   }
 }
-
-const invalid = (why: string): Validated => ({
-  ok: false,
-  why: `the token was rejected: ${why}`,
-  status: 'invalid_token',
-})
 
 const lifetimeSecondsUsual = 3600
 

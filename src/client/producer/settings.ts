@@ -54,11 +54,11 @@ export type RecordRange = { readonly first: number; readonly count: number }
  * What is known of a record. It's `unknown` if any attempt may have stored it, and `refused` if
  * brokers have turned down every attempt.
  */
-export type Fate = 'acknowledged' | 'refused' | 'unknown' | 'not sent'
+export type RecordFate = 'acknowledged' | 'refused' | 'unknown' | 'not sent'
 
 /** A batch that is neither delivered nor failed, with its fate if the producer ended now. */
 export type Unconfirmed = {
-  readonly fate: Exclude<Fate, 'acknowledged'>
+  readonly fate: Exclude<RecordFate, 'acknowledged'>
   readonly count: number
   /** Listing these takes an object for each keyed record. */
   listRanges(): RecordRange[]
@@ -69,7 +69,7 @@ export type Delivery = {
   readonly partition: number
   readonly baseOffset: bigint
   /** With acks = 0, a batch counts as delivered once it's sent, whatever its fate. */
-  readonly fate: Fate
+  readonly fate: RecordFate
   readonly count: number
   /** Listing these takes an object for each keyed record. */
   readonly ranges: readonly RecordRange[]

@@ -7,10 +7,12 @@
  * deleted file also keeps its name until it's closed. This disk closes its own files before such
  * operations, reopens them on demand, and waits for other programs to close theirs.
  */
+
 import { dirname } from 'node:path'
 import { assert } from '../../base/assert.ts'
+import { block } from '../clock.ts'
 import type { Disk, File, OpenMode } from '../disk-interface.ts'
-import { block, isTransient, retry } from './retry.ts'
+import { isTransient, retry } from './retry.ts'
 
 /** "Naming Files, Paths, and Namespaces": these are devices, also with an extension. */
 const deviceName = /^(con|prn|aux|nul|com\d|lpt\d)(\.|$)/i

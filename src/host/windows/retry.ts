@@ -3,16 +3,14 @@
  * ERROR_ACCESS_DENIED as EPERM and ERROR_SHARING_VIOLATION as EBUSY (src/win/error.c). A directory
  * isn't empty until the last handle of a deleted file is closed.
  */
+import { block } from '../clock.ts'
+
 const transientCodes = ['EPERM', 'EBUSY', 'ENOTEMPTY']
 
 const stepMsMax = 100
 
 export const isTransient = (error: unknown): boolean =>
   transientCodes.includes((error as NodeJS.ErrnoException).code ?? '')
-
-export function block(ms: number): void {
-  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms)
-}
 
 /** Blocks between attempts, because callers rely on the order of their file operations. */
 export function retry<T>(attempt: () => T, { patienceMs = 5000, wait = block } = {}): T {

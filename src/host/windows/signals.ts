@@ -2,10 +2,12 @@
  * On Windows, `process.kill` terminates a process whatever the signal (uv__kill in libuv's
  * src/win/process.c). A broker therefore receives its signals by name, over a control pipe.
  */
+
 import fs from 'node:fs'
+import { block } from '../clock.ts'
 import { processPath } from './identity.ts'
 import { connectToPipe, listenOnPipe } from './pipes.ts'
-import { block, retry } from './retry.ts'
+import { retry } from './retry.ts'
 
 const emitted = ['SIGHUP', 'SIGINT', 'SIGTERM']
 const resumePollMs = 20

@@ -2,6 +2,7 @@
  * The dead-letter topic of a share group (KIP-1191), from the cluster's configs and the topic
  * itself.
  */
+
 import { describeCluster } from '../../client/admin/cluster.ts'
 import { describeConfigs } from '../../client/admin/configs.ts'
 import { describeFeatures } from '../../client/admin/features.ts'
@@ -10,7 +11,7 @@ import type { Cluster } from '../../client/cluster.ts'
 import { orThrow } from '../../client/result.ts'
 import type { TopicPartition } from '../../client/topic-partition.ts'
 import { deadLetterHeaders, findDeadLetterFault } from '../../protocol/dead-letters.ts'
-import { KafkaError } from '../../protocol/errors.ts'
+import { ignoreKafkaError } from '../../protocol/errors.ts'
 import { messageOf } from '../messages/scan.ts'
 import { searchMatches } from '../messages/search.ts'
 
@@ -37,22 +38,16 @@ async function readConfigs(
   return new Map(orThrow(described.get(resource)!).map(({ name, value }) => [name, value]))
 }
 
-/** For configs that this user may not read, or that an older broker doesn't have. */
-function ignoreRefusal(error: unknown): null {
-  if (error instanceof KafkaError) return null
-  throw error
-}
-
 /** Null if the group has none, or if its configs can't be read. */
 export async function readDeadLetterTopic(
   cluster: Cluster,
   group: string,
 ): Promise<DeadLetterTopic | null> {
-  const configs = await readConfigs(cluster, { type: 'group', name: group }).catch(ignoreRefusal)
+  const configs = await readConfigs(cluster, { type: 'group', name: group }).catch(ignoreKafkaError)
   const name = configs?.get('errors.deadletterqueue.topic.name')
   if (!name) return null
   const copiesRecords = configs?.get('errors.deadletterqueue.copy.record.enable') === 'true'
-  const found = await findFault(cluster, name, copiesRecords).catch(ignoreRefusal)
+  const found = await findFault(cluster, name, copiesRecords).catch(ignoreKafkaError)
   return { name, fault: null, fix: [], ...found }
 }
 
@@ -136,7 +131,7 @@ export async function findDeadLetter(
       },
     },
   )
-    .catch(ignoreRefusal)
+    .catch(ignoreKafkaError)
     .finally(cancel)
   return found
 }

@@ -2,6 +2,7 @@
  * Finds where a member started to fetch in a partition without a committed offset. A lookup that
  * fails can only make the lag too high, so a gate never passes because of it.
  */
+
 import {
   type FetchStart,
   fetchStarts,
@@ -9,7 +10,7 @@ import {
   type HistoryEvent,
 } from '../../client/admin/history.ts'
 import { keyOf, type TopicPartition } from '../../client/topic-partition.ts'
-import { KafkaError } from '../../protocol/errors.ts'
+import { ignoreKafkaError } from '../../protocol/errors.ts'
 import type { LagOffsets } from './compute.ts'
 import type { LagSource } from './offsets.ts'
 
@@ -139,9 +140,4 @@ export function findPastStart(evidence: Evidence): bigint | null {
         findMemberStart({ consumerId, clientId, host }, evidence) ?? [],
     )
   return starts.length === 0 ? null : starts.reduce((a, b) => (b < a ? b : a))
-}
-
-function ignoreKafkaError(error: unknown): null {
-  if (error instanceof KafkaError) return null
-  throw error
 }

@@ -7,6 +7,7 @@ import { findFirstRecords } from '../../client/admin/record-times.ts'
 import { describeProducers, listTransactions } from '../../client/admin/transactions.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { keyOf, type TopicPartition } from '../../client/topic-partition.ts'
+import { lacksReplica } from '../findings/partitions.ts'
 import type { OpenTransaction, TopicFacts } from './facts.ts'
 import { type Gaps, isGone, orEmpty } from './gaps.ts'
 
@@ -161,7 +162,7 @@ async function readConfigs(
   for (const [index, { name, isInternal, partitions }] of topics.entries()) {
     const result = found.get(resources[index]!)!
     // Without min.insync.replicas, it's unknown whether a missing replica blocks writes.
-    const isDetail = partitions.every(({ isr, replicas }) => isr.length >= replicas.length)
+    const isDetail = !partitions.some(lacksReplica)
     if (!result.ok && !isGone(result.error) && !(isInternal && isDetail))
       gaps.add({ subject: 'configs', name, isDetail }, result.error)
   }

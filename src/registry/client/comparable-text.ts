@@ -2,17 +2,11 @@
  * Each registry prints a schema in its own way. Karapace sorts the members of JSON objects and
  * keeps the notation of Avro's names, while Confluent's registry and ours do the opposite.
  */
+
 import { parseAvro } from '../../schemas/avro/avro.ts'
 import { SchemaError } from '../../schemas/format.ts'
 import { javaNumber, jsonText } from '../../schemas/java-json.ts'
-import {
-  isJsonArray,
-  isJsonObject,
-  JsonError,
-  type JsonNumber,
-  type JsonValue,
-  parseJson,
-} from '../../schemas/json-value.ts'
+import { JsonError, type JsonNumber, parseJson, sortMembers } from '../../schemas/json-value.ts'
 import { parseProtoFile } from '../../schemas/protobuf/syntax/parse-file.ts'
 import { printProtoFile } from '../../schemas/protobuf/syntax/print-file.ts'
 import type { SchemaContent } from './responses.ts'
@@ -53,9 +47,3 @@ function tryPrint(original: string, print: () => string): string {
 /** `1.50` is `1.5`. A double has room for 15 digits, so longer numbers stay as they are. */
 const printNumber = (number: JsonNumber): string =>
   number.text.length <= 15 ? javaNumber(number) : number.text
-
-function sortMembers(value: JsonValue): JsonValue {
-  if (isJsonArray(value)) return value.map(sortMembers)
-  if (!isJsonObject(value)) return value
-  return new Map([...value.keys()].sort().map((name) => [name, sortMembers(value.get(name)!)]))
-}

@@ -2,8 +2,8 @@
  * Encodes the keys and values of records as Confluent's serializers do. A record that
  * `jackdaw consume` decoded gets its original bytes back, or is rejected.
  */
+
 import { isUtf8 } from 'node:buffer'
-import { readVarint } from '../../base/varint.ts'
 import type { Header } from '../../protocol/batch/headers.ts'
 import { membersOf } from '../../record-json/json-text.ts'
 import {
@@ -18,7 +18,15 @@ import { DataError, type Schema } from '../../schemas/format.ts'
 import { valueKey } from '../../schemas/json/value-text.ts'
 import { JsonError, parseJson } from '../../schemas/json-value.ts'
 import { encodeText, encodeValue } from './encode-value.ts'
-import { findIdHeader, guidEnd, prefixData, readIdHeader, readPrefix, type Side } from './frames.ts'
+import {
+  findIdHeader,
+  guidEnd,
+  measureIndexes,
+  prefixData,
+  readIdHeader,
+  readPrefix,
+  type Side,
+} from './frames.ts'
 import { decodeText, fitsExactly, type Origin, parseOrigin } from './origin.ts'
 
 export interface RegisteredSchema {
@@ -363,12 +371,6 @@ function frame(
   const start = schema.parsed.type === 'PROTOBUF' ? measureIndexes(data) : 0
   headers[at] = { key, value: Buffer.concat([head, data.subarray(0, start)]) }
   return data.subarray(start)
-}
-
-function measureIndexes(data: Uint8Array): number {
-  const place = { bytes: data, position: 0, end: data.length }
-  for (let left = readVarint(place); left > 0; left--) readVarint(place)
-  return place.position
 }
 
 function succeeds(attempt: () => unknown): boolean {

@@ -3,7 +3,9 @@
  *
  *   | 0 | id (int32) | data |        __value_schema_id: | 1 | guid (16 bytes) | message indexes |
  */
+
 import { copyInto, int32At, setInt32 } from '../../base/bytes.ts'
+import { readVarint } from '../../base/varint.ts'
 import type { Header } from '../../protocol/batch/headers.ts'
 
 export type Side = 'key' | 'value'
@@ -59,4 +61,11 @@ export function readIdHeader(
   const guid = Buffer.from(header.subarray(1, guidEnd)).toString('hex')
   // The message indexes of Protobuf belong to the data.
   return { schema: guid, data: Buffer.concat([header.subarray(guidEnd), part]) }
+}
+
+/** The size of Protobuf's message indexes at the start of the data: a count, and the numbers. */
+export function measureIndexes(data: Uint8Array): number {
+  const place = { bytes: data, position: 0, end: data.length }
+  for (let left = readVarint(place); left > 0; left--) readVarint(place)
+  return place.position
 }

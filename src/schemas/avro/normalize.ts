@@ -4,10 +4,17 @@
  * text again, which has side effects. Clients with such a text need the same id, so they are kept:
  * an inner type without a namespace gets that of its record, and an error becomes a record.
  */
+
 import { javaDouble } from '../../base/java-double.ts'
 import { shortestFloat } from '../../base/shortest-float.ts'
 import { latin1Text } from '../java-json.ts'
-import { isJsonArray, isJsonObject, JsonNumber, type JsonValue } from '../json-value.ts'
+import {
+  isJsonArray,
+  isJsonObject,
+  JsonNumber,
+  type JsonValue,
+  sortMembers,
+} from '../json-value.ts'
 import { logicalTypeOf } from './logical-types.ts'
 import { type AvroType, isNamed, type NamedType, type RecordField } from './types.ts'
 
@@ -76,13 +83,8 @@ function addProperties(json: Map<string, JsonValue>, type: Exclude<AvroType, { k
 }
 
 function addSorted(json: Map<string, JsonValue>, properties: ReadonlyMap<string, JsonValue>): void {
-  for (const name of [...properties.keys()].sort()) json.set(name, sorted(properties.get(name)!))
-}
-
-function sorted(value: JsonValue): JsonValue {
-  if (isJsonArray(value)) return value.map(sorted)
-  if (!isJsonObject(value)) return value
-  return new Map([...value.keys()].sort().map((name) => [name, sorted(value.get(name)!)]))
+  for (const name of [...properties.keys()].sort())
+    json.set(name, sortMembers(properties.get(name)!))
 }
 
 /** Undefined: Confluent's registry loses the default of any branch of a union but the first. */
@@ -105,7 +107,7 @@ function normalizedDefault(value: JsonValue | undefined, type: AvroType): JsonVa
       const each = value.get(name)!
       if (type.kind === 'map') return [name, normalizedDefault(each, type.values) ?? null]
       const field = type.kind === 'record' && type.fields.find((field) => field.name === name)
-      return [name, field ? (normalizedDefault(each, field.type) ?? null) : sorted(each)]
+      return [name, field ? (normalizedDefault(each, field.type) ?? null) : sortMembers(each)]
     })
     return new Map(members)
   }

@@ -3,6 +3,7 @@
 import { lineChanges } from '../../base/line-changes.ts'
 import { terminalText } from '../../base/terminal-text.ts'
 import { UserError } from '../../base/user-error.ts'
+import { isJson } from '../../record-json/json-text.ts'
 import { verdictsOn } from '../../registry/client/compare-versions.ts'
 import { checkContent, registerContent } from '../../registry/client/register.ts'
 import {
@@ -153,13 +154,4 @@ function changesBetween(older: SchemaContent, newer: SchemaContent): string[] {
     shownLines(content, changeWidth).map((line) => line.replace(/,$/, '')),
   )
   return lineChanges(before!, after!)
-}
-
-function isJson(text: string): boolean {
-  try {
-    JSON.parse(text)
-    return true
-  } catch {
-    return false
-  }
 }

@@ -1,9 +1,10 @@
 /** Finds out what a read without an end couldn't have received records from at its deadline. */
+
 import type { Cluster } from '../../../client/cluster.ts'
 import { coordinatorOf } from '../../../client/coordinators.ts'
 import type { TopicPartition } from '../../../client/topic-partition.ts'
 import { within } from '../../../client/within.ts'
-import { KafkaError } from '../../../protocol/errors.ts'
+import { ignoreKafkaError, KafkaError } from '../../../protocol/errors.ts'
 import { describePartition } from './ledger.ts'
 
 interface Reading {
@@ -76,9 +77,4 @@ async function checkCoordinator(
   const id = cluster.cache.coordinators.get(groupId)?.brokerId
   if (id !== undefined) return cluster.outages.findOutage(id, 'coordinator')?.message ?? null
   return cluster.outages.hasWorkingBroker ? null : 'no broker responds'
-}
-
-/** The health of the brokers has the outcome. */
-function ignoreKafkaError(error: unknown): void {
-  if (!(error instanceof KafkaError)) throw error
 }

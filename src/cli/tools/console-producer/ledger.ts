@@ -1,9 +1,9 @@
 /** What has become of each record of a write. Every closing line of a producer is made from this. */
 import { exactText, joinWords, plural } from '../../../base/format.ts'
-import type { Delivery, Fate, Unconfirmed } from '../../../client/producer/settings.ts'
+import type { Delivery, RecordFate, Unconfirmed } from '../../../client/producer/settings.ts'
 import { keyOf } from '../../../client/topic-partition.ts'
 
-export type Counts = Readonly<Record<Fate, number>>
+export type Counts = Readonly<Record<RecordFate, number>>
 
 export class WriteLedger {
   /** Whether the user has been told of trouble with the cluster, and may take the write for lost. */
@@ -27,7 +27,7 @@ export class WriteLedger {
     if (delivery.fate === 'acknowledged') this.onAcknowledged()
   }
 
-  noteFailure({ fate, count }: { readonly fate: Fate; readonly count: number }): void {
+  noteFailure({ fate, count }: { readonly fate: RecordFate; readonly count: number }): void {
     this.#settled[fate] += count
   }
 

@@ -1,7 +1,8 @@
 /** `topics describe` as tables. */
+
 import { durationText } from '../../../base/duration.ts'
 import { bytesText, exactText, plural } from '../../../base/format.ts'
-import { listOutOfSync, type Signs } from '../../../inspect/findings/partitions.ts'
+import { lacksReplica, listOutOfSync, type Signs } from '../../../inspect/findings/partitions.ts'
 import { formatOutage } from '../../../inspect/judgment.ts'
 import { topicStateColumn } from '../../../inspect/watch/columns.ts'
 import type { Measurement } from '../../../inspect/watch/measure-topics.ts'
@@ -178,7 +179,7 @@ export function formatPipedDescriptions(
   if (isFiltered && shown.length === 0) return 'No matching partitions.\n'
   const mayFold = !options.has('topic') && !options.has('topic-id') && !isFiltered
   const isHealthy = ({ leader, isr, replicas, reassignment }: PartitionView) =>
-    leader !== null && isr.length === replicas.length && reassignment === undefined
+    leader !== null && !lacksReplica({ isr, replicas }) && reassignment === undefined
   const formatInSync = (partition: PartitionView) =>
     partition.isr.join(',') || (listOutOfSync(partition).length > 0 ? 'none' : '')
   const blocks = shown.map((topic) => {

@@ -1,7 +1,7 @@
 /** What a write says of its records, after each kind of attempt. */
 import { expect, test } from 'vitest'
 import { WriteLedger } from '../../../../src/cli/tools/console-producer/ledger.ts'
-import type { Fate, ProducerOptions } from '../../../../src/client/producer/settings.ts'
+import type { ProducerOptions, RecordFate } from '../../../../src/client/producer/settings.ts'
 import { produce } from '../../../../src/protocol/apis/produce.ts'
 import { diskFullText } from '../../../../src/protocol/error-texts.ts'
 import { code, type ErrorName } from '../../../../src/protocol/errors.ts'
@@ -11,7 +11,7 @@ import { beginCluster, write } from './scripted-write.ts'
 
 const none = { acknowledged: 0, refused: 0, unknown: 0, 'not sent': 0 }
 
-test.each<[Partial<Record<Fate, number>>, string]>([
+test.each<[Partial<Record<RecordFate, number>>, string]>([
   [{}, 'Nothing was sent.'],
   [{ 'not sent': 2 }, 'Nothing was sent.'],
   [{ acknowledged: 1200 }, 'Wrote 1,200 records to t.'],
@@ -32,14 +32,19 @@ test.each<[Partial<Record<Fate, number>>, string]>([
 ])('a ledger with %j says: %s', (counts, sentence) => {
   const ledger = new WriteLedger('t', () => [])
   for (const [fate, count] of Object.entries(counts))
-    ledger.noteFailure({ fate: fate as Fate, count })
+    ledger.noteFailure({ fate: fate as RecordFate, count })
   expect(ledger.describe()).toBe(sentence)
 })
 
 const failWith = (error: ErrorName): Fault => ({ kind: 'error', error })
 const lost: Fault = { kind: 'lose-response' }
 
-test.each<{ attempts: (Fault | null)[]; fate: Fate; why: string; settings?: ProducerOptions }>([
+test.each<{
+  attempts: (Fault | null)[]
+  fate: RecordFate
+  why: string
+  settings?: ProducerOptions
+}>([
   { attempts: [lost, null], fate: 'acknowledged', why: 'a retry is acknowledged' },
   { attempts: [failWith('NOT_ENOUGH_REPLICAS')], fate: 'refused', why: 'all attempts are refused' },
   {

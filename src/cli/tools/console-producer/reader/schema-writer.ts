@@ -1,10 +1,10 @@
 /** Writes keys or values as Confluent's serializers do. */
-import { readVarint } from '../../../../base/varint.ts'
+
 import { javaError } from '../../../../compat/exceptions.ts'
 import { isJavaTrue } from '../../../../compat/java/text.ts'
 import type { ToolError } from '../../../../compat/tool-error.ts'
 import type { Header } from '../../../../protocol/batch/headers.ts'
-import { headOf } from '../../../../registry/client/frames.ts'
+import { headOf, measureIndexes } from '../../../../registry/client/frames.ts'
 import { parseContent } from '../../../../registry/client/parse-schema.ts'
 import { registerContent } from '../../../../registry/client/register.ts'
 import { DataError, type Schema } from '../../../../schemas/format.ts'
@@ -124,7 +124,7 @@ class SchemaWriter {
     const head = Buffer.concat([Buffer.of(1), Buffer.from(guid.replaceAll('-', ''), 'hex')])
     const hasIndexes = this.#schema.type === 'PROTOBUF'
     this.#frame = (data) => {
-      const start = hasIndexes ? endOfIndexes(data) : 0
+      const start = hasIndexes ? measureIndexes(data) : 0
       const value = Buffer.concat([head, data.subarray(0, start)])
       return { data: data.subarray(start), header: { key: `__${side}_schema_id`, value } }
     }
@@ -185,11 +185,4 @@ function ensureReads(latest: Schema, schema: Schema): void {
   throw serializationError(`Error serializing ${formatNames[type]} message`, {
     cause: javaError('java.io.IOException', text),
   })
-}
-
-/** The message indexes of Protobuf: their count, and the numbers. */
-function endOfIndexes(data: Uint8Array): number {
-  const place = { bytes: data, position: 0, end: data.length }
-  for (let left = readVarint(place); left > 0; left--) readVarint(place)
-  return place.position
 }
