@@ -26,7 +26,7 @@ export async function createLogin(
   // A home that is not deleted keeps the password, because other programs may know it.
   const password = knownPasswords(host, home).get(username) ?? newPassword(host.random)
   await setPassword(username, password)
-  keepPassword(host, home, { user: username, password })
+  await keepPassword(host, home, { user: username, password })
   return {
     bootstrapServers: securedAddresses(host, home).join(','),
     authority: authorityPath(home),

@@ -3,6 +3,7 @@
  * cannot return them, because they only have hashes.
  */
 import type { Random } from '../host/random.ts'
+import { updateFile } from '../host/update-file.ts'
 import type { ClusterHost } from './brokers.ts'
 import { type Home, ownerOnly, securityPath } from './home.ts'
 import { keepPrivate } from './secure.ts'
@@ -28,11 +29,13 @@ export function keepPassword(
   host: Pick<ClusterHost, 'disk'>,
   home: Pick<Home, 'root'>,
   { user, password }: { readonly user: string; readonly password: string | null },
-): void {
-  const passwords = knownPasswords(host, home)
-  if (password === null) passwords.delete(user)
-  else passwords.set(user, password)
+): Promise<void> {
   keepPrivate(home)
-  const text = `${JSON.stringify(Object.fromEntries(passwords), null, 2)}\n`
-  host.disk.replaceFile(pathOf(home), Buffer.from(text), ownerOnly)
+  const change = () => {
+    const passwords = knownPasswords(host, home)
+    if (password === null) passwords.delete(user)
+    else passwords.set(user, password)
+    return `${JSON.stringify(Object.fromEntries(passwords), null, 2)}\n`
+  }
+  return updateFile(host.disk, pathOf(home), change, ownerOnly)
 }

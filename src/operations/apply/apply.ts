@@ -206,11 +206,11 @@ export async function planApply(
         ? null
         : (await listTopics(cluster)).flatMap(({ topicId }) => topicId ?? [])
       await schemaPlan?.execute()
-      const onCreated = (id: string) => {
-        own.push(id)
-        made?.update(own, source, new Set(ids))
+      const onCreated = async (topicIds: readonly string[]) => {
+        own.push(...topicIds)
+        await made?.update(own, source, new Set(ids))
       }
-      if (ids !== null) made?.update(own, source, new Set(ids))
+      if (ids !== null) await made?.update(own, source, new Set(ids))
       const written = changes.map((change) => encoded(change, schemas, schemaPlan).change)
       await execute(cluster, written, { brokers, onCreated, suggest, onPartial })
       for (const change of settingsPlan.changes) await change.apply()

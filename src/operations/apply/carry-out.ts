@@ -25,8 +25,8 @@ import type { WantedTopic } from './topic-file.ts'
 export interface CarryOut extends SeedOptions {
   /** The ids of all brokers. */
   readonly brokers: readonly number[]
-  /** Called for each new topic immediately, because a later step may fail. */
-  readonly onCreated: (topicId: string) => void
+  /** Called with the new topics immediately, because a later step may fail. */
+  readonly onCreated: (topicIds: readonly string[]) => Promise<void>
 }
 
 const pollMs = 20
@@ -44,9 +44,10 @@ export async function execute(
     ensureAll(await splitIfTooLarge(names, (some) => deleteTopics(cluster, some)))
   await remove(again.map(({ name }) => name))
   const created = await create(cluster, [...fresh, ...again], again)
-  for (const result of created.values()) {
-    if (result.ok && result.value.topicId !== null) onCreated(result.value.topicId)
-  }
+  const topicIds = [...created.values()].flatMap(
+    (result) => (result.ok && result.value.topicId) || [],
+  )
+  if (topicIds.length > 0) await onCreated(topicIds)
   ensureAll(created)
 
   const more = morePartitions(changes)

@@ -7,6 +7,7 @@
 import { dirname, join } from 'node:path'
 import { type ClusterHost, statusOf } from '../../cluster/brokers.ts'
 import { type Home, madeTopicsPath } from '../../cluster/home.ts'
+import { updateFile } from '../../host/update-file.ts'
 
 export class MadeTopics {
   readonly #host: ClusterHost
@@ -31,20 +32,28 @@ export class MadeTopics {
     return this.#fileOf.get(topicId) === file
   }
 
-  /** Assigns these topics to this file. Forgets topics that no longer exist. */
-  update(topicIds: readonly string[], file: string, existing: ReadonlySet<string>): void {
-    const before = JSON.stringify([...this.#fileOf])
-    for (const id of topicIds) this.#fileOf.set(id, file)
-    for (const id of [...this.#fileOf.keys()]) {
-      if (!existing.has(id) && !topicIds.includes(id)) this.#fileOf.delete(id)
-    }
-    if (JSON.stringify([...this.#fileOf]) === before) return
-    const { disk } = this.#host
-    disk.makeDirectory(dirname(this.#path))
-    disk.replaceFile(
-      this.#path,
-      Buffer.from(`${JSON.stringify(Object.fromEntries(this.#fileOf))}\n`),
+  /**
+   * Assigns these topics to this file, and forgets those that no longer exist. What another run has
+   * added meanwhile stays, because `existing` may be older than its topics.
+   */
+  async update(
+    topicIds: readonly string[],
+    file: string,
+    existing: ReadonlySet<string>,
+  ): Promise<void> {
+    const gone = [...this.#fileOf.keys()].filter(
+      (id) => !existing.has(id) && !topicIds.includes(id),
     )
+    const assigned = topicIds.filter((id) => !this.isOf(id, file))
+    if (gone.length + assigned.length === 0) return
+    await updateFile(this.#host.disk, this.#path, () => {
+      const stored = new Map(Object.entries(read(this.#host, this.#path)))
+      for (const fileOf of [stored, this.#fileOf]) {
+        for (const id of gone) fileOf.delete(id)
+        for (const id of assigned) fileOf.set(id, file)
+      }
+      return `${JSON.stringify(Object.fromEntries(stored))}\n`
+    })
   }
 }
 

@@ -24,7 +24,7 @@ export function accessCalls(cluster: Cluster, local: LocalCluster | null): CallT
         const password = given === '' ? newPassword(cluster.settings.host.random) : given
         const brokers = local === null ? [] : answeringBrokers(local.host, local.home)
         await setPassword(cluster, { user, password, sockets: brokers.map(({ socket }) => socket) })
-        if (local !== null) keepPassword(local.host, local.home, { user, password })
+        if (local !== null) await keepPassword(local.host, local.home, { user, password })
         return {
           madePassword: given === '' ? password : null,
           lacksListener: local !== null && securedAddresses(local.host, local.home).length === 0,
@@ -36,7 +36,7 @@ export function accessCalls(cluster: Cluster, local: LocalCluster | null): CallT
       async run({ user }: { user: string }) {
         if (!(await removeCredentials(cluster, user)))
           throw new UserError(describeMissingName('user', user))
-        if (local !== null) keepPassword(local.host, local.home, { user, password: null })
+        if (local !== null) await keepPassword(local.host, local.home, { user, password: null })
       },
     },
     rules: { run: () => readRules(cluster) },

@@ -9,9 +9,9 @@
  *   3. After another start, the page signs the challenge and gets a new session.
  */
 import { createPublicKey, verify } from 'node:crypto'
-import { dirname } from 'node:path'
 import { systemDisk } from '../../host/disk.ts'
 import { isPrivateFile } from '../../host/private-folder.ts'
+import { updateFile } from '../../host/update-file.ts'
 import { isSecret } from './guard.ts'
 
 interface KnownBrowser {
@@ -56,15 +56,18 @@ export class KnownBrowsers {
     return this.#ticket
   }
 
-  remember(origin: string, { ticket, publicKey }: { ticket: string; publicKey: string }): boolean {
+  async remember(
+    origin: string,
+    { ticket, publicKey }: { ticket: string; publicKey: string },
+  ): Promise<boolean> {
     if (this.#ticket === null || !isSecret(ticket, this.#ticket)) return false
     this.#ticket = null
-    this.#write({ publicKey, origin, mayChange: !this.#options.isReadOnly })
+    await this.#write({ publicKey, origin, mayChange: !this.#options.isReadOnly })
     return true
   }
 
   /** Whether a browser may come back that has signed the challenge. */
-  isKnown(origin: string, { publicKey, signature }: Signed): boolean {
+  async isKnown(origin: string, { publicKey, signature }: Signed): Promise<boolean> {
     const { isReadOnly } = this.#options
     const known = this.#read().find((each) => each.publicKey === publicKey)
     if (known === undefined || known.origin !== origin || !(known.mayChange || isReadOnly)) {
@@ -75,7 +78,7 @@ export class KnownBrowsers {
     const key = createPublicKey({ key: der, format: 'der', type: 'spki' })
     const form = { key, dsaEncoding: 'ieee-p1363' } as const
     if (!verify('sha256', signed, form, Buffer.from(signature, 'base64'))) return false
-    this.#write(known)
+    await this.#write(known)
     return true
   }
 
@@ -84,19 +87,22 @@ export class KnownBrowsers {
     return file.read().filter(({ usedAt }) => now() - usedAt < unusedMaxMs)
   }
 
-  #write(used: Omit<KnownBrowser, 'usedAt'>): void {
+  #write(used: Omit<KnownBrowser, 'usedAt'>): Promise<void> {
     const { file, now } = this.#options
-    const others = this.#read().filter(({ publicKey }) => publicKey !== used.publicKey)
-    file.write([{ ...used, usedAt: now() }, ...others].slice(0, browsersMax))
+    return file.update(() => {
+      const others = this.#read().filter(({ publicKey }) => publicKey !== used.publicKey)
+      return [{ ...used, usedAt: now() }, ...others].slice(0, browsersMax)
+    })
   }
 }
 
 export interface BrowsersFile {
   read(): readonly KnownBrowser[]
-  write(browsers: readonly KnownBrowser[]): void
+  /** No other process writes while `change` runs. */
+  update(change: () => readonly KnownBrowser[]): Promise<void>
 }
 
-const ownerOnly = { file: 0o600, folder: 0o700 }
+const ownerOnly = 0o600
 
 /** A file that others could have changed counts as empty. */
 export const browsersFile = (path: string): BrowsersFile => ({
@@ -108,8 +114,6 @@ export const browsersFile = (path: string): BrowsersFile => ({
       return []
     }
   },
-  write(browsers) {
-    systemDisk.makeDirectory(dirname(path), ownerOnly.folder)
-    systemDisk.replaceFile(path, Buffer.from(`${JSON.stringify(browsers)}\n`), ownerOnly.file)
-  },
+  update: (change) =>
+    updateFile(systemDisk, path, () => `${JSON.stringify(change())}\n`, ownerOnly),
 })

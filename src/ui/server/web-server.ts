@@ -199,8 +199,8 @@ export async function startWebServer(options: WebServerOptions): Promise<WebServ
       if (name === 'challenge' && browsers !== null) {
         return sendText(response, 200, browsers.challenge)
       }
-      if (name === 'remember') isAllowed = browsers?.remember(origin, input) ?? false
-      if (name === 'return' && browsers?.isKnown(origin, input))
+      if (name === 'remember') isAllowed = (await browsers?.remember(origin, input)) ?? false
+      if (name === 'return' && (await browsers?.isKnown(origin, input)))
         return sendText(response, 200, session)
     } catch {
       // What is no key or no signature is refused, too.

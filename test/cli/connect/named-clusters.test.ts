@@ -7,7 +7,7 @@ import {
   clusterNamed,
   clustersFile,
   readClusters,
-  writeClusters,
+  updateClusters,
 } from '../../../src/cli/connect/settings/named-clusters.ts'
 import type { Machine } from '../../../src/cli/run/machine.ts'
 
@@ -67,7 +67,7 @@ test.each([
   expect(clusterNamed('prod', machine, { allowWrites })).toMatchObject({ isReadOnly, settings })
 })
 
-test('saved profiles are private, sorted by name, and read back unchanged', () => {
+test('saved profiles are private, sorted by name, and read back unchanged', async () => {
   expect(readClusters(machine)).toEqual(new Map())
   const prod = {
     ...{ name: 'prod', addresses: 'localhost:1', isReadOnly: true },
@@ -76,7 +76,7 @@ test('saved profiles are private, sorted by name, and read back unchanged', () =
     route: { ssh: 'd', proxy: 'e', connectTo: ['f', 'g'] },
   }
   const dev = { name: 'dev', addresses: 'localhost:2', isReadOnly: false, settings: new Map() }
-  writeClusters(machine.env, [prod, dev])
+  await updateClusters(machine.env, () => [prod, dev])
   expect([...readClusters(machine).values()]).toEqual([dev, prod])
   expect(warnings).toEqual([])
   fs.chmodSync(clustersFile(machine.env), 0o644)

@@ -236,7 +236,7 @@ describe('a browser that was let in before', () => {
   beforeAll(async () => {
     let secrets = 0
     const randomText = () => `text-${++secrets}`
-    const file = { read: () => [], write: () => {} }
+    const file = { read: () => [], update: async () => {} }
     own = await startWebServer({
       address: '127.0.0.1',
       port: 0,

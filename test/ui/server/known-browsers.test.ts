@@ -32,8 +32,8 @@ function machine() {
   let secrets = 0
   const file: BrowsersFile = {
     read: () => saved,
-    write: (browsers) => {
-      saved = browsers
+    update: async (change) => {
+      saved = change()
     },
   }
   const start = ({ isReadOnly = false, day = 0 } = {}) =>
@@ -46,30 +46,30 @@ function machine() {
   return { start, count: () => saved.length }
 }
 
-function letIn(server: KnownBrowsers) {
+async function letIn(server: KnownBrowsers) {
   const browser = newBrowser()
   const { publicKey } = browser
-  expect(server.remember(origin, { ticket: server.newTicket(), publicKey })).toBe(true)
+  expect(await server.remember(origin, { ticket: server.newTicket(), publicKey })).toBe(true)
   return browser
 }
 
-test('a browser with a ticket comes back after another start, and again later', () => {
+test('a browser with a ticket comes back after another start, and again later', async () => {
   const { start } = machine()
-  const browser = letIn(start())
+  const browser = await letIn(start())
   for (const day of [1, 25, 50]) {
     const server = start({ day })
-    expect(server.isKnown(origin, browser.signs(server.challenge))).toBe(true)
+    expect(await server.isKnown(origin, browser.signs(server.challenge))).toBe(true)
   }
 })
 
-test('a ticket counts once, and only the last one', () => {
+test('a ticket counts once, and only the last one', async () => {
   const { start, count } = machine()
   const server = start()
   const [old, ticket] = [server.newTicket(), server.newTicket()]
   const { publicKey } = newBrowser()
-  expect(server.remember(origin, { ticket: old, publicKey })).toBe(false)
-  expect(server.remember(origin, { ticket, publicKey })).toBe(true)
-  expect(server.remember(origin, { ticket, publicKey: newBrowser().publicKey })).toBe(false)
+  expect(await server.remember(origin, { ticket: old, publicKey })).toBe(false)
+  expect(await server.remember(origin, { ticket, publicKey })).toBe(true)
+  expect(await server.remember(origin, { ticket, publicKey: newBrowser().publicKey })).toBe(false)
   expect(count()).toBe(1)
 })
 
@@ -78,45 +78,45 @@ test.each([
   ['was not used for a month', null, { day: 31 }, {}],
   ['signs the challenge of an earlier start', null, {}, { challenge: 'secret-1' }],
   ['comes from the page of another port', null, {}, { at: 'http://127.0.0.1:9901' }],
-])('a browser stays outside that %s', (_, other, given, signed) => {
+])('a browser stays outside that %s', async (_, other, given, signed) => {
   const { start } = machine()
-  const browser = letIn(start())
+  const browser = await letIn(start())
   const server = start(given)
   const { at = origin, challenge = server.challenge } = signed as {
     at?: string
     challenge?: string
   }
   const answer = (other?.() ?? browser).signs(challenge, at)
-  expect(server.isKnown(at, answer)).toBe(false)
+  expect(await server.isKnown(at, answer)).toBe(false)
 })
 
-test('a browser that may only read does not come back to a console that changes clusters', () => {
+test('a browser that may only read does not come back to a console that changes clusters', async () => {
   const { start } = machine()
-  const reader = letIn(start({ isReadOnly: true }))
-  const writer = letIn(start())
+  const reader = await letIn(start({ isReadOnly: true }))
+  const writer = await letIn(start())
   const [full, readOnly] = [start(), start({ isReadOnly: true })]
-  expect(full.isKnown(origin, reader.signs(full.challenge))).toBe(false)
-  expect(full.isKnown(origin, writer.signs(full.challenge))).toBe(true)
-  expect(readOnly.isKnown(origin, reader.signs(readOnly.challenge))).toBe(true)
-  expect(readOnly.isKnown(origin, writer.signs(readOnly.challenge))).toBe(true)
+  expect(await full.isKnown(origin, reader.signs(full.challenge))).toBe(false)
+  expect(await full.isKnown(origin, writer.signs(full.challenge))).toBe(true)
+  expect(await readOnly.isKnown(origin, reader.signs(readOnly.challenge))).toBe(true)
+  expect(await readOnly.isKnown(origin, writer.signs(readOnly.challenge))).toBe(true)
 })
 
-test('only so many browsers are remembered', () => {
+test('only so many browsers are remembered', async () => {
   const { start, count } = machine()
-  const first = letIn(start())
-  for (let more = 0; more < 20; more++) letIn(start({ day: 1 }))
+  const first = await letIn(start())
+  for (let more = 0; more < 20; more++) await letIn(start({ day: 1 }))
   const server = start({ day: 1 })
   expect(count()).toBe(20)
-  expect(server.isKnown(origin, first.signs(server.challenge))).toBe(false)
+  expect(await server.isKnown(origin, first.signs(server.challenge))).toBe(false)
 })
 
-test('the list is a file of its owner, and counts for nothing if others can change it', () => {
+test('the list is a file of its owner, and counts for nothing if others can change it', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'jackdaw-browsers-'))
   const path = join(folder, 'state', 'browsers.json')
   const known = [{ publicKey: 'a', origin, mayChange: true, usedAt: 1 }]
   const file = browsersFile(path)
   expect(file.read()).toEqual([])
-  file.write(known)
+  await file.update(() => known)
   expect(file.read()).toEqual(known)
   expect(statSync(path).mode & 0o777).toBe(0o600)
   chmodSync(path, 0o666)

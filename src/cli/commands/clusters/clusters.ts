@@ -25,7 +25,7 @@ import {
   type NamedCluster,
   readClusters,
   unknownCluster,
-  writeClusters,
+  updateClusters,
 } from '../../connect/settings/named-clusters.ts'
 import { resolveVariables } from '../../connect/settings/providers.ts'
 import { openRoute, type RouteFlags, selectRouteFlags } from '../../connect/settings/route-flags.ts'
@@ -36,7 +36,6 @@ import { formatTable } from '../../output/table.ts'
 import type { Context } from '../../run/context.ts'
 import { type Machine, silent } from '../../run/machine.ts'
 import { applies } from '../../run/terminal-rules.ts'
-import { withLockedProfiles } from './lock-profiles.ts'
 import { applyLogin, selectLoginFlag } from './login.ts'
 
 /** How long a cluster may take to answer. All clusters are asked at the same time. */
@@ -161,12 +160,12 @@ export async function addCluster(
   const saved = withWholePaths(applyLogin(settings, login))
   const route = selectRouteFlags(flags)
   const profile = { name, addresses: address, settings: saved, login, route, isReadOnly: readOnly }
-  const replaced = await withLockedProfiles(machine, () => {
+  let replaced = undefined as NamedCluster | undefined
+  await updateClusters(env, () => {
     const clusters = readClusters(silent(machine))
-    const known = clusters.get(name)
-    ensureFree(known)
-    writeClusters(env, clusters.set(name, profile).values())
-    return known
+    replaced = clusters.get(name)
+    ensureFree(replaced)
+    return clusters.set(name, profile).values()
   })
   if (replaced?.route && !route) machine.stderr.write(`jackdaw: ${name} now connects directly\n`)
   if (replaced?.isReadOnly && !readOnly)
@@ -206,10 +205,10 @@ function withWholePaths(settings: ReadonlyMap<string, string>): Map<string, stri
 }
 
 export async function removeCluster(machine: Machine, name: string): Promise<void> {
-  await withLockedProfiles(machine, () => {
+  await updateClusters(machine.env, () => {
     const clusters = readClusters(machine)
     if (!clusters.delete(name)) throw unknownCluster(name, clusters)
-    writeClusters(machine.env, clusters.values())
+    return clusters.values()
   })
   announceLine(
     { machine },

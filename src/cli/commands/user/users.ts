@@ -59,7 +59,7 @@ async function makeUser(context: Context, user: string, password: string): Promi
   const { host, home } = context
   const sockets = answeringBrokers(host, home).map(({ socket }) => socket)
   await withLocalCluster(context, (cluster) => setPassword(cluster, { user, password, sockets }))
-  keepPassword(host, home, { user, password })
+  await keepPassword(host, home, { user, password })
 }
 
 function passwordIn(path: string): string {
@@ -108,7 +108,7 @@ export async function listUsers(
 export async function removeUser(context: Context, name: string): Promise<void> {
   const existed = await withLocalCluster(context, (cluster) => removeCredentials(cluster, name))
   if (!existed) throw new ClusterError(describeMissingName('user', name))
-  keepPassword(context.host, context.home, { user: name, password: null })
+  await keepPassword(context.host, context.home, { user: name, password: null })
   announce(context, `Removed user ${name}.`, `${name} can no longer log in\n`)
 }
 

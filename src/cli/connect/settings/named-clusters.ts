@@ -5,13 +5,14 @@
  *   {"staging": {"bootstrap.servers": "kafka.staging:9093", "security.protocol": "SASL_SSL"}}
  */
 
-import { dirname, join } from 'node:path'
+import { join } from 'node:path'
 import { describeMissingName, formatSuggestion } from '../../../base/missing-name.ts'
 import { configFolder } from '../../../cluster/home.ts'
 import { refused, ToolError } from '../../../compat/tool-error.ts'
 import { systemDisk } from '../../../host/disk.ts'
 import { readTextFile } from '../../../host/files.ts'
 import { isPrivateFile } from '../../../host/private-folder.ts'
+import { updateFile } from '../../../host/update-file.ts'
 import { JaasError, parseJaas } from '../../../security/jaas.ts'
 import { printWarning } from '../../output/messages.ts'
 import type { Machine } from '../../run/machine.ts'
@@ -54,7 +55,7 @@ const ownFields: Record<string, (value: unknown) => boolean> = {
   readOnly: (value) => typeof value === 'boolean',
 }
 
-const ownerOnly = { file: 0o600, folder: 0o700 }
+const ownerOnly = 0o600
 const addressesName = 'bootstrap.servers'
 
 export const clustersFile = (env: Machine['env']): string =>
@@ -116,8 +117,14 @@ function objectOr(value: unknown, fault: () => Error): object {
   return value
 }
 
-export function writeClusters(env: Machine['env'], clusters: Iterable<NamedCluster>): void {
-  const file = clustersFile(env)
+/** `change` reads the profiles, and returns the new ones. No other process writes meanwhile. */
+export const updateClusters = (
+  env: Machine['env'],
+  change: () => Iterable<NamedCluster>,
+): Promise<void> =>
+  updateFile(systemDisk, clustersFile(env), () => formatClusters(change()), ownerOnly)
+
+function formatClusters(clusters: Iterable<NamedCluster>): string {
   const sorted = [...clusters].sort((a, b) => (a.name < b.name ? -1 : 1))
   const content = Object.fromEntries(
     sorted.map(({ name, addresses, settings, login, route, isReadOnly }) => [
@@ -131,8 +138,7 @@ export function writeClusters(env: Machine['env'], clusters: Iterable<NamedClust
       },
     ]),
   )
-  systemDisk.makeDirectory(dirname(file), ownerOnly.folder)
-  systemDisk.replaceFile(file, Buffer.from(`${JSON.stringify(content, null, 2)}\n`), ownerOnly.file)
+  return `${JSON.stringify(content, null, 2)}\n`
 }
 
 /** The cluster that `--cluster NAME` means. */
