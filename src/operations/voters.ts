@@ -8,11 +8,13 @@ import {
   describeQuorum,
   type Quorum,
   removeRaftVoter,
+  type Voter,
 } from '../client/admin/quorum.ts'
 import type { Cluster } from '../client/cluster.ts'
 import { orThrow } from '../client/result.ts'
 import { ClusterError } from '../cluster/brokers.ts'
 import { voterListeners, voterSteps } from '../cluster/voters.ts'
+import { KafkaError } from '../protocol/errors.ts'
 
 export interface Wanted {
   /** The running brokers that are also controllers. */
@@ -36,11 +38,21 @@ export async function settleVoters(
   if (steps.length > 0 && quorum.voters.some(isStatic)) await makeDynamic(cluster)
   for (const { kind, id } of steps) {
     const key = keyOf(await describeQuorum(cluster), id)
-    if (kind === 'remove') await removeRaftVoter(cluster, key)
+    if (kind === 'remove') await removeVoter(cluster, key)
     else await addRaftVoter(cluster, { ...key, endpoints: voterListeners(id) })
   }
   const now = steps.length === 0 ? quorum : await describeQuorum(cluster)
   return { voters: now.voters.map(({ id }) => id).sort((a, b) => a - b), changed: steps.length > 0 }
+}
+
+/** A leader that removes itself may resign before it answers, and the retry then finds no voter. */
+async function removeVoter(cluster: Cluster, voter: Voter): Promise<void> {
+  try {
+    await removeRaftVoter(cluster, voter)
+  } catch (error) {
+    if (!(error instanceof KafkaError && error.error === 'VOTER_NOT_FOUND')) throw error
+    if ((await describeQuorum(cluster)).voters.some(({ id }) => id === voter.id)) throw error
+  }
 }
 
 export const isStatic = ({ directoryId }: { directoryId: string }): boolean =>
