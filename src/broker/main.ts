@@ -1,13 +1,12 @@
 /** The broker's process: its arguments, properties file, signals and status file. */
 
 import { join, resolve, sep } from 'node:path'
-import { parseArgs } from 'node:util'
-import { parseProperties } from '../base/properties.ts'
 import { findBoot } from '../host/boot.ts'
 import { type Cancel, systemClock } from '../host/clock.ts'
 import { type Disk, systemDisk } from '../host/disk.ts'
 import { findRealPath } from '../host/files.ts'
 import { retryWhenFull } from '../host/full-disk.ts'
+import { endWithOwner } from '../host/lifeline.ts'
 import { readText } from '../host/lock-mark.ts'
 import { ownAddresses } from '../host/machine-facts.ts'
 import { systemNet } from '../host/net.ts'
@@ -20,16 +19,17 @@ import { withoutSyncs, withoutSyncsWhile } from '../host/unsynced-disk.ts'
 import { syncsAtOnce } from '../log/flushing/flush-rounds.ts'
 import { scramCredentials } from '../metadata/scram.ts'
 import type { Properties } from '../protocol/configs/effective.ts'
-import { KafkaError } from '../protocol/errors.ts'
 import { readBuild } from './build.ts'
+import { readArguments } from './configs/arguments.ts'
 import { own } from './configs/jackdaw-configs.ts'
+import type { OverridesRecord } from './configs/overrides-file.ts'
 import { lookUpVariables, textOf } from './configs/properties-file.ts'
 import { withRotation } from './log-rotation.ts'
 import { fileLogger, type Logger, type LogOutput } from './logger.ts'
 import { Loggers } from './loggers.ts'
 import { redirectsToSecured } from './network/inter-broker.ts'
 import { BrokerNode } from './node.ts'
-import type { Names } from './node-options.ts'
+import type { Names, NodeOptions } from './node-options.ts'
 import { PeerProcesses } from './peer-processes.ts'
 import { formatNewNode, type NewNode, type NewQuorum } from './quorum/format.ts'
 import { BootFile, lastWritesNote } from './recovery/boot-file.ts'
@@ -73,6 +73,8 @@ export interface RunOptions extends Pick<AttachedStart, 'format'> {
   readonly stopRequest?: Promise<void>
   /** The directory that is deleted when that process ends. */
   readonly temporaryHome?: string | undefined
+  /** The overrides of a home's broker, instead of `--overrides-file`. */
+  readonly record?: OverridesRecord | undefined
   /** Gets the lines of the log instead of standard output. */
   readonly log?: LogOutput | undefined
 }
@@ -85,13 +87,14 @@ export async function run(args: readonly string[], options: RunOptions = {}): Pr
       const { node, quorum } = options.format
       formatNewNode({ disk: withoutSyncs(systemDisk), clock: systemClock }, node, quorum)
     }
-    const properties = await withLogins(await lookUpVariables(readProperties(args), process.env))
+    const { given, ...ofHome } = readArguments(args, options.record)
+    const properties = await withLogins(await lookUpVariables(given, process.env))
     const nodeId = Number(properties.get('node.id') ?? properties.get('broker.id') ?? 1)
     const logFile = own(properties, 'jackdaw.log.file')
     const rotated = logFile === null ? undefined : withRotation(standardOutput, systemDisk, logFile)
     const output = fileLogger({ nodeId, clock: systemClock, output: options.log ?? rotated })
     const loggers = new Loggers(output, own(properties, 'jackdaw.log.level'))
-    return await serve(properties, loggers, options)
+    return await serve(properties, loggers, { ...options, ...ofHome })
   } catch (error) {
     reportFailure(error as Error)
     if (args.includes('--debug')) process.stderr.write(`${(error as Error).stack}\n`)
@@ -107,7 +110,13 @@ function reportFailure(error: Error): void {
 async function serve(
   properties: Properties,
   loggers: Loggers,
-  { onRunning, isAttached = false, temporaryHome, stopRequest }: RunOptions,
+  {
+    onRunning,
+    stopRequest,
+    record,
+    sizedConfigs,
+    ...options
+  }: RunOptions & Pick<NodeOptions, 'sizedConfigs'>,
 ): Promise<number> {
   const logger = loggers.get('node')
   const signalled = signal(stopRequest)
@@ -115,9 +124,7 @@ async function serve(
   const statusFile = own(properties, 'jackdaw.card.file')
   const startedAt = systemClock.now()
   const build = readBuild(systemDisk)
-  const starter = isAttached
-    ? { starter: { pid: process.ppid, identity: systemProcesses.identity(process.ppid) } }
-    : {}
+  const { temporaryHome, ...starter } = tieToStarter({ ...options, record })
   const isPaused = statusFile === null ? undefined : pausedPeers(statusFile)
   const isTemporary = temporaryHome !== undefined && storesOnlyIn(temporaryHome, properties)
   let freeSpace = () => false
@@ -130,6 +137,7 @@ async function serve(
           () => freeSpace(),
         ),
     statusFile,
+    record,
     home: own(properties, 'jackdaw.registry.home'),
     logger,
     onRestore: () => registry?.restoreFile(),
@@ -144,6 +152,7 @@ async function serve(
     host: { ...host, disk, isPaused },
     loggers,
     properties,
+    sizedConfigs,
     logFilesMax: chooseLogFilesMax(),
     keepsReserve: !isTemporary,
   })
@@ -223,6 +232,23 @@ async function serve(
   }
 }
 
+/** A temporary cluster's broker ends with the cluster's owner, whoever has started it. */
+function tieToStarter({
+  isAttached,
+  temporaryHome,
+  record,
+}: RunOptions): Pick<BrokerProcess, 'starter'> & Pick<RunOptions, 'temporaryHome'> {
+  const { temporary } = record ?? {}
+  if (temporaryHome === undefined && temporary && endWithOwner(temporary.owner, temporary.home)) {
+    return { starter: temporary.owner, temporaryHome: temporary.home }
+  }
+  if (!isAttached) return {}
+  return {
+    starter: { pid: process.ppid, identity: systemProcesses.identity(process.ppid) },
+    temporaryHome,
+  }
+}
+
 /** Warns if the machine has crashed under the broker. */
 function checkBootFile(
   { logs }: BrokerNode,
@@ -299,29 +325,6 @@ function signal(stopRequest?: Promise<void>): Promise<NodeJS.Signals> {
     const hasLostTerminal = watchTerminal()
     process.on('SIGHUP', () => hasLostTerminal() && resolve('SIGHUP'))
   })
-}
-
-function readProperties(args: readonly string[]): Map<string, string> {
-  const { values } = parseArgs({
-    args: [...args],
-    options: {
-      config: { type: 'string' },
-      override: { type: 'string', multiple: true },
-      debug: { type: 'boolean' },
-    },
-  })
-  const properties = new Map<string, string>()
-  if (values.config !== undefined) {
-    const text = textOf(values.config, '--config')
-    for (const [name, value] of parseProperties(text)) properties.set(name, value)
-  }
-  for (const each of values.override ?? []) {
-    const at = each.indexOf('=')
-    if (at < 1)
-      throw new KafkaError('INVALID_CONFIG', `--override must be name=value, not "${each}"`)
-    properties.set(each.slice(0, at).trim(), each.slice(at + 1).trim())
-  }
-  return properties
 }
 
 async function withLogins(properties: Properties): Promise<Properties> {

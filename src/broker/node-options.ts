@@ -5,6 +5,7 @@ import type { Disk } from '../host/disk.ts'
 import type { Net } from '../host/net.ts'
 import type { Random } from '../host/random.ts'
 import type { Properties } from '../protocol/configs/effective.ts'
+import type { SizedConfigs } from './configs/sized-configs.ts'
 import type { Loggers } from './loggers.ts'
 
 export interface Names {
@@ -29,6 +30,8 @@ export interface NodeOptions {
   readonly loggers: Loggers
   /** The properties file with the overrides of the command line. */
   readonly properties: Properties
+  /** Absent: the coordinators' topics are created as `properties` says. */
+  readonly sizedConfigs?: SizedConfigs | undefined
   /** How many files the logs may keep open. */
   readonly logFilesMax?: number
   /** Whether a file holds disk space back for the metadata log. */

@@ -167,7 +167,7 @@ export class BrokerNode implements Broker {
   }
 
   private constructor(options: NodeOptions, { brokerId, settings, logs, metadata }: Storage) {
-    const { loggers, properties } = options
+    const { loggers, properties, sizedConfigs } = options
     const { clock, random } = options.host
     this.network = new FaultyNet({ ...options.host, brokerId })
     this.#faultNotice = new FaultNotice({
@@ -330,7 +330,7 @@ export class BrokerNode implements Broker {
       ensureTopic: () => this.ensureInternalTopic(shareStateTopic),
     })
     logs.onDirectoryOffline((_, cause) => this.#directoryFailed(cause))
-    this.#topics = new TopicCreation({ clock, settings, image, quorum })
+    this.#topics = new TopicCreation({ clock, settings, image, quorum, sizedConfigs })
     this.#listeners = new Listeners({
       ...host,
       broker: this,

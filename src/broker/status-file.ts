@@ -57,6 +57,8 @@ export interface BrokerProcess {
   readonly executable?: string
   /** The path of this file. Absent in files of earlier releases. */
   readonly file?: string
+  /** Whether the overrides file beside this one is this process's. Absent in earlier releases. */
+  readonly hasOverridesFile?: true
   /** The process with which the broker ends. Absent if it outlives its starter. */
   readonly starter?: { readonly pid: number; readonly identity: string | null }
 }

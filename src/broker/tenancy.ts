@@ -9,6 +9,7 @@ import type { Disk } from '../host/disk.ts'
 import { type GuardedDisk, guardLocks } from '../host/guarded-disk.ts'
 import { findInode } from '../host/lock-holder.ts'
 import { type PinnedFile, pinPath } from '../host/pinned-file.ts'
+import type { OverridesRecord } from './configs/overrides-file.ts'
 import type { Logger } from './logger.ts'
 import { RunFiles } from './run-files.ts'
 import type { BrokerProcess } from './status-file.ts'
@@ -16,6 +17,7 @@ import type { BrokerProcess } from './status-file.ts'
 export interface TenancyOptions {
   readonly disk: Disk
   readonly statusFile: string | null
+  readonly record?: OverridesRecord | undefined
   /** The directory of the local cluster, if any. The log directories may be outside of it. */
   readonly home: string | null
   readonly logger: Logger
@@ -40,7 +42,7 @@ export class Tenancy {
 
   constructor(options: TenancyOptions) {
     this.#options = options
-    this.#files = new RunFiles(options.statusFile)
+    this.#files = new RunFiles(options.statusFile, options.record)
     // Any other log directory just goes offline.
     this.disk = guardLocks(options.disk, (directory, error) => {
       if (directory === this.#metadataDirectory) this.#evict(error)

@@ -1,5 +1,3 @@
-/** The addresses of a home's brokers, from their properties files and the command line. */
-import { parseProperties } from '../base/properties.ts'
 import {
   advertisedAddress,
   hostAndPort,
@@ -8,36 +6,33 @@ import {
   parseListeners,
 } from '../broker/network/listener-addresses.ts'
 import { type BrokerProcess, brokerIds, type ClusterHost, statusOf } from './brokers.ts'
-import { type Home, propertiesPath, socketPath } from './home.ts'
+import { type Home, socketPath } from './home.ts'
 import { keep, type PortHost, settleListeners } from './ports.ts'
-import { propertiesTextOf, withProperty } from './properties.ts'
-
-/** A broker's properties file, with the overrides of a start. */
-export const readBrokerProperties = (
-  host: Pick<ClusterHost, 'disk'>,
-  home: Home,
-  id: number,
-  overrides: readonly string[],
-): ReadonlyMap<string, string> =>
-  parseProperties(`${propertiesTextOf(host, home, id)}\n${overrides.join('\n')}`)
+import { editFile, readWritten, type Settings, withProperty } from './settings/file.ts'
+import {
+  type Overrides,
+  parseOverrides,
+  readKeptOverrides,
+  readSettings,
+  recordOverrides,
+} from './settings/overrides.ts'
 
 /** Empty if the broker will refuse the setting. */
-export const listListeners = (properties: ReadonlyMap<string, string>): ListenerAddress[] =>
-  parsedOrNull('listeners', properties.get('listeners')) ?? []
+export const listListeners = (settings: Settings, name = 'listeners'): ListenerAddress[] =>
+  parsedOrNull(name, settings.get(name)) ?? []
 
 /** host:port of the first listener, as clients reach it. Empty if no listener uses TCP. */
 export function addressIn(
   { disk }: Pick<ClusterHost, 'disk'>,
   home: Home,
   id: number,
-  overrides: readonly string[] = [],
+  overrides?: Overrides,
 ): string {
-  const properties = readBrokerProperties({ disk }, home, id, overrides)
-  const parsed = (name: string) => parsedOrNull(name, properties.get(name)) ?? []
+  const properties = readSettings({ disk }, home, id, overrides)
   const controllers = entries(properties.get('controller.listener.names') ?? 'CONTROLLER')
-  const first = parsed('listeners').find(({ name }) => !controllers.includes(name))
+  const first = listListeners(properties).find(({ name }) => !controllers.includes(name))
   if (first === undefined) return ''
-  return hostAndPort(advertisedAddress(first, parsed('advertised.listeners')))
+  return hostAndPort(advertisedAddress(first, listListeners(properties, 'advertised.listeners')))
 }
 
 /** Whether `address`, as a client is configured with it, leads to a broker of this home. */
@@ -45,10 +40,8 @@ export function isLocalAddress(host: ClusterHost, home: Home, address: string): 
   const ids = brokerIds(host, home)
   if (ids.some((id) => socketPath(home, id) === address)) return true
   const configured = ids.flatMap((id) => {
-    const properties = parseProperties(propertiesTextOf(host, home, id))
-    return ['listeners', 'advertised.listeners'].flatMap(
-      (name) => parsedOrNull(name, properties.get(name)) ?? [],
-    )
+    const properties = readSettings(host, home, id)
+    return ['listeners', 'advertised.listeners'].flatMap((name) => listListeners(properties, name))
   })
   // A running broker may have been started with other listeners.
   const running = statusOf(host, home).flatMap(({ brokerProcess }) =>
@@ -75,10 +68,9 @@ export async function settlePorts(
   id: number,
   onMoved: (message: string) => void,
 ): Promise<void> {
-  const text = propertiesTextOf(host, home, id)
-  const properties = parseProperties(text)
+  const properties = readWritten(host, home, id)
   if (properties.get('jackdaw.port.fallback') !== 'true') return
-  const before = listenersIn(text)
+  const before = listenersIn(properties)
   const after = await settleListeners(host, home, before)
   for (const [index, { port }] of after.entries()) {
     const had = before[index]!.port
@@ -86,43 +78,52 @@ export async function settlePorts(
       onMoved(`port ${had} is in use; broker ${id} now listens on port ${port}`)
     }
   }
-  const settled = withProperty(text, 'jackdaw.port.fallback', null).replace(
-    '# The next free port is taken where this one is not; "jackdaw status" tells which.',
-    '# The broker keeps this port. "jackdaw start --port NUMBER" changes it.',
-  )
-  write(host, home, id, withListeners(settled, after))
+  const settle = (text: string) =>
+    withProperty(text, 'jackdaw.port.fallback', null).replace(
+      '# The next free port is taken where this one is not; "jackdaw status" tells which.',
+      '# The broker keeps this port. "jackdaw start --port NUMBER" changes it.',
+    )
+  editFile(host, home, id, (text) => withListeners(settle(text), after))
 }
 
 /** Changes the port of a broker's first listener in its properties file. */
 export function movePort(host: Pick<PortHost, 'disk'>, home: Home, id: number, port: number): void {
-  const text = propertiesTextOf(host, home, id)
-  const [first, ...others] = listenersIn(text)
-  write(host, home, id, withListeners(text, [{ ...first!, port }, ...others]))
+  const [first, ...others] = listenersIn(readWritten(host, home, id))
+  editFile(host, home, id, (text) => withListeners(text, [{ ...first!, port }, ...others]))
   keep(host, home, port)
 }
 
 /**
- * Writes the ports that the system has chosen into the properties file of a running broker, because
- * clients will reconnect to them.
+ * Fixes the ports that the system has chosen for a temporary broker, in its file or its overrides,
+ * because clients will reconnect to them.
  */
 export function keepPorts(
   host: Pick<PortHost, 'disk'>,
   home: Home,
   { id, addresses = {} }: Pick<BrokerProcess, 'id' | 'addresses'>,
 ): void {
-  const text = propertiesTextOf(host, home, id)
-  const kept = listenersIn(text).map((each) => {
-    const port = Number(/:(\d+)$/.exec(addresses[each.name] ?? '')?.[1] ?? 0)
-    if (each.port !== 0 || port === 0) return each
+  const overrides = readKeptOverrides(home, id)
+  if (overrides === undefined) return
+  const settings = readSettings(host, home, id, overrides)
+  // The status file has the advertised port, which needn't be the listener's.
+  const hidden = listListeners(settings, 'advertised.listeners').flatMap(({ name, port }) =>
+    port === 0 ? [] : name,
+  )
+  const listeners = listListeners(settings)
+  if (listeners.every(({ port }) => port !== 0)) return
+  const kept = listeners.map((listener) => {
+    const port = Number(/:(\d+)$/.exec(addresses[listener.name] ?? '')?.[1] ?? 0)
+    if (listener.port !== 0 || port === 0 || hidden.includes(listener.name)) return listener
     keep(host, home, port)
-    return { ...each, port }
+    return { ...listener, port }
   })
-  write(host, home, id, withListeners(text, kept))
+  if (!replacesListeners(overrides)) editFile(host, home, id, (text) => withListeners(text, kept))
+  else recordOverrides(host, home, id, [...overrides, `listeners=${kept.map(listenerText)}`])
 }
 
 /** Whether the listeners of the properties files do not count in this start. */
 export const replacesListeners = (overrides: readonly string[]): boolean =>
-  overrides.some((each) => /^\s*listeners\s*=/.test(each))
+  parseOverrides(overrides).has('listeners')
 
 /**
  * `--override listeners=…` applies to all brokers of a start, but each needs its own ports: the
@@ -151,10 +152,10 @@ export function findPortDistance(ports: readonly number[] | undefined, index: nu
   return ports[listed]! - ports[0]! + index - listed
 }
 
-const usual = 'PLAINTEXT://127.0.0.1:9092'
+export const defaultListeners = 'PLAINTEXT://127.0.0.1:9092'
 
-const listenersIn = (text: string): ListenerAddress[] =>
-  parseListeners('listeners', entries(parseProperties(text).get('listeners') ?? usual))
+const listenersIn = (settings: Settings): ListenerAddress[] =>
+  parseListeners('listeners', entries(settings.get('listeners') ?? defaultListeners))
 
 const withListeners = (text: string, listeners: readonly ListenerAddress[]): string =>
   withProperty(text, 'listeners', listeners.map(listenerText).join(','))
@@ -173,6 +174,3 @@ const entries = (value: string | undefined): string[] =>
     .split(',')
     .map((each) => each.trim())
     .filter((each) => each !== '')
-
-const write = ({ disk }: Pick<ClusterHost, 'disk'>, home: Home, id: number, text: string): void =>
-  disk.replaceFile(propertiesPath(home, id), Buffer.from(text))

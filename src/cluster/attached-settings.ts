@@ -3,9 +3,9 @@ import { joinWords, plural } from '../base/format.ts'
 import { describeTakenPort, moveLocalClusterAdvice } from '../broker/network/port-taken.ts'
 import { protocolOf } from '../broker/network/security-protocols.ts'
 import { findPortDistance, listListeners, replacesListeners } from './addresses.ts'
-import { ClusterError } from './brokers.ts'
+import { brokerIdMax, brokersMax, ClusterError } from './brokers.ts'
 import { isPort, portMax } from './ports.ts'
-import { brokerIdMax, brokersMax } from './properties.ts'
+import { parseOverrides } from './settings/overrides.ts'
 
 export interface AttachedSettings {
   /** The configurations of the brokers, as name=value. */
@@ -57,7 +57,7 @@ export function parseFirstBrokerId(overrides: readonly string[], brokers: number
 
 /** Each broker has its own ID in its properties file. */
 export const withoutNodeId = (overrides: readonly string[]): string[] =>
-  overrides.filter((text) => parseName(text) !== 'node.id')
+  overrides.filter((text) => !parseOverrides([text]).has('node.id'))
 
 export function checkPorts(
   { overrides, ports, registryPort, registry }: AttachedSettings,
@@ -173,14 +173,8 @@ export async function explainMissingRegistry(
     : `the schema registry's ${describeTakenPort(port, holder)}, or ${otherPortAdvice}`
 }
 
-const parseName = (override: string): string => override.split('=')[0]!.trim()
-
-/** The last value counts. */
 const findOverride = (overrides: readonly string[], name: string): string | undefined =>
-  overrides
-    .findLast((text) => parseName(text) === name)
-    ?.replace(/^[^=]*=/, '')
-    .trim()
+  parseOverrides(overrides).get(name)
 
 const listPorts = (listeners: string): number[] =>
   listeners.split(',').map((listener) => Number(/:(\d+)\s*$/.exec(listener)?.[1]))

@@ -4,7 +4,7 @@
  */
 import { exemptIfDenied } from '../host/unix-sockets.ts'
 import { withoutSyncs } from '../host/unsynced-disk.ts'
-import { findPortDistance, keepPorts, ownListeners, readBrokerProperties } from './addresses.ts'
+import { findPortDistance, ownListeners } from './addresses.ts'
 import {
   type AttachedSettings,
   checkPorts,
@@ -23,16 +23,27 @@ import {
   type ClusterHost,
   stopBrokers,
 } from './brokers.ts'
-import { type Home, temporaryHome } from './home.ts'
+import { dataPath, type Home, temporaryHome } from './home.ts'
 import type { Login } from './login.ts'
 import { pauseOrResume } from './pause.ts'
 import { asOwner, runningRegistry } from './registry.ts'
-import { assertNoneRuns, type Start, startBrokers, withBrokers } from './start.ts'
+import { type OverridesByBroker, readSettings } from './settings/overrides.ts'
+import {
+  assertNoneRuns,
+  explainingFullDisk,
+  refuseOtherSize,
+  startBrokers,
+  startLocked,
+  withBrokers,
+  withStartLock,
+} from './start.ts'
 import { votersWanted } from './voters.ts'
 
 export interface AttachedOptions extends AttachedSettings {
   /** The number of brokers. By default, those of `home`, or one. */
   readonly brokers: number | undefined
+  /** Without `brokers`, chooses the size if the cluster turns out to be new. */
+  readonly sizeNewCluster?: () => number
   /** A home that is kept. By default the cluster gets a new home, which is deleted with it. */
   readonly home?: Home | undefined
   /** Whether the brokers get a second listener, with TLS and a login. */
@@ -48,18 +59,22 @@ export class AttachedCluster {
   readonly #host: ClusterHost
   readonly #all: readonly number[]
   readonly #overrides: readonly string[]
-  readonly #ports: readonly number[] | undefined
+  /** `#overrides` with each broker's own ports. */
+  readonly #byBroker: OverridesByBroker
   readonly #isTemporary: boolean
-  readonly #isSecured: boolean
-  readonly #registry: boolean | undefined
   #brokerProcesses: readonly BrokerProcess[] = []
   #registryUrl: string | null = null
 
-  static async start(host: ClusterHost, options: AttachedOptions): Promise<AttachedCluster> {
+  static start(host: ClusterHost, options: AttachedOptions): Promise<AttachedCluster> {
+    const open = () => AttachedCluster.#open(host, options)
+    return options.home === undefined ? open() : withStartLock(host, options.home, open)
+  }
+
+  static async #open(host: ClusterHost, options: AttachedOptions): Promise<AttachedCluster> {
     const cluster = new AttachedCluster(host, options)
     try {
       if (cluster.#isTemporary) await exemptIfDenied(cluster.home.root)
-      await cluster.#startFirstTime(options)
+      await explainingFullDisk(cluster.home, cluster.#startFirstTime(options))
     } catch (error) {
       await cluster.end()
       if (!cluster.#isTemporary) throw error
@@ -69,7 +84,7 @@ export class AttachedCluster {
   }
 
   private constructor(host: ClusterHost, options: AttachedOptions) {
-    const { overrides, home, secure = false, registry, ports, registryPort } = options
+    const { overrides, home, ports, registryPort } = options
     this.#host = home === undefined ? { ...host, disk: withoutSyncs(host.disk) } : host
     this.#all = chooseBrokerIds(host, options)
     checkPorts(options, this.#all)
@@ -83,22 +98,30 @@ export class AttachedCluster {
       ...(home === undefined ? withoutNodeId(overrides) : overrides),
       ...(registryPort === undefined ? [] : [`jackdaw.registry.port=${registryPort}`]),
     ]
-    this.#ports = ports
+    this.#byBroker = new Map(
+      this.#all.map((id, index) => [
+        id,
+        ownListeners(this.#overrides, findPortDistance(ports, index)),
+      ]),
+    )
     this.#isTemporary = home === undefined
-    this.#isSecured = secure
-    this.#registry = registry
     this.home = home ?? temporaryHome()
   }
 
   async #startFirstTime(options: AttachedOptions): Promise<void> {
-    const { ports, registryPort, interrupted } = options
+    const { ports, registryPort, interrupted, secure = false, registry } = options
     const { warnings } = this
-    await this.startBrokers([], { ports, interrupted, onWarning: (_, text) => warnings.add(text) })
+    const started = await startLocked(this.#host, this.home, {
+      ...{ all: this.#all, overrides: this.#overrides, ports, secure, registry, interrupted },
+      attached: { removesHome: this.#isTemporary },
+      onWarning: (_, text) => warnings.add(text),
+    })
+    this.#noteStarted(started)
     if (this.#isTemporary) {
       for (const text of listIneffectiveSettings(options, this.#all)) warnings.add(text)
     }
-    if (this.#isSecured && ports !== undefined) {
-      const properties = readBrokerProperties(this.#host, this.home, this.#all[0]!, this.#overrides)
+    if (secure && ports !== undefined) {
+      const properties = readSettings(this.#host, this.home, this.#all[0]!, this.#overrides)
       const fixed = this.#all.map((_, index) => ports[0]! + findPortDistance(ports, index))
       for (const text of describeOpenPorts(properties, fixed)) warnings.add(text)
     }
@@ -111,11 +134,7 @@ export class AttachedCluster {
   #explainMissingRegistry(): Promise<string | null> {
     return explainMissingRegistry(this.#overrides, async (port) => {
       const { describePortClash } = await import('./port-clash.ts')
-      const brokers = this.#all.map(
-        (id, index) =>
-          [id, ownListeners(this.#overrides, findPortDistance(this.#ports, index))] as const,
-      )
-      return describePortClash(this.#host, this.home, new Map(brokers), (other) => other === port)
+      return describePortClash(this.#host, this.home, this.#byBroker, (other) => other === port)
     })
   }
 
@@ -151,29 +170,19 @@ export class AttachedCluster {
   /**
    * Starts the brokers that do not run, each on its previous port. Without ids, starts all brokers.
    */
-  async startBrokers(
-    ids: readonly number[] = [],
-    options: Pick<Start, 'ports' | 'interrupted' | 'onWarning'> = {},
-  ): Promise<void> {
-    const brokerProcesses = await startBrokers(this.#host, this.home, {
-      all: this.#ids,
+  async startBrokers(ids: readonly number[] = []): Promise<void> {
+    const started = await startBrokers(this.#host, this.home, {
       ids: this.#meant(ids),
-      overrides: this.#overrides,
-      earlierPorts: this.#ports,
+      inherited: this.#byBroker,
       attached: { removesHome: this.#isTemporary },
-      secure: this.#isSecured,
-      registry: this.#registry,
-      ...options,
     })
-    const known = new Map(
-      this.#brokerProcesses.map((brokerProcess) => [brokerProcess.id, brokerProcess]),
-    )
-    for (const brokerProcess of brokerProcesses) {
-      if (!known.has(brokerProcess.id) && this.#isTemporary) {
-        keepPorts(this.#host, this.home, brokerProcess)
-      }
-      known.set(brokerProcess.id, brokerProcess)
-    }
+    this.#noteStarted(started)
+  }
+
+  #noteStarted(started: readonly BrokerProcess[]): void {
+    const ids = this.#ids
+    const earlier = this.#brokerProcesses.filter(({ id }) => ids.includes(id))
+    const known = new Map([...earlier, ...started].map((broker) => [broker.id, broker]))
     this.#registryUrl ??= runningRegistry(this.#host, this.home)?.url ?? null
     this.#brokerProcesses = [...known.values()].sort((a, b) => a.id - b.id)
   }
@@ -201,11 +210,11 @@ export class AttachedCluster {
     return ids.length === 0 ? this.#ids : ids
   }
 
-  /** Includes the brokers that `jackdaw broker add` has added to a temporary home. */
+  /** Without the removed brokers, and in a temporary home with the added ones. */
   get #ids(): readonly number[] {
-    return this.#isTemporary
-      ? [...new Set([...this.#all, ...brokerIds(this.#host, this.home)])]
-      : this.#all
+    return brokerIds(this.#host, this.home).filter(
+      (id) => this.#isTemporary || this.#all.includes(id),
+    )
   }
 
   /** Throws for a broker that the cluster does not have. */
@@ -240,15 +249,21 @@ export class AttachedCluster {
 
 function chooseBrokerIds(
   host: ClusterHost,
-  { home, brokers: count, overrides }: AttachedOptions,
+  { home, brokers, sizeNewCluster, overrides }: AttachedOptions,
 ): number[] {
-  const firstId = home === undefined ? parseFirstBrokerId(overrides, count ?? 1) : 1
-  const numbered = Array.from({ length: count ?? 1 }, (_, index) => firstId + index)
-  if (home === undefined) return numbered
-  const known = brokerIds(host, home)
-  if (count === undefined) return known.length === 0 ? numbered : known
+  const known = home === undefined ? [] : brokerIds(host, home)
+  if (brokers === undefined && known.length > 0) return known
+  const count = brokers ?? sizeNewCluster?.() ?? 1
+  const firstId = home === undefined ? parseFirstBrokerId(overrides, count) : 1
+  const numbered = Array.from({ length: count }, (_, index) => firstId + index)
+  if (home === undefined || known.length === 0) return numbered
+  if (count > known.length) {
+    // Unless the home's creation was interrupted, further brokers would form a cluster of their own.
+    if (numbered.every((id) => host.disk.stat(dataPath(home, id)) !== null)) return numbered
+    throw refuseOtherSize(home, count, known.length)
+  }
   const majority = Math.ceil(votersWanted(known.length) / 2)
-  if (count >= majority || answeringBrokers(host, home).length > 0) return numbered
+  if (count >= majority || answeringBrokers(host, home).length > 0) return known.slice(0, count)
   throw new ClusterError(
     `--brokers ${count}: the cluster in ${home.root} has ${known.length} brokers, and needs ` +
       `${majority} for a quorum\nOmit --brokers to start all of them.`,

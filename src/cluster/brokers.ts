@@ -48,6 +48,11 @@ export class ClusterError extends Error {
   override name = 'ClusterError'
 }
 
+/** With at most nine brokers, their ports and sockets are easy to tell apart. */
+export const brokersMax = 9
+/** The protocol has 32 bits for an ID, and negative ones mean "no broker". */
+export const brokerIdMax = 2 ** 31 - 1
+
 /** The pause between two checks of another process. It adds at most 2% to a longer wait. */
 export const nextPollMs = (waitedMs: number): number => Math.min(25, Math.max(2, waitedMs / 50))
 const stopTimeoutMs = 60_000

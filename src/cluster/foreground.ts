@@ -20,6 +20,7 @@ import {
 import { foregroundSocketPath, type Home } from './home.ts'
 import { withFolders } from './prepare.ts'
 import { isOrderlyExit } from './restart-policy.ts'
+import { recordOverrides } from './settings/overrides.ts'
 import { brokerArguments, launchAttached, withHome } from './start.ts'
 
 interface BrokerExit extends Exit {
@@ -168,9 +169,9 @@ export class ForegroundCluster {
 
   async #launch(id: number, overrides: readonly string[]): Promise<DetachedProcess> {
     if (this.#isStopping) throw new ClusterError(foregroundGoneText)
-    const order: AttachedStart = {
-      args: brokerArguments(this.#host, this.#home, { id, overrides }),
-    }
+    // The command may be of an earlier release, which records nothing.
+    recordOverrides(this.#host, this.#home, id, overrides)
+    const order: AttachedStart = { args: brokerArguments(this.#host, this.#home, id) }
     const child = await launchAttached(this.#host, this.#home, id, { removesHome: false })
     child.send(`${JSON.stringify(order)}\n`)
     return child

@@ -1,11 +1,7 @@
-/**
- * Earlier releases let everybody read the properties files of brokers, in which users put
- * passwords.
- */
-import { decodeProperties, parseProperties } from '../base/properties.ts'
 import { hideFile, isCommonFile } from '../host/private-folder.ts'
 import type { ClusterHost } from './brokers.ts'
 import { type Home, propertiesPath } from './home.ts'
+import { readWritten } from './settings/file.ts'
 
 /**
  * Lets only the owner read the properties file of a broker if it has a password. Other permissions
@@ -19,7 +15,7 @@ export function hidePasswords(
 ): void {
   const path = propertiesPath(home, id)
   if (!isCommonFile(path)) return
-  const properties = parseProperties(decodeProperties(disk.readFile(path), path))
+  const properties = readWritten({ disk }, home, id)
   if (![...properties].some(([name, value]) => hasPassword(name, value))) return
   hideFile(path)
   onHidden(

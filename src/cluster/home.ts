@@ -12,6 +12,7 @@
  *   <root>/applied.json            which topics `jackdaw apply` made
  *   <root>/graduation/             how far `jackdaw graduate` is, and the listeners that it opened
  *   <run>/1.json, 1.quorum         its status while it runs, and the socket for its peers
+ *   <run>/1.overrides              its overrides, which only the owner can read
  *   <run>/1.supervisor             the process that restarts it after a crash, if any
  *   <run>/start.sock               the socket of `jackdaw start --foreground`, while it runs
  *   <run>/registry                 the process that holds the port of the schema registry

@@ -72,7 +72,6 @@ async function findOrStart(home: Home, options: LocalOptions): Promise<Address[]
   const all = known.length === 0 ? Array.from({ length: count }, (_, index) => index + 1) : known
   const brokerProcesses = await startBrokers(host, home, {
     all,
-    ids: all,
     prefersExisting: true,
     onStarting: (addresses, registryUrl) => {
       const schemas = registryUrl === null ? '' : ` and a schema registry on ${registryUrl}`

@@ -4,10 +4,9 @@
  * them would find no topics, or those of the other home.
  */
 
-import { decodeProperties, parseProperties } from '../base/properties.ts'
 import type { ClusterHost } from './brokers.ts'
 import { dataPath, type Home, propertiesPath } from './home.ts'
-import { withProperty } from './properties.ts'
+import { editFile, readFileText, readWritten, withProperty } from './settings/file.ts'
 import { assertUsablePath, isUsablePath } from './usable-path.ts'
 
 const pathProperties = [
@@ -22,9 +21,7 @@ const pathProperties = [
  * outside of the home stay as they are.
  */
 export function followMove({ disk }: Pick<ClusterHost, 'disk'>, home: Home, id: number): void {
-  const path = propertiesPath(home, id)
-  const before = decodeProperties(disk.readFile(path), path)
-  const properties = parseProperties(before)
+  const properties = readWritten({ disk }, home, id)
   // A home with a comma in its path can't be recognized among the split directories.
   if (properties.get('log.dirs')?.includes(dataPath(home, id)) && !isUsablePath(home.root)) return
   const old = formerRoot(properties, id)
@@ -34,7 +31,7 @@ export function followMove({ disk }: Pick<ClusterHost, 'disk'>, home: Home, id: 
   const isCopied = disk.stat(propertiesPath({ root: old }, id)) !== null
   if (!hasData || !(isMoved || isCopied)) return
   assertUsablePath(home)
-  let text = before
+  let text = readFileText({ disk }, home, id)
   for (const name of pathProperties) {
     const value = properties.get(name)
     if (value === undefined) continue
@@ -44,7 +41,7 @@ export function followMove({ disk }: Pick<ClusterHost, 'disk'>, home: Home, id: 
       .map((each) => (each.startsWith(`${old}/`) ? home.root + each.slice(old.length) : each))
     text = withProperty(text, name, followed.join(','))
   }
-  disk.replaceFile(path, Buffer.from(text))
+  editFile({ disk }, home, id, () => text)
 }
 
 /** The home for which this file was written, according to its data directory. */

@@ -8,13 +8,11 @@ import {
   type ListenerAddress,
 } from '../broker/network/listener-addresses.ts'
 import { portInUseText } from '../broker/network/port-taken.ts'
-import { listListeners, readBrokerProperties } from './addresses.ts'
+import { listListeners } from './addresses.ts'
 import { ClusterError, type ClusterHost } from './brokers.ts'
 import type { Home } from './home.ts'
 import { registryHost, registryPortIn } from './registry.ts'
-
-/** The brokers of one start, each with the overrides that it gets. */
-export type StartedBrokers = ReadonlyMap<number, readonly string[]>
+import { type OverridesByBroker, readSettings } from './settings/overrides.ts'
 
 interface PortUser extends Pick<ListenerAddress, 'host' | 'port'> {
   readonly description: string
@@ -26,7 +24,7 @@ interface PortUser extends Pick<ListenerAddress, 'host' | 'port'> {
 export function explainPortClash(
   host: Pick<ClusterHost, 'disk'>,
   home: Home,
-  brokers: StartedBrokers,
+  brokers: OverridesByBroker,
   error: unknown,
 ): unknown {
   if (!(error instanceof ClusterError)) return error
@@ -39,7 +37,7 @@ export function explainPortClash(
 export function describePortClash(
   host: Pick<ClusterHost, 'disk'>,
   home: Home,
-  brokers: StartedBrokers,
+  brokers: OverridesByBroker,
   isMeant: (port: number) => boolean,
 ): string | null {
   const users = listPortUsers(host, home, brokers).filter(({ port }) => port !== 0 && isMeant(port))
@@ -60,12 +58,12 @@ const spreadAdvice =
 function listPortUsers(
   host: Pick<ClusterHost, 'disk'>,
   home: Home,
-  brokers: StartedBrokers,
+  brokers: OverridesByBroker,
 ): PortUser[] {
   const users: PortUser[] = []
   let registry: PortUser | undefined
   for (const [brokerId, overrides] of brokers) {
-    const properties = readBrokerProperties(host, home, brokerId, overrides)
+    const properties = readSettings(host, home, brokerId, overrides)
     for (const { name, ...address } of listListeners(properties)) {
       users.push({ ...address, brokerId, description: `listener ${name} of broker ${brokerId}` })
     }

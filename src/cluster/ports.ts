@@ -6,10 +6,10 @@
  *   <ports>/9092    names the home with this port: no other cluster takes it while that home exists
  */
 import { join } from 'node:path'
-import { parseProperties } from '../base/properties.ts'
 import type { ListenerAddress } from '../broker/network/listener-addresses.ts'
 import { answeringBrokers, brokerIds, ClusterError, type ClusterHost } from './brokers.ts'
-import { findHome, type Home, kafkaPort, propertiesPath } from './home.ts'
+import { findHome, type Home, kafkaPort } from './home.ts'
+import { skimWritten } from './settings/file.ts'
 
 export type PortHost = Pick<ClusterHost, 'disk' | 'ports'>
 
@@ -19,12 +19,17 @@ export const portMax = 65_535
  * Returns this port, or the next one that is free and belongs to no other home. 0 stands for any
  * port that the system chooses at the start.
  */
-export async function choosePort(host: PortHost, home: Home, wanted: number): Promise<number> {
+export async function choosePort(
+  host: PortHost,
+  home: Home,
+  wanted: number,
+  taken: Iterable<number> = [],
+): Promise<number> {
   if (wanted === 0) return 0
   if (!isPort(wanted)) {
     throw new ClusterError(`JACKDAW_FIRST_PORT must be a number from 1 to ${portMax}`)
   }
-  const own = new Set(portsOf(host, home.root))
+  const own = new Set([...portsOf(host, home.root), ...taken])
   for (let port = wanted; port <= portMax; port++) {
     const isKept = own.has(port) || isKeptByOther(host, home, port)
     if (isKept || !(await host.ports.claim(port))) continue
@@ -117,8 +122,7 @@ export function runningClusters(
 
 function portsOf({ disk }: Pick<PortHost, 'disk'>, root: string): number[] {
   return brokerIds({ disk }, { root }).flatMap((id) => {
-    const text = Buffer.from(disk.readFile(propertiesPath({ root }, id))).toString()
-    const properties = parseProperties(text)
+    const properties = skimWritten({ disk }, { root }, id)
     const listeners = properties.get('listeners')?.split(',') ?? []
     const ports = listeners.map((each) => Number(/:(\d+)\s*$/.exec(each)?.[1]))
     return [...ports, Number(properties.get('jackdaw.registry.port'))]

@@ -1,5 +1,3 @@
-/** Where the schema registry of a local cluster answers. */
-import { parseProperties } from '../base/properties.ts'
 import {
   createOwnerToken,
   readOwnerToken,
@@ -9,9 +7,9 @@ import {
 import { isEverywhere } from '../host/http-hosts.ts'
 import { checkProcess } from '../host/processes.ts'
 import { brokerIds, ClusterError, type ClusterHost, runningProcess } from './brokers.ts'
-import { type Home, propertiesPath, registryPath } from './home.ts'
+import { type Home, registryPath } from './home.ts'
 import { chooseRegistryPort } from './ports.ts'
-import { propertiesTextOf, withProperty } from './properties.ts'
+import { editFile, readWritten, withProperty } from './settings/file.ts'
 
 export { createOwnerToken, registryHost }
 
@@ -69,7 +67,7 @@ export function asOwner(
 export function plannedRegistryUrl(host: Pick<ClusterHost, 'disk'>, home: Home): string | null {
   const [first] = brokerIds(host, home)
   if (first === undefined) return null
-  const port = registryPortIn(parseProperties(propertiesTextOf(host, home, first)))
+  const port = registryPortIn(readWritten(host, home, first))
   return port === null || port === 0 ? null : urlOf(port)
 }
 
@@ -90,24 +88,20 @@ export async function changeRegistry(
   home: Home,
   isWanted: boolean,
 ): Promise<void> {
-  const texts = brokerIds(host, home).map((id) => ({ id, text: propertiesTextOf(host, home, id) }))
-  const ports = texts.map(({ text }) => parseProperties(text).get(portProperty))
+  const ids = brokerIds(host, home)
+  const ports = ids.map((id) => readWritten(host, home, id).get(portProperty))
   const known = ports.find((each) => each !== undefined)
   // Another program may have taken the port since then.
   const isUsable = known !== undefined && (known === '0' || (await host.ports.claim(Number(known))))
   const chosen = async () => (isUsable ? known : String(await chooseRegistryPort(host, home)))
   const port = isWanted ? await chosen() : null
-  const changed = texts.filter((_, index) => (ports[index] ?? null) !== port)
-  if (changed.some(({ id }) => runningProcess(host, home, id) !== null)) {
+  const changed = ids.filter((_, index) => (ports[index] ?? null) !== port)
+  if (changed.some((id) => runningProcess(host, home, id) !== null)) {
     const option = isWanted ? '--registry' : '--no-registry'
     throw new ClusterError(
       `${option} cannot be applied while brokers are running\nRun "jackdaw stop" first.`,
     )
   }
-  for (const { id, text } of changed) {
-    host.disk.replaceFile(
-      propertiesPath(home, id),
-      Buffer.from(withProperty(text, portProperty, port)),
-    )
-  }
+  for (const id of changed)
+    editFile(host, home, id, (text) => withProperty(text, portProperty, port))
 }

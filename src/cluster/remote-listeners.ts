@@ -1,6 +1,6 @@
 /** Makes the running brokers of a home open listeners for other nodes, and close them again. */
 
-import { formatProperties, parseProperties } from '../base/properties.ts'
+import { formatProperties } from '../base/properties.ts'
 import { hostAndPort, listenerText, parseListeners } from '../broker/network/listener-addresses.ts'
 import { pollUntil } from '../host/clock.ts'
 import {
@@ -17,7 +17,7 @@ import type { Graduation, NodeListener } from './graduation.ts'
 import { graduationPath, type Home, logPath, ownerOnly, remoteAccessPath } from './home.ts'
 import { nodePrincipal } from './node-access.ts'
 import { controllerName, type NodeCertificate, tlsConfigs } from './node-files.ts'
-import { propertiesTextOf } from './properties.ts'
+import { readWritten } from './settings/file.ts'
 
 /** A broker gives up after half a minute for each of its registrations. */
 const reloadTimeoutMs = 120_000
@@ -76,7 +76,7 @@ function takesRules(host: ClusterHost, home: Home, id: number): boolean {
   return (
     host.disk.stat(path) === null ||
     Buffer.from(host.disk.readFile(path)).includes(mappingRules) ||
-    parseProperties(propertiesTextOf(host, home, id)).has(mappingRules)
+    readWritten(host, home, id).has(mappingRules)
   )
 }
 

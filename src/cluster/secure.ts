@@ -4,7 +4,6 @@
  */
 import { createPrivateKey, X509Certificate } from 'node:crypto'
 import { join } from 'node:path'
-import { parseProperties } from '../base/properties.ts'
 import {
   advertisedAddress,
   hostAndPort,
@@ -16,7 +15,7 @@ import { type Issued, isAddress, issueCertificate } from '../security/authority.
 import { brokerIds, ClusterError, type ClusterHost, runningProcess } from './brokers.ts'
 import { type Home, ownerOnly, propertiesPath, securityPath } from './home.ts'
 import { choosePort } from './ports.ts'
-import { propertiesTextOf, withProperty } from './properties.ts'
+import { readFileText, readWritten, withProperty } from './settings/file.ts'
 
 const listener = 'SECURE'
 /**
@@ -38,7 +37,8 @@ type SecureHost = Pick<ClusterHost, 'disk' | 'clock' | 'random' | 'ports' | 'pro
 export const authorityPath = (home: Pick<Home, 'root'>): string =>
   securityPath(home, 'authority.pem')
 const authorityKeyPath = (home: Home): string => securityPath(home, 'authority.key')
-const brokerPath = (home: Home, id: number): string => securityPath(home, `broker-${id}.pem`)
+export const certificatePath = (home: Home, id: number): string =>
+  securityPath(home, `broker-${id}.pem`)
 
 /** Adds the listener to the properties files of brokers that do not have it. */
 export async function secureBrokers(
@@ -61,6 +61,19 @@ export async function secureBrokers(
   }
 }
 
+/** A new broker gets its own certificate, or a copy if the user has replaced that of `from`. */
+export function inheritCertificate(
+  host: SecureHost,
+  home: Home,
+  { id, from }: { id: number; from: number },
+): void {
+  const { disk } = host
+  if (disk.stat(certificatePath(home, from)) === null) return
+  const pem = disk.readFile(certificatePath(home, from))
+  if (isOurs(host, home, new X509Certificate(pem))) writeCertificate(host, home, id)
+  else disk.replaceFile(certificatePath(home, id), pem, ownerOnly)
+}
+
 /**
  * Replaces a certificate that ends soon, isn't valid yet, or lacks a name by which clients reach
  * the broker. The authority stays, so clients notice nothing. A certificate of another authority is
@@ -68,7 +81,7 @@ export async function secureBrokers(
  */
 export function renewCertificate(host: SecureHost, home: Home, id: number): void {
   const { disk } = host
-  const path = brokerPath(home, id)
+  const path = certificatePath(home, id)
   if (disk.stat(path) === null) return
   const certificate = new X509Certificate(disk.readFile(path))
   if (!isOurs(host, home, certificate)) return
@@ -113,7 +126,7 @@ export function securedAddresses(host: Pick<ClusterHost, 'disk'>, home: Home): s
 /** The certificate and the key of a secured listener, in PEM. Null if there is none. */
 export function securedIdentity(host: Pick<ClusterHost, 'disk'>, home: Home): string | null {
   for (const id of brokerIds(host, home)) {
-    const properties = propertiesOf(host, home, id)
+    const properties = readWritten(host, home, id)
     const path = properties.get(keyStoreProperty)
     const isPem = properties.get('listener.name.secure.ssl.keystore.type') === 'PEM'
     if (path !== undefined && isPem) return Buffer.from(host.disk.readFile(path)).toString()
@@ -123,7 +136,7 @@ export function securedIdentity(host: Pick<ClusterHost, 'disk'>, home: Home): st
 
 /** Null if the broker has no secured listener. */
 function securedAddress(host: Pick<ClusterHost, 'disk'>, home: Home, id: number) {
-  const properties = propertiesOf(host, home, id)
+  const properties = readWritten(host, home, id)
   const parsed = (name: string) =>
     parseListeners(name, (properties.get(name) ?? '').split(',').filter(Boolean))
   const found = parsed('listeners').find(({ name }) => name === listener)
@@ -132,26 +145,26 @@ function securedAddress(host: Pick<ClusterHost, 'disk'>, home: Home, id: number)
 }
 
 const isSecured = (host: Pick<ClusterHost, 'disk'>, home: Home, id: number): boolean =>
-  propertiesOf(host, home, id).has(keyStoreProperty)
+  readWritten(host, home, id).has(keyStoreProperty)
 
 function securedText(
   host: Pick<ClusterHost, 'disk'>,
   home: Home,
   { id, port }: { id: number; port: number },
 ): string {
-  const properties = propertiesOf(host, home, id)
+  const properties = readWritten(host, home, id)
   const listeners = properties.get('listeners') ?? 'PLAINTEXT://127.0.0.1:9092'
   const plain = parseListeners('listeners', listeners.split(',')).map(({ name }) => name)
   const map = properties.get('listener.security.protocol.map')
   // With a secured listener, each of them needs an entry.
   const entries = map ?? [...new Set([...plain, 'CONTROLLER'])].map((name) => `${name}:PLAINTEXT`)
-  let text = propertiesTextOf(host, home, id)
+  let text = readFileText(host, home, id)
   for (const [name, value] of [
     ['listeners', `${listeners},${listener}://localhost:${port}`],
     ['listener.security.protocol.map', `${entries},${listener}:SASL_SSL`],
     ['listener.name.secure.sasl.enabled.mechanisms', 'SCRAM-SHA-256,SCRAM-SHA-512'],
     ['listener.name.secure.ssl.keystore.type', 'PEM'],
-    [keyStoreProperty, brokerPath(home, id)],
+    [keyStoreProperty, certificatePath(home, id)],
   ] as const) {
     text = withProperty(text, name, value)
   }
@@ -219,7 +232,7 @@ function writeCertificate(host: SecureHost, home: Home, id: number): void {
     days: brokerDays,
     ...moment(host),
   })
-  host.disk.replaceFile(brokerPath(home, id), Buffer.from(key + certificate), ownerOnly)
+  host.disk.replaceFile(certificatePath(home, id), Buffer.from(key + certificate), ownerOnly)
 }
 
 function authorityOf(host: SecureHost, home: Home): Issued {
@@ -244,6 +257,3 @@ const moment = ({ clock, random }: SecureHost) => ({
   now: clock.now(),
   serialNumber: random.bytes(serialBytes),
 })
-
-const propertiesOf = (host: Pick<ClusterHost, 'disk'>, home: Home, id: number) =>
-  parseProperties(propertiesTextOf(host, home, id))

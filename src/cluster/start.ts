@@ -5,6 +5,7 @@
 
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { plural } from '../base/format.ts'
 import { startWarnings } from '../broker/configs/start-warnings.ts'
 import { readLog, rotateLog } from '../broker/log-rotation.ts'
 import type { AttachedStart } from '../broker/main.ts'
@@ -13,8 +14,8 @@ import { openingPartitions } from '../broker/status-file.ts'
 import { pause, pollUntil } from '../host/clock.ts'
 import { DirectoryLocked } from '../host/directory-lock.ts'
 import { makePrivateFolder } from '../host/private-folder.ts'
-import type { Detached, DetachedProcess } from '../host/processes.ts'
-import { addressIn, findPortDistance, ownListeners } from './addresses.ts'
+import { type Detached, type DetachedProcess, describeThisProcess } from '../host/processes.ts'
+import { addressIn, findPortDistance, keepPorts, ownListeners } from './addresses.ts'
 import { findEvidence } from './broker-identity.ts'
 import {
   answeringBrokers,
@@ -50,14 +51,25 @@ import {
 import { type Preparation, prepare, withFolders } from './prepare.ts'
 import { awaitPreviousBrokers, noteBroker } from './previous-brokers.ts'
 import { plannedRegistryUrl } from './registry.ts'
+import {
+  findOverrides,
+  lastOwnOverride,
+  type OverridesByBroker,
+  readKeptOverrides,
+  recordOverrides,
+  recordPath,
+} from './settings/overrides.ts'
 import type { BrokerFailure } from './start-failure.ts'
 import { readPlan } from './unfinished-home.ts'
 import { assertUsablePath, isUsablePath } from './usable-path.ts'
 
-export interface Start extends Preparation {
-  readonly ids: readonly number[]
-  /** The `ports` of an earlier start, by which the ports of overridden listeners still move. */
-  readonly earlierPorts?: readonly number[] | undefined
+export interface Start extends Omit<Preparation, 'all'> {
+  /** By default, the brokers that the home has once it's locked. */
+  readonly all?: readonly number[]
+  /** By default, all. */
+  readonly ids?: readonly number[] | undefined
+  /** What these brokers get before `overrides`, unless their cluster is temporary and knows. */
+  readonly inherited?: OverridesByBroker | undefined
   /**
    * If the home has brokers once it's locked, they replace `all` and `ids`. Another command may
    * have created a cluster of another size meanwhile.
@@ -102,11 +114,31 @@ const logTailCharacters = 4096
 const startBytes = 1024 * 1024
 
 /** Starts the brokers that do not run, and waits until all of them answer. */
-export function startBrokers(
+export const startBrokers = (
   host: ClusterHost,
   home: Home,
-  start: Start,
-): Promise<BrokerProcess[]> {
+  start: Start = {},
+): Promise<BrokerProcess[]> => withStartLock(host, home, () => startLocked(host, home, start))
+
+/** Locks the home for a start, and for the decisions that lead to it. */
+export function withStartLock<T>(
+  host: ClusterHost,
+  home: Home,
+  work: () => Promise<T>,
+): Promise<T> {
+  return explainingFullDisk(
+    home,
+    makeRoom(host, home).then(() => withHome(host, home, work)),
+  )
+}
+
+export const explainingFullDisk = <T>(home: Home, work: Promise<T>): Promise<T> =>
+  work.catch(async (error) => {
+    throw (await import('./start-failure.ts')).explainFullDisk(error, home)
+  })
+
+/** Like `startBrokers`, inside `withStartLock` or in a new temporary home. */
+export function startLocked(host: ClusterHost, home: Home, start: Start): Promise<BrokerProcess[]> {
   const { overrides = [], restart = false, attached, ports, onStarting } = start
   const { onWarning = () => {}, interrupted } = start
   // No other process knows a temporary home before its first start.
@@ -119,14 +151,23 @@ export function startBrokers(
     const isUnfinished = planned.length > brokerIds(host, home).length
     const usesPlanned = start.prefersExisting
       ? planned.length > 0
-      : isUnfinished && planned.some((id) => !start.all.includes(id))
-    const { all, ids } = usesPlanned ? { all: planned, ids: planned } : start
+      : isUnfinished && planned.some((id) => start.all?.includes(id) === false)
+    const { all = planned, ids = all }: Start = usesPlanned ? {} : start
+    const removed = ids.find((id) => !all.includes(id))
+    if (removed !== undefined) throw new ClusterError(`there is no broker ${removed}`)
     if (!isUnknown) {
       await awaitPreviousBrokers(host, home, all)
       await settledStatusOf(host, home)
     }
     if (ports !== undefined) assertNoneRuns(host, home, '--port')
     const starting = ids.filter((id) => runningProcess(host, home, id) === null)
+    const chosen = new Map(
+      all.map((id, index) => {
+        const given = ownListeners(overrides, findPortDistance(ports, index))
+        return [id, [...findOverrides(host, home, id, start.inherited?.get(id)), ...given]]
+      }),
+    )
+    const overridesOf = (id: number) => chosen.get(id) ?? start.inherited?.get(id) ?? []
     const waiting: WaitingProcesses = new Map()
     const launched: DetachedProcess[] = []
     let starts: Promise<BrokerProcess>[] = []
@@ -151,11 +192,9 @@ export function startBrokers(
       const usable = await prepare(
         host,
         home,
-        { ...start, all, plan },
+        { ...start, all, plan, overrides: chosen.get(starting[0] ?? -1) ?? overrides },
         isUnknown ? leaveToBrokers : undefined,
       )
-      const overridesOf = (id: number) =>
-        ownListeners(overrides, findPortDistance(ports ?? start.earlierPorts, all.indexOf(id)))
       if (starting.length > 0) {
         onStarting?.(
           starting.map((id) => addressIn(host, home, id, overridesOf(id))),
@@ -220,14 +259,7 @@ export function startBrokers(
       await Promise.all(unwanted.map((child) => killChild(host, child)))
     }
   }
-  const launchLocked = () =>
-    attached === undefined ? withForeground(host, home, launch) : launch(null)
-  const started = isUnknown
-    ? launch(null)
-    : makeRoom(host, home).then(() => withHome(host, home, launchLocked))
-  return started.catch(async (error) => {
-    throw (await import('./start-failure.ts')).explainFullDisk(error, home)
-  })
+  return attached === undefined ? withForeground(host, home, launch) : launch(null)
 }
 
 /** Even locking the home takes space. */
@@ -296,6 +328,12 @@ function assertConfigured({ disk }: ClusterHost, home: Home, id: number): void {
   )
 }
 
+export const refuseOtherSize = (home: Home, wanted: number | string, size: number): ClusterError =>
+  new ClusterError(
+    `--brokers ${wanted}: the cluster in ${home.root} has ${plural(size, 'broker')}\n` +
+      'Run "jackdaw broker add" to add one, or use another --home for a new cluster.',
+  )
+
 export function assertNoneRuns(host: ClusterHost, home: Home, option: string): void {
   const running = brokerIds(host, home).filter((id) => runningProcess(host, home, id) !== null)
   if (running.length === 0) return
@@ -346,19 +384,12 @@ export function withBrokers(
   return withHome(host, home, () => work(answeringBrokers(host, home)))
 }
 
-export function brokerArguments(
+/** `isSpread`: the cluster has brokers in other homes, which can only be reached over TCP. */
+export function ownArguments(
   { disk }: Pick<ClusterHost, 'disk'>,
   home: Home,
-  {
-    id,
-    overrides,
-    isSpread = false,
-  }: {
-    readonly id: number
-    readonly overrides: readonly string[]
-    /** Whether the cluster has brokers in other homes, which can only be reached over TCP. */
-    readonly isSpread?: boolean
-  },
+  id: number,
+  isSpread = false,
 ): string[] {
   const quorum = [
     // A broker finds the quorum through these nodes, whichever of them vote.
@@ -379,11 +410,16 @@ export function brokerArguments(
     `jackdaw.registry.program=${bundle({ disk }, 'jackdaw')}`,
     `jackdaw.registry.home=${home.root}`,
     // The port was chosen when the home was created.
-    'jackdaw.port.fallback=false',
+    lastOwnOverride,
   ]
-  const all = [...own, ...overrides].flatMap((each) => ['--override', each])
-  return ['--config', propertiesPath(home, id), ...all]
+  return ['--config', propertiesPath(home, id), ...own.flatMap((each) => ['--override', each])]
 }
+
+/** For a broker whose overrides have been recorded. */
+export const brokerArguments = (host: ClusterHost, home: Home, id: number): string[] => [
+  ...ownArguments(host, home, id),
+  ...['--overrides-file', recordPath(home, id)],
+]
 
 async function startBroker(
   host: ClusterHost,
@@ -437,23 +473,40 @@ async function startBroker(
   // A supervisor that waits before its next attempt must not start the broker, too.
   leaveAlone(host, home, id)
   const previous = readStatus(host, home, id)
+  const kept = readKeptOverrides(home, id)
+  const temporary = attached?.removesHome
+    ? { home: home.root, owner: describeThisProcess() }
+    : undefined
+  recordOverrides(host, home, id, overrides, temporary)
   let child: DetachedProcess
   if (restart) {
-    const supervisor = supervisorCommand(host, home, { id, overrides, isForeground: link !== null })
+    const supervisor = supervisorCommand(host, home, id, link !== null)
     child = await host.processes.startDetached(supervisor)
   } else if (attached === undefined) {
     child = await (link?.launch(id, overrides) ??
-      host.processes.startDetached(brokerCommand(host, home, id, overrides)))
+      host.processes.startDetached(brokerCommand(host, home, id)))
   } else {
     child = waiting.get(id) ?? (await launchAttached(host, home, id, attached))
     waiting.delete(id)
-    const args = brokerArguments(host, home, { id, overrides })
+    const args = brokerArguments(host, home, id)
     const node = newQuorum?.nodes.find((voter) => voter.id === id)
     const order: AttachedStart = { args, format: newQuorum && node && { node, quorum: newQuorum } }
     child.send(`${JSON.stringify(order)}\n`)
   }
-  const broker = await waitUntilRunning(host, home, { id, child, logStart, previous, abandoned })
-  if (!attached?.removesHome) noteBroker(host, home, broker)
+  const broker = await waitUntilRunning(host, home, {
+    id,
+    child,
+    logStart,
+    previous,
+    abandoned,
+  }).catch((error) => {
+    // An invalid override must not fail every later start of a temporary broker.
+    const hasEnded = !abandoned.aborted && runningProcess(host, home, id) === null
+    if (kept && hasEnded && host.disk.stat(home.run)) recordOverrides(host, home, id, kept)
+    throw error
+  })
+  if (temporary ?? kept) keepPorts(host, home, broker)
+  else noteBroker(host, home, broker)
   const marks = Object.values(startWarnings)
   for (const text of logSince(host, home, { id, logStart }).split('"')) {
     if (marks.some((mark) => text.includes(mark))) onWarning(`broker ${id}: ${text}`, text)
@@ -562,13 +615,8 @@ function failure(
   return told?.replace('jackdaw broker: ', '') ?? `broker ${id} exited during startup; see ${path}`
 }
 
-export function brokerCommand(
-  host: ClusterHost,
-  home: Home,
-  id: number,
-  overrides: readonly string[],
-): Detached {
-  return brokerProgram(host, home, id, brokerArguments(host, home, { id, overrides }))
+export function brokerCommand(host: ClusterHost, home: Home, id: number): Detached {
+  return brokerProgram(host, home, id, brokerArguments(host, home, id))
 }
 
 function brokerProgram(
@@ -603,13 +651,10 @@ export function launchAttached(
 function supervisorCommand(
   host: ClusterHost,
   home: Home,
-  {
-    id,
-    overrides,
-    isForeground,
-  }: { id: number; overrides: readonly string[]; isForeground: boolean },
+  id: number,
+  isForeground: boolean,
 ): Detached {
-  const options = ['--home', home.root, ...overrides.flatMap((each) => ['--override', each])]
+  const options = ['--home', home.root]
   if (isForeground) options.push('--foreground')
   return command(home, id, [bundle(host, 'jackdaw'), 'supervise', String(id), ...options])
 }

@@ -20,11 +20,11 @@ import { type Home, supervisorPath } from './home.ts'
 import { withFolders } from './prepare.ts'
 import { noteBroker } from './previous-brokers.ts'
 import { restartAfter } from './restart-policy.ts'
+import { readKeptOverrides, readRecord, recordOverrides } from './settings/overrides.ts'
 import { brokerCommand } from './start.ts'
 
 export interface Supervised {
   readonly id: number
-  readonly overrides: readonly string[]
   readonly pid: number
   /** Whether the broker and this supervisor end with a `jackdaw start --foreground`. */
   readonly isForeground: boolean
@@ -38,7 +38,8 @@ export async function supervise(
   home: Home,
   supervised: Supervised,
 ): Promise<void> {
-  const { id, overrides, pid, isForeground, say } = supervised
+  const { id, pid, isForeground, say } = supervised
+  let overrides = readRecord(home, id)?.overrides ?? []
   const link = isForeground ? await ForegroundLink.open(host, home) : null
   if (isForeground && link === null) return
   const { clock, disk, processes } = host
@@ -54,7 +55,7 @@ export async function supervise(
   try {
     for (;;) {
       const startedAt = clock.monotonic()
-      const command = brokerCommand(host, usable, id, overrides)
+      const command = brokerCommand(host, usable, id)
       const child = await (link?.launch(id, overrides) ??
         processes.startDetached({ ...command, keepAlive: true }))
       const broker =
@@ -73,6 +74,9 @@ export async function supervise(
         intervalMs: patienceMs,
       })
       if (!isWanted() || runningProcess(host, home, id) !== null) return
+      // A broker that fails removes its record, like one that is stopped.
+      overrides = readKeptOverrides(home, id) ?? overrides
+      recordOverrides(host, home, id, overrides)
     }
   } finally {
     if (isNamed()) disk.remove(path)

@@ -1,5 +1,12 @@
 import { closeSync, readSync, rmSync } from 'node:fs'
 import { isWindows } from './platform.ts'
+import {
+  canPollProcesses,
+  exists,
+  isAlive,
+  type RecordedProcess,
+  systemProcesses,
+} from './processes.ts'
 
 const readyDescriptor = 3
 /** A later line of the starter, which asks for an orderly stop. */
@@ -18,14 +25,6 @@ export function reportReady(): void {
  */
 export function endWithStarter(folder: string, onStop: () => void): Promise<string> {
   const { stdin } = process
-  const end = async () => {
-    try {
-      if (folder === '' || !isWindows) return
-      ;(await import('./windows/remove-after-exit.ts')).removeAfterExit(folder)
-    } finally {
-      process.exit(0)
-    }
-  }
   let isEnding = false
   if (folder !== '' && !isWindows) {
     // At every exit, because this process may fail before it sees the end of its input: another
@@ -36,7 +35,7 @@ export function endWithStarter(folder: string, onStop: () => void): Promise<stri
   }
   for (const event of ['end', 'close', 'error']) {
     stdin.once(event, () => {
-      if (!isEnding) void end()
+      if (!isEnding) void exitAndRemove(folder)
       isEnding = true
     })
   }
@@ -49,6 +48,31 @@ export function endWithStarter(folder: string, onStop: () => void): Promise<stri
       if (later.includes(stopLine)) onStop()
     })
   })
+}
+
+/** Elsewhere than on Windows, an exit handler removes the folder. */
+async function exitAndRemove(folder: string): Promise<void> {
+  try {
+    if (folder === '' || !isWindows) return
+    ;(await import('./windows/remove-after-exit.ts')).removeAfterExit(folder)
+  } finally {
+    process.exit(0)
+  }
+}
+
+const ownerPollMs = 250
+
+/**
+ * Like `endWithStarter`, for a process that isn't a child of `owner`. Returns false, and does
+ * nothing, if it can't see that one, as from another PID namespace.
+ */
+export function endWithOwner(owner: RecordedProcess, folder: string): boolean {
+  const canPoll = canPollProcesses()
+  const isThere = () => (canPoll ? isAlive(systemProcesses, owner) : exists(owner.pid))
+  if (!isThere()) return false
+  if (!isWindows) process.once('exit', () => isThere() || removeFolder(folder))
+  setInterval(() => isThere() || exitAndRemove(folder), ownerPollMs).unref()
+  return true
 }
 
 const inputBufferBytes = 4096

@@ -247,6 +247,23 @@ export function findExecutable(pid: number): string | null {
   }
 }
 
+/** The command line of a process. Null if the system doesn't tell. */
+export function readArguments(pid: number): string[] | null {
+  try {
+    return hasForeignProc()
+      ? null
+      : readFileSync(`/proc/${pid}/cmdline`, 'utf8').split('\0').slice(0, -1)
+  } catch {
+    return null
+  }
+}
+
+/** Without a start time where that would take running `ps`. */
+export const describeThisProcess = (): RecordedProcess => ({
+  pid: process.pid,
+  identity: canPollProcesses() ? systemProcesses.identity(process.pid) : String(process.pid),
+})
+
 interface PsAnswer {
   readonly state: string
   readonly startTime: number

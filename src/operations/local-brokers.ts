@@ -1,4 +1,4 @@
-import { type BrokerStatus, brokerIds, statusOf, stopBrokers } from '../cluster/brokers.ts'
+import { type BrokerStatus, statusOf, stopBrokers } from '../cluster/brokers.ts'
 import type { LocalCluster } from '../cluster/local-cluster.ts'
 import { pauseOrResume } from '../cluster/pause.ts'
 import { startBrokers } from '../cluster/start.ts'
@@ -26,14 +26,12 @@ export function localBrokers({ host, home }: LocalCluster): LocalBrokers {
     stop: async (id) => void (await stopBrokers(host, home, [id])),
     pause: async (id) => void (await pauseOrResume(host, home, id, 'SIGSTOP')),
     resume: async (id) => void (await pauseOrResume(host, home, id, 'SIGCONT')),
-    start: async (id) =>
-      void (await startBrokers(host, home, { all: brokerIds(host, home), ids: [id] })),
+    start: async (id) => void (await startBrokers(host, home, { ids: [id] })),
     async startAll() {
       for (const { id, state } of statusOf(host, home)) {
         if (state === 'paused') await pauseOrResume(host, home, id, 'SIGCONT')
       }
-      const all = brokerIds(host, home)
-      await startBrokers(host, home, { all, ids: all })
+      await startBrokers(host, home)
     },
   }
 }

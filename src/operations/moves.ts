@@ -55,7 +55,7 @@ export async function executeMoves(
  * The placements may be outdated. So the controller is told to refuse a move that would change a
  * replication factor, unless the plan has meant it to (KIP-860).
  */
-async function startMoves(
+export async function startMoves(
   cluster: Cluster,
   { topics }: Placements,
   moves: MovePlan['moves'],

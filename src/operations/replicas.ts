@@ -2,6 +2,7 @@
 import { nameBrokers, plural } from '../base/format.ts'
 import type { TopicPartition } from '../client/topic-partition.ts'
 import { ClusterError } from '../cluster/brokers.ts'
+import { isOwnTopic } from '../protocol/names.ts'
 import type { PlacedPartition, PlacedTopic, Placements } from './placements.ts'
 
 /** The new replicas of a partition. */
@@ -12,13 +13,6 @@ export interface MovePlan {
   /** The running reassignments that already do what the plan wants, and that it waits for. */
   readonly continued: readonly TopicPartition[]
 }
-
-const coordinatorTopics = ['__consumer_offsets', '__transaction_state', '__share_group_state']
-/** The replication factor that `jackdaw start --brokers 3` gives these topics. */
-const coordinatorReplicasMax = 3
-
-/** The replication factor of these topics follows the number of brokers. */
-export const isCoordinatorTopic = (topic: string): boolean => coordinatorTopics.includes(topic)
 
 /** Counts the replicas of each running broker, including those that it has handed out. */
 class BrokerLoad {
@@ -116,26 +110,30 @@ export function planReplicationFactors(
 const isResizing = ({ move }: PlacedPartition): boolean =>
   move !== undefined && move.adding.length !== move.removing.length
 
-/** Adds replicas to the partitions of the coordinators' topics that can have more. */
-export function planCoordinatorReplicas(placements: Placements): Move[] {
-  const { topics, brokers } = placements
-  const count = Math.min(coordinatorReplicasMax, brokers.length)
-  const load = new BrokerLoad(placements, topics)
-  return topics
-    .filter(({ name }) => isCoordinatorTopic(name))
-    .flatMap(({ name, partitions }) =>
-      partitions.flatMap((placed) => {
-        const { partition, replicas } = placed
-        const added = load.choose(count - replicas.length, placed)
-        if (added.length === 0) return []
-        return [{ topic: name, partition, replicas: [...replicas, ...added] }]
-      }),
-    )
+/**
+ * Raises these topics to their counts as far as possible, and removes no replica. If too few
+ * brokers run, it takes `stopped` ones, whose moves finish when they return.
+ */
+export function planMoreReplicas(
+  placements: Placements,
+  counts: ReadonlyMap<string, number>,
+  stopped: readonly number[] = [],
+): Move[] {
+  const load = new BrokerLoad(placements, placements.topics)
+  return placements.topics.flatMap(({ name, partitions }) =>
+    partitions.flatMap((placed) => {
+      const { partition, replicas } = placed
+      const count = counts.get(name) ?? 0
+      const running = load.choose(count - replicas.length, placed)
+      const target = [...new Set([...replicas, ...running, ...stopped])].slice(0, count)
+      return target.length > replicas.length ? [{ topic: name, partition, replicas: target }] : []
+    }),
+  )
 }
 
 /**
  * Replaces broker `id` in each of its partitions, and any stopped broker that a running move of
- * theirs waits for. Only the coordinators' topics may end up with fewer replicas.
+ * theirs waits for. Only Jackdaw's own topics may end up with fewer replicas.
  */
 export function planBrokerRemoval(placements: Placements, id: number): MovePlan {
   const load = new BrokerLoad(placements, placements.topics, id)
@@ -161,7 +159,7 @@ export function planBrokerRemoval(placements: Placements, id: number): MovePlan 
       const target = replicas.flatMap((replica) =>
         leaving.includes(replica) ? replacements.splice(0, 1) : replica,
       )
-      const mayShrink = isCoordinatorTopic(name) && target.length > 0
+      const mayShrink = isOwnTopic(name) && target.length > 0
       if (target.length < replicas.length && !mayShrink) {
         const cordons = explainCordons({ cordoned: placements.cordoned.filter((at) => at !== id) })
         const subject =

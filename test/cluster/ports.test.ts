@@ -3,7 +3,7 @@ import { beforeEach, expect, test } from 'vitest'
 import { addressIn, movePort, ownListeners, settlePorts } from '../../src/cluster/addresses.ts'
 import { type Home, propertiesPath } from '../../src/cluster/home.ts'
 import { choosePort, knownRoots, portNote } from '../../src/cluster/ports.ts'
-import { propertiesText } from '../../src/cluster/properties.ts'
+import { propertiesText } from '../../src/cluster/settings/template.ts'
 import { SimDisk } from '../sim/disk.ts'
 
 let disk: SimDisk

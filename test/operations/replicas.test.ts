@@ -3,7 +3,7 @@ import type { TopicDescription } from '../../src/client/admin/describe-topics.ts
 import { applyTargets } from '../../src/operations/placements.ts'
 import {
   planBrokerRemoval,
-  planCoordinatorReplicas,
+  planMoreReplicas,
   planReplicationFactors,
 } from '../../src/operations/replicas.ts'
 import { topic } from '../support/topic-description.ts'
@@ -34,12 +34,14 @@ test('a broker cannot be removed while it is down and its records are on no othe
 test('internal topics get up to three replicas, first on the brokers with the fewest', () => {
   const offsets = topic('__consumer_offsets', '1: 1 / 1', '1: 1 / 1', '2: 2,1 / 2,1')
   const topics = [offsets, topic('t', '4: 4 / 4')]
-  expect(planCoordinatorReplicas(place(topics, [1, 2, 3, 4]))).toEqual([
+  const counts = new Map([[offsets.name, 3]])
+  expect(planMoreReplicas(place(topics, [1, 3]), counts, [2, 4])[0]!.replicas).toEqual([1, 3, 2])
+  expect(planMoreReplicas(place(topics, [1, 2, 3, 4]), counts)).toEqual([
     { topic: '__consumer_offsets', partition: 0, replicas: [1, 3, 2] },
     { topic: '__consumer_offsets', partition: 1, replicas: [1, 3, 4] },
     { topic: '__consumer_offsets', partition: 2, replicas: [2, 1, 3] },
   ])
-  expect(planCoordinatorReplicas(place(topics, [1, 2])).map(({ replicas }) => replicas)).toEqual([
+  expect(planMoreReplicas(place(topics, [1, 2]), counts).map(({ replicas }) => replicas)).toEqual([
     [1, 2],
     [1, 2],
   ])

@@ -13,14 +13,23 @@ export interface NewTopic {
 export const transactionsTopic = '__transaction_state'
 export const shareStateTopic = '__share_group_state'
 
-/** Null for any other topic. */
-export function internalTopic(name: string, settings: Settings): NewTopic | null {
+type SizedName =
+  | 'offsets.topic.replication.factor'
+  | `${'transaction.state.log' | 'share.coordinator.state.topic'}.${'replication.factor' | 'min.isr'}`
+
+/** Null for any other topic. `sized` replaces the settings that follow a local cluster's size. */
+export function internalTopic(
+  name: string,
+  settings: Settings,
+  sized?: ReadonlyMap<string, number>,
+): NewTopic | null {
+  const getSized = (config: SizedName) => sized?.get(config) ?? settings.get(config)
   switch (name) {
     case offsetsTopic:
       return {
         name,
         numPartitions: settings.get('offsets.topic.num.partitions'),
-        replicationFactor: settings.get('offsets.topic.replication.factor'),
+        replicationFactor: getSized('offsets.topic.replication.factor'),
         configs: [
           { name: 'cleanup.policy', value: 'compact' },
           { name: 'compression.type', value: 'producer' },
@@ -31,7 +40,7 @@ export function internalTopic(name: string, settings: Settings): NewTopic | null
       return {
         name,
         numPartitions: settings.get('transaction.state.log.num.partitions'),
-        replicationFactor: settings.get('transaction.state.log.replication.factor'),
+        replicationFactor: getSized('transaction.state.log.replication.factor'),
         configs: [
           { name: 'cleanup.policy', value: 'compact' },
           { name: 'compression.type', value: 'uncompressed' },
@@ -41,7 +50,7 @@ export function internalTopic(name: string, settings: Settings): NewTopic | null
           },
           {
             name: 'min.insync.replicas',
-            value: String(settings.get('transaction.state.log.min.isr')),
+            value: String(getSized('transaction.state.log.min.isr')),
           },
           { name: 'unclean.leader.election.enable', value: 'false' },
         ],
@@ -50,7 +59,7 @@ export function internalTopic(name: string, settings: Settings): NewTopic | null
       return {
         name,
         numPartitions: settings.get('share.coordinator.state.topic.num.partitions'),
-        replicationFactor: settings.get('share.coordinator.state.topic.replication.factor'),
+        replicationFactor: getSized('share.coordinator.state.topic.replication.factor'),
         configs: [
           // The coordinator itself deletes the records that nobody needs.
           { name: 'cleanup.policy', value: 'delete' },
@@ -62,7 +71,7 @@ export function internalTopic(name: string, settings: Settings): NewTopic | null
           },
           {
             name: 'min.insync.replicas',
-            value: String(settings.get('share.coordinator.state.topic.min.isr')),
+            value: String(getSized('share.coordinator.state.topic.min.isr')),
           },
         ],
       }

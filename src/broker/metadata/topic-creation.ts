@@ -8,12 +8,14 @@ import { createTopics } from '../../protocol/apis/create-topics.ts'
 import { code, errorName, KafkaError } from '../../protocol/errors.ts'
 import type { Requester } from '../../protocol/principal.ts'
 import type { Settings } from '../configs/settings.ts'
+import type { SizedConfigs } from '../configs/sized-configs.ts'
 import type { MetadataQuorum } from '../quorum/metadata-quorum.ts'
 import { internalTopic, type NewTopic } from './internal-topics.ts'
 
 export interface TopicCreationOptions {
   readonly clock: Clock
   readonly settings: Settings
+  readonly sizedConfigs?: SizedConfigs | undefined
   readonly image: () => MetadataImage
   readonly quorum: () => MetadataQuorum
 }
@@ -35,7 +37,9 @@ export class TopicCreation {
 
   /** @throws {KafkaError} if the controller refuses to create the topic. */
   async ensureInternal(name: string): Promise<void> {
-    const topic = internalTopic(name, this.#options.settings)
+    const { settings, image, sizedConfigs } = this.#options
+    if (image().topicsByName.has(name)) return
+    const topic = internalTopic(name, settings, sizedConfigs?.(image().brokers.size))
     if (topic !== null) await this.#ensure(topic, null)
   }
 

@@ -1,6 +1,5 @@
 import { AttachedCluster, type AttachedOptions } from '../../cluster/attached.ts'
 import { parseFixedPort, parseFixedPorts } from '../../cluster/attached-settings.ts'
-import { brokerIds } from '../../cluster/brokers.ts'
 import type { Login } from '../../cluster/login.ts'
 import { unlessInterrupted } from '../../cluster/start.ts'
 import { warnAboutData } from '../output/data-warning.ts'
@@ -46,12 +45,11 @@ export async function startAttachedCluster(
             if (options.home) warnAboutData(machine, commandName('jackdaw', machine), ...lines)
           },
         )
-  const isNew = options.home === undefined || brokerIds(host, options.home).length === 0
   const listed = (options.ports?.length ?? 0) > 1 ? options.ports!.length : undefined
-  const brokers =
-    options.brokers ??
-    (isNew ? (listed ?? sizeNewCluster(machine, topics?.brokersNeeded)) : undefined)
-  const cluster = await AttachedCluster.start(host, { ...options, brokers })
+  const cluster = await AttachedCluster.start(host, {
+    ...options,
+    sizeNewCluster: () => listed ?? sizeNewCluster(machine, topics?.brokersNeeded),
+  })
   try {
     // The test libraries know this prefix, and keep such lines out of their errors.
     for (const warning of cluster.warnings) machine.stderr.write(`jackdaw: warning: ${warning}\n`)

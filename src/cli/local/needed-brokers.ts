@@ -1,6 +1,6 @@
 /** Gives the local cluster the brokers that a command's topics need. */
 import { plural } from '../../base/format.ts'
-import { statusOf } from '../../cluster/brokers.ts'
+import { type BrokerProcess, statusOf } from '../../cluster/brokers.ts'
 import { chooseBrokerCount, impliedBrokersMax } from '../../cluster/local.ts'
 import { confirm } from '../output/confirm.ts'
 import type { Context } from '../run/context.ts'
@@ -30,12 +30,9 @@ export async function offerMoreBrokers(context: Context, needed: number): Promis
   if (missing <= 0 || needed > impliedBrokersMax || !isWhole) return false
   const question = `This needs ${needed} brokers, but the local cluster has ${brokers.length}. Add ${plural(missing, 'broker')}?`
   if (!(await confirm(machine, question))) return false
-  const { addBroker } = await import('../../operations/brokers.ts')
-  for (let added = 0; added < missing; added++) {
-    await addBroker(context, {
-      onStarted: (broker) => machine.stderr.write(`${describeStart([broker], new Set())}\n`),
-      onVotersChanged() {},
-    })
-  }
+  const { growCluster } = await import('./resize.ts')
+  const onStarted = (broker: BrokerProcess) =>
+    machine.stderr.write(`${describeStart([broker], new Set())}\n`)
+  await growCluster(context, { onStarted, onVotersChanged() {} }, needed)
   return true
 }

@@ -1,12 +1,19 @@
 import { replacesListeners } from '../../cluster/addresses.ts'
-import { ClusterError, settledStatusOf } from '../../cluster/brokers.ts'
+import {
+  type BrokerProcess,
+  brokersMax,
+  ClusterError,
+  settledStatusOf,
+  statusOf,
+} from '../../cluster/brokers.ts'
 import { collectTokenWarnings } from '../../cluster/client-listeners.ts'
 import { securityPath } from '../../cluster/home.ts'
+import { chooseBrokerCount } from '../../cluster/local.ts'
 import { listRestartAdvice } from '../../cluster/other-builds.ts'
 import { isPort, portMax, portNote } from '../../cluster/ports.ts'
-import { brokersMax } from '../../cluster/properties.ts'
 import { plannedRegistryUrl, runningRegistry } from '../../cluster/registry.ts'
-import { startBrokers } from '../../cluster/start.ts'
+import { findOverrides } from '../../cluster/settings/overrides.ts'
+import { refuseOtherSize, type Start, startLocked, withStartLock } from '../../cluster/start.ts'
 import { readPlan } from '../../cluster/unfinished-home.ts'
 import { warnAboutData } from '../output/data-warning.ts'
 import { shows } from '../output/display.ts'
@@ -46,7 +53,7 @@ export async function start(
   options: StartOptions,
   named: readonly string[] = [],
 ): Promise<void> {
-  const { override = [], brokers, restart = false, port, apply, secure = false, registry } = options
+  const { brokers, port, apply } = options
   const { machine, host, home } = context
   const topics =
     apply === undefined
@@ -54,34 +61,65 @@ export async function start(
       : (await import('../../operations/apply/apply.ts')).applyLater({ host }, apply, (...lines) =>
           warnAboutData(machine, commandName('jackdaw', machine), ...lines),
         )
-  const before = new Set(
-    (await settledStatusOf(host, home))
-      .filter(({ state }) => state === 'running')
-      .map(({ id }) => id),
+  const needed = topics?.brokersNeeded
+  // Locking creates the directory, which a mistyped command must not leave behind.
+  if (host.disk.stat(home.root) === null) {
+    const all = newBrokerIds(brokers ?? `${chooseBrokerCount(needed)}`)
+    brokersNamed(all, named)
+    if (port !== undefined) portOf(port, all.length)
+  }
+  // In a sandbox, this explains a running cluster better than a lock that is denied.
+  await settledStatusOf(host, home)
+  const { brokerProcesses, isNewCluster } = await withStartLock(host, home, () =>
+    startAndAnnounce(context, { ...options, needed }, named),
   )
+  if (topics !== null && brokers === undefined)
+    await offerMoreBrokers(context, topics.brokersNeeded)
+  for (const line of (await topics?.apply(home, brokerProcesses)) ?? [])
+    machine.stdout.write(`${line}\n`)
+  if (!isNewCluster) {
+    await (await import('./recovery-notes.ts')).warnAfterRestart(context, brokerProcesses)
+  }
+}
+
+/** The caller has locked the home. `needed`: how many brokers a new cluster's topics need. */
+export async function startAndAnnounce(
+  context: Context,
+  options: StartOptions & Pick<Start, 'inherited'> & { readonly needed?: number | undefined },
+  named: readonly string[],
+): Promise<{ brokerProcesses: BrokerProcess[]; isNewCluster: boolean }> {
+  const {
+    override = [],
+    brokers,
+    restart = false,
+    port,
+    secure = false,
+    registry,
+    inherited,
+  } = options
+  const { machine, host, home } = context
   const { ids: known } = await readPlan(host, home)
   const all =
     known.length === 0
-      ? newBrokerIds(brokers ?? `${sizeNewCluster(machine, topics?.brokersNeeded)}`)
+      ? newBrokerIds(brokers ?? `${sizeNewCluster(machine, options.needed)}`)
       : known
-  if (brokers !== undefined && all.length !== Number(brokers)) {
-    throw new ClusterError(
-      `--brokers ${brokers}: the cluster in ${home.root} has ${all.length} ` +
-        `${all.length === 1 ? 'broker' : 'brokers'}\n` +
-        'Run "jackdaw broker add" to add one, or use another --home for a new cluster.',
-    )
-  }
+  if (brokers !== undefined && all.length !== Number(brokers))
+    throw refuseOtherSize(home, brokers, all.length)
+  const ids = brokersNamed(all, named)
+  const ports = port === undefined ? undefined : [portOf(port, all.length)]
   const warn = (message: string) => machine.stderr.write(`jackdaw: ${message}\n`)
-  const brokerProcesses = await startBrokers(host, home, {
-    all,
-    ids: brokersNamed(all, named),
+  const before = new Set<number>()
+  for (const { id, state } of statusOf(host, home)) {
+    if (state === 'running' || state === 'paused') before.add(id)
+    if (state !== 'paused' || !ids.includes(id)) continue
+    await (await import('../../cluster/pause.ts')).pauseOrResume(host, home, id, 'SIGCONT')
+    warn(`resumed broker ${id}, which was paused`)
+  }
+  const brokerProcesses = await startLocked(host, home, {
+    ...{ all, ids, inherited, restart, secure, registry, ports },
     overrides: override,
-    restart,
-    secure,
-    registry,
     forcesQuorum: options.forceQuorum,
     isForeground: options.foreground,
-    ports: port === undefined ? undefined : [portOf(port, all.length)],
     onChanged: warn,
     onWarning: warn,
   })
@@ -108,7 +146,9 @@ export async function start(
   if (override.length > 0 && brokerProcesses.every(({ id }) => before.has(id))) {
     warn('--override only takes effect when a broker starts; run "jackdaw stop" first')
   }
-  const secured = replacesListeners(override) ? [] : await loadSecuredAddresses({ host, home })
+  const secured = replacesListeners(findOverrides(host, home, ids[0]!))
+    ? []
+    : await loadSecuredAddresses({ host, home })
   if (secured.length > 0) {
     const [where, next] = [
       `TLS and SASL on ${secured.join(',')}`,
@@ -116,13 +156,7 @@ export async function start(
     ]
     announce(context, `Clients can use ${where}. Run ${next}.`, `with ${where}; run ${next}\n`)
   }
-  if (topics !== null && brokers === undefined)
-    await offerMoreBrokers(context, topics.brokersNeeded)
-  for (const line of (await topics?.apply(home, brokerProcesses)) ?? [])
-    machine.stdout.write(`${line}\n`)
-  if (known.length > 0) {
-    await (await import('./recovery-notes.ts')).warnAfterRestart(context, brokerProcesses)
-  }
+  return { brokerProcesses, isNewCluster: known.length === 0 }
 }
 
 /** Loads the code for certificates only if the home has secured listeners. Most homes have none. */

@@ -24,7 +24,8 @@ import { pause } from '../../host/clock.ts'
 import { tlsNet } from '../../host/tls.ts'
 import { type ErrorName, KafkaError } from '../../protocol/errors.ts'
 import { metadataVersion } from '../../protocol/features.ts'
-import { isCoordinatorTopic, type Move } from '../replicas.ts'
+import { isInternalTopic } from '../../protocol/names.ts'
+import type { Move } from '../replicas.ts'
 import { duplicatesWarning, named, startText } from './messages.ts'
 import { assertOverridesKept } from './preflight.ts'
 import type { Report } from './report.ts'
@@ -57,8 +58,7 @@ const transientErrors: readonly ErrorName[] = [
 ]
 
 export function startLocalBrokers({ host, home }: LocalCluster): Promise<BrokerProcess[]> {
-  const all = brokerIds(host, home)
-  return startBrokers(host, home, { all, ids: all })
+  return startBrokers(host, home)
 }
 
 /** Connects to the inter-broker listener, which is the only one that every node has. */
@@ -206,7 +206,7 @@ export class Mover {
     return topics.map((topic) => {
       const minimum = Math.max(
         replicationFactor ?? 1,
-        isCoordinatorTopic(topic.name) ? internalCopies : 1,
+        isInternalTopic(topic.name) ? internalCopies : 1,
       )
       const wanted = Math.max(copies[keyOf(topic)]!, isTurnedBack ? 1 : minimum)
       return Math.min(wanted, this.#targetBrokers.length)

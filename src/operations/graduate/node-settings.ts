@@ -13,7 +13,7 @@ import {
   nodePrincipal,
 } from '../../cluster/node-access.ts'
 import { controllerName, listenerNamed } from '../../cluster/node-files.ts'
-import { propertiesTextOf } from '../../cluster/properties.ts'
+import { readWritten } from '../../cluster/settings/file.ts'
 import { throttleConfigs } from '../../protocol/configs/broker.ts'
 import type { Properties } from '../../protocol/configs/effective.ts'
 import { topicConfigs } from '../../protocol/configs/topic.ts'
@@ -73,7 +73,7 @@ export async function describeLocalBroker(
   cluster: Cluster,
   { id, authorizer }: BrokerProcess,
 ): Promise<LocalBroker> {
-  const written = parseProperties(propertiesTextOf(host, home, id))
+  const written = readWritten(host, home, id)
   const { configs, started, perBroker, hidden } = await describeBroker(cluster, id, written)
   if (authorizer !== undefined)
     for (const properties of [configs, started]) {
@@ -96,7 +96,7 @@ export async function describeLocalBroker(
 
 /** What a stopped local broker would run with. */
 export function readLocalBroker({ host, home }: LocalCluster, id: number): NodeSettings {
-  const configs = parseProperties(propertiesTextOf(host, home, id))
+  const configs = readWritten(host, home, id)
   return { name: `broker-${id}.properties`, listeners: findClientListeners(configs, []), configs }
 }
 

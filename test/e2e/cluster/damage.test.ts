@@ -3,7 +3,7 @@ import { cpSync, readFileSync, renameSync, rmSync, truncateSync, writeFileSync }
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { parseProperties } from '../../../src/base/properties.ts'
-import { withProperty } from '../../../src/cluster/properties.ts'
+import { withProperty } from '../../../src/cluster/settings/file.ts'
 import { connect } from '../../support/one-broker.ts'
 import { retryUntil } from '../../support/retry-until.ts'
 import { ends, TransactionalProducer } from '../../support/transactional-producer.ts'

@@ -132,8 +132,7 @@ test('a broker can be added and removed, and status shows all of them', async ()
   expect(second.stderr).toContain('\n  jackdaw broker balance\n')
   const third = await sh('jackdaw broker add')
   expect(third.stdout).toMatch(/^broker 3 runs on /)
-  const [, copy] = /^__consumer_offsets can now have 3 replicas.*\n(.*)$/m.exec(third.stderr)!
-  expect((await sh(copy!)).code).toBe(0)
+  expect(third.stderr).toContain('Added replicas to __consumer_offsets.')
   const copied = 'topics --describe --topic __consumer_offsets'
   await until(copied, (stdout) => stdout.includes('ReplicationFactor: 3') && allInSync(stdout))
   await sh('topics --create --topic wide --partitions 3 --replication-factor 3')

@@ -1,16 +1,15 @@
-import { join } from 'node:path'
 import { plural } from '../../../base/format.ts'
 import { UserError } from '../../../base/user-error.ts'
 import { formatRemedies } from '../../../client/quorum-outage.ts'
 import { brokerIds, statusOf } from '../../../cluster/brokers.ts'
 import { assertNotMoving } from '../../../cluster/graduation.ts'
 import * as operations from '../../../operations/brokers.ts'
-import type { Move } from '../../../operations/replicas.ts'
 import { judgeProcesses } from '../../local/absent-brokers.ts'
 import { followMoves } from '../../local/follow-moves.ts'
 import { brokersNamed } from '../../local/ids.ts'
 import { announceBrokers, describeStart, introduction } from '../../local/introduction.ts'
 import { findHomeOption, formatLocalCommand } from '../../local/local-command.ts'
+import { createWarn, growCluster, warnOfOtherBuilds } from '../../local/resize.ts'
 import { warnAboutData } from '../../output/data-warning.ts'
 import { announce, announceLine } from '../../output/messages.ts'
 import type { Context } from '../../run/context.ts'
@@ -22,12 +21,11 @@ export async function addBroker(context: Context): Promise<void> {
     const hint = formatRemedies(outage.commands).join(' ')
     throw new UserError(`no broker was added, because ${outage.text}`, { hint })
   }
-  const { id, suggestedMoves } = await operations.addBroker(context, {
+  const [id] = await growCluster(context, {
     onStarted: (broker) =>
       announce(context, describeStart([broker], new Set()), `${introduction(broker, false)}\n`),
     onVotersChanged: (voters) => announceLine(context, describeVoters(voters)),
   })
-  stderr.write(writePlan(context, suggestedMoves))
   stderr.write(
     `New topics and partitions can use broker ${id}. To give it existing ones, run:\n` +
       `  ${formatLocalCommand(context, ['broker', 'balance'])}\n`,
@@ -42,6 +40,7 @@ export async function removeBroker(context: Context, named: string): Promise<num
   const losses = await followMoves(machine, findHomeOption(context), (moveEvents) =>
     operations.removeBroker(context, id, {
       moveEvents,
+      warn: createWarn(context),
       onMoved: (count) =>
         announce(
           context,
@@ -54,26 +53,8 @@ export async function removeBroker(context: Context, named: string): Promise<num
   if (typeof losses === 'number') return losses
   for (const { text } of losses) warnAboutData(machine, 'jackdaw', text)
   announceBrokers(machine, [id], 'removed')
+  warnOfOtherBuilds(context)
   return 0
-}
-
-const planFile = 'more-copies.json'
-
-/** Writes the plan and returns a hint for the user. Empty if there is nothing to do. */
-function writePlan(context: Context, moves: readonly Move[]): string {
-  const { host, home } = context
-  if (moves.length === 0) return ''
-  const path = join(home.root, planFile)
-  host.disk.replaceFile(path, Buffer.from(`${JSON.stringify({ version: 1, partitions: moves })}\n`))
-  const names = [...new Set(moves.map(({ topic }) => topic))].join(' and ')
-  const copies = Math.max(...moves.map(({ replicas }) => replicas.length))
-  const command = formatLocalCommand(context, [
-    'reassign-partitions',
-    '--execute',
-    '--reassignment-json-file',
-    path,
-  ])
-  return `${names} can now have ${copies} replicas. To add them, run:\n  ${command}\n`
 }
 
 const describeVoters = (voters: readonly number[]): string =>

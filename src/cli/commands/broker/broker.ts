@@ -7,7 +7,8 @@ import { placeImageData } from '../../../cluster/image-data.ts'
 import { variableConfigs } from '../../../cluster/kafka-variables.ts'
 import { prepare } from '../../../cluster/prepare.ts'
 import { type RunningBroker, runBroker } from '../../../cluster/run-broker.ts'
-import { brokerArguments, withHome } from '../../../cluster/start.ts'
+import { readKeptOverrides, readRecord } from '../../../cluster/settings/overrides.ts'
+import { ownArguments, withHome } from '../../../cluster/start.ts'
 import type { DetachedProcess } from '../../../host/processes.ts'
 import { readableLog, readyText } from '../../local/broker-output.ts'
 import { brokersNamed } from '../../local/ids.ts'
@@ -63,13 +64,18 @@ export async function broker(context: Context, options: BrokerOptions): Promise<
   })
   // As in the images, the variable with the id of the cluster only counts for a new one.
   const ofCluster = configs.filter((each) => !each.startsWith('jackdaw.cluster.id='))
-  const args = brokerArguments(host, usable, {
-    id,
-    overrides: [...defaults, ...ofCluster, ...override],
-    isSpread: hasOtherNodes(configs, id),
-  })
-  if (isContainer) return runWithPage(context, args)
-  return runBroker(args, { log: await readableLog(machine) })
+  const args = ownArguments(host, usable, id, hasOtherNodes(configs, id))
+  const record = {
+    overrides: [...(readKeptOverrides(home, id) ?? []), ...defaults, ...ofCluster, ...override],
+    temporary: readRecord(home, id)?.temporary,
+  }
+  // A container's settings come from its variables at every start, and stay out of its volume.
+  if (isContainer)
+    return runWithPage(context, [
+      ...args,
+      ...record.overrides.flatMap((each) => ['--override', each]),
+    ])
+  return runBroker(args, { log: await readableLog(machine), record })
 }
 
 /** The variables may name other listeners. */

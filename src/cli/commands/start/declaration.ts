@@ -110,10 +110,7 @@ export const superviseCommand = defineCommand({
   name: 'supervise',
   summary: 'Restart a broker when it crashes',
   arguments: [{ syntax: '<id>', description: 'Broker ID' }],
-  options: [
-    overrideOption,
-    { flags: '--foreground', description: 'End with the foreground process' },
-  ],
+  options: [{ flags: '--foreground', description: 'End with the foreground process' }],
   shared: localOptions,
   examples: [],
   run: async (context, values) =>

@@ -8,7 +8,7 @@ import type { Context } from '../../run/context.ts'
 export function superviseBroker(
   { machine, host, home }: Context,
   id: string,
-  { override = [], foreground = false }: { override?: readonly string[]; foreground?: boolean },
+  { foreground = false }: { foreground?: boolean },
 ): Promise<void> {
   const say = (msg: string) => {
     const time = new Date(machine.clock.now()).toISOString()
@@ -16,7 +16,6 @@ export function superviseBroker(
   }
   return supervise(host, home, {
     id: Number(id),
-    overrides: override,
     pid: process.pid,
     isForeground: foreground,
     say,

@@ -22,5 +22,5 @@ export const restartCommand = defineCommand({
   summary: 'Restart the brokers that are running',
   shared: localOptions,
   examples: [{ does: 'Restart the local cluster', command: 'jackdaw restart' }],
-  run: async (context) => (await import('./stop.ts')).restart(context),
+  run: async (context) => (await import('./restart.ts')).restart(context),
 })

@@ -3,10 +3,9 @@ import { join } from 'node:path'
 import { ascending } from '../../../base/bigint.ts'
 import { plural } from '../../../base/format.ts'
 import { describeMissingName } from '../../../base/missing-name.ts'
-import { parseProperties } from '../../../base/properties.ts'
 import { brokerIds, runningProcess } from '../../../cluster/brokers.ts'
 import { dataPath, type Home } from '../../../cluster/home.ts'
-import { propertiesTextOf } from '../../../cluster/properties.ts'
+import { readWritten } from '../../../cluster/settings/file.ts'
 import { clusterHost } from '../../../cluster/system-host.ts'
 import { ToolError } from '../../../compat/tool-error.ts'
 import { systemDisk as disk } from '../../../host/disk.ts'
@@ -68,7 +67,7 @@ function listLogDirs(home: Home, id: number): string[] {
 
 /** The usual directory comes first: a copied cluster's settings name the original until it starts. */
 function listConfiguredDirs(home: Home, id: number): string[] {
-  const settings = parseProperties(propertiesTextOf({ disk }, home, id))
+  const settings = readWritten({ disk }, home, id)
   const named = ['log.dirs', 'log.dir', 'metadata.log.dir']
     .flatMap((name) => settings.get(name)?.split(',') ?? [])
     .map((path) => path.trim())

@@ -1,0 +1,40 @@
+/** The settings that a broker's command line names. */
+import { parseArgs } from 'node:util'
+import { parseProperties } from '../../base/properties.ts'
+import type { Properties } from '../../protocol/configs/effective.ts'
+import { KafkaError } from '../../protocol/errors.ts'
+import { type OverridesRecord, parseOverrides, readOverridesFile } from './overrides-file.ts'
+import { textOf } from './properties-file.ts'
+import { followHomeSize, type SizedConfigs } from './sized-configs.ts'
+
+interface Arguments {
+  readonly given: Properties
+  /** Only the broker of a home has these two. */
+  readonly record?: OverridesRecord
+  readonly sizedConfigs?: SizedConfigs
+}
+
+export function readArguments(args: readonly string[], known?: OverridesRecord): Arguments {
+  const { values } = parseArgs({
+    args: [...args],
+    options: {
+      config: { type: 'string' },
+      override: { type: 'string', multiple: true },
+      'overrides-file': { type: 'string' },
+      debug: { type: 'boolean' },
+    },
+  })
+  const { config, override = [], 'overrides-file': file } = values
+  const written = parseProperties(config === undefined ? '' : textOf(config, '--config'))
+  const record = file === undefined ? known : readOverridesFile(file)
+  if (record === null)
+    throw new KafkaError('INVALID_CONFIG', `cannot read the overrides in ${file}`)
+  const texts = [...override, ...(record?.overrides ?? [])]
+  const invalid = texts.find((text) => text.indexOf('=') < 1)
+  if (invalid !== undefined)
+    throw new KafkaError('INVALID_CONFIG', `--override must be name=value, not "${invalid}"`)
+  const overrides = parseOverrides(texts)
+  const given = new Map([...written, ...overrides])
+  if (record === undefined || config === undefined) return { given }
+  return { given, record, sizedConfigs: followHomeSize(config, written, overrides) }
+}

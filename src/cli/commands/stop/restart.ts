@@ -1,0 +1,62 @@
+import {
+  type BrokerProcess,
+  ClusterError,
+  isSupervised,
+  settledStatusOf,
+  statusOf,
+  stopBrokers,
+} from '../../../cluster/brokers.ts'
+import { withForeground } from '../../../cluster/foreground-link.ts'
+import { assertRestartable, listRestartAdvice } from '../../../cluster/other-builds.ts'
+import {
+  type Overrides,
+  parseOverrides,
+  readKeptOverrides,
+} from '../../../cluster/settings/overrides.ts'
+import { withStartLock } from '../../../cluster/start.ts'
+import { recoverOverrides } from '../../../operations/broker-settings.ts'
+import { warnAfterRestart } from '../../local/recovery-notes.ts'
+import { startAndAnnounce } from '../../local/start.ts'
+import { announce, printWarning } from '../../output/messages.ts'
+import type { Context } from '../../run/context.ts'
+
+/** Restarts only the brokers that were running, with their overrides. */
+export function restart(context: Context): Promise<void> {
+  const { machine, host, home } = context
+  return withForeground(host, home, async (link) => {
+    assertRestartable(host, home, { isForeground: link !== null })
+    const exists = (await settledStatusOf(host, home)).length > 0
+    // Between the stop and the start, another command would start them without their overrides.
+    const started = exists ? await withStartLock(host, home, () => stopAndStart(context)) : []
+    if (started.length > 0) await warnAfterRestart(context, started)
+    else announce(context, `No broker is running in ${home.root}. Run "jackdaw start".`)
+    if (link === null) return
+    for (const advice of listRestartAdvice(host, home)) machine.stderr.write(`jackdaw: ${advice}\n`)
+  })
+}
+
+async function stopAndStart(context: Context): Promise<BrokerProcess[]> {
+  const { machine, host, home } = context
+  const inherited = new Map<number, Overrides>()
+  const warn = (text: string) => printWarning(machine, text)
+  for (const { id, brokerProcess } of statusOf(host, home)) {
+    if (brokerProcess === null) continue
+    inherited.set(id, await recoverOverrides(context, brokerProcess, { warn, appliesEdits: true }))
+  }
+  const ids = [...inherited.keys()]
+  if (ids.length === 0) return []
+  const supervised = ids.filter((id) => isSupervised(host, home, id))
+  await stopBrokers(host, home, ids)
+  try {
+    const options = { restart: supervised, inherited }
+    return (await startAndAnnounce(context, options, ids.map(String))).brokerProcesses
+  } catch (error) {
+    const ended = ids.flatMap((id) => (readKeptOverrides(home, id) ? [] : inherited.get(id)!))
+    if (ended.length === 0 || !(error instanceof ClusterError)) throw error
+    const names = [...parseOverrides(ended).keys()].join(', ')
+    throw new ClusterError(
+      `${error.message}\nAt the next start, repeat your --override for ${names}.`,
+      { cause: error },
+    )
+  }
+}

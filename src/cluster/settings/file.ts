@@ -1,0 +1,60 @@
+/** `broker-N.properties`, which belongs to the user. Edits keep its other lines and its comments. */
+import { decodeProperties, formatProperties, parseProperties } from '../../base/properties.ts'
+import type { Disk } from '../../host/disk.ts'
+import { type Home, propertiesPath } from '../home.ts'
+
+export { withDefaults } from '../../broker/configs/jackdaw-configs.ts'
+
+export type Settings = ReadonlyMap<string, string>
+
+type Reader = { readonly disk: Pick<Disk, 'readFile'> }
+
+export function readFileText({ disk }: Reader, home: Pick<Home, 'root'>, id: number): string {
+  const path = propertiesPath(home, id)
+  return decodeProperties(disk.readFile(path), path)
+}
+
+/** The file's settings, without any override. */
+export const readWritten = (host: Reader, home: Pick<Home, 'root'>, id: number): Settings =>
+  parseProperties(readFileText(host, home, id))
+
+/** For numbers only: the encoding of another cluster's file must not fail this one. */
+export const skimWritten = ({ disk }: Reader, home: Pick<Home, 'root'>, id: number): Settings =>
+  parseProperties(Buffer.from(disk.readFile(propertiesPath(home, id))).toString())
+
+export function editFile(
+  host: { readonly disk: Disk },
+  home: Pick<Home, 'root'>,
+  id: number,
+  edit: (text: string) => string,
+): void {
+  const before = readFileText(host, home, id)
+  const after = edit(before)
+  if (after !== before) host.disk.replaceFile(propertiesPath(home, id), Buffer.from(after))
+}
+
+/**
+ * Replaces the value of a property, or removes the property if the value is null. Keeps comments
+ * and order.
+ */
+export function withProperty(text: string, name: string, value: string | null): string {
+  const kept: string[] = []
+  let isMeant = false
+  let isContinued = false
+  let isWritten = value === null
+  for (const line of text.split('\n')) {
+    const isComment: boolean = !isContinued && /^\s*[#!]/.test(line)
+    if (!isContinued) isMeant = parseProperties(line).has(name)
+    if (!isMeant) kept.push(line)
+    else if (!isWritten) {
+      kept.push(formatProperties([[name, value!]]).trimEnd())
+      isWritten = true
+    }
+    isContinued = !isComment && /(?<!\\)(\\\\)*\\\r?$/.test(line)
+  }
+  return isWritten ? kept.join('\n') : appendLines(text, formatProperties([[name, value!]]))
+}
+
+/** The last line may lack its line break, or end with a backslash. */
+export const appendLines = (text: string, lines: string): string =>
+  text.replace(/[^\n]$/, '$&\n').replace(/\\\r?\n$/, '$&\n') + lines

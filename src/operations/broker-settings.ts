@@ -1,0 +1,122 @@
+/** The part of a local broker's settings that only a request to the running broker can read or set. */
+import { joinWords } from '../base/format.ts'
+import { type ConfigChange, incrementalAlterConfigs } from '../client/admin/configs.ts'
+import type { Cluster } from '../client/cluster.ts'
+import { answeringBrokers, type BrokerProcess, ClusterError } from '../cluster/brokers.ts'
+import { propertiesPath } from '../cluster/home.ts'
+import type { LocalCluster } from '../cluster/local-cluster.ts'
+import { listDifferences } from '../cluster/settings/differences.ts'
+import { readWritten, withDefaults } from '../cluster/settings/file.ts'
+import {
+  formatOverrides,
+  type Overrides,
+  readRunningOverrides,
+} from '../cluster/settings/overrides.ts'
+import { listDataBrokers } from '../cluster/settings/size.ts'
+import { readRunningConfigs, selectSource } from '../inspect/broker-configs.ts'
+import { isTransferable } from '../protocol/configs/broker.ts'
+import { isSameValue } from './graduate/node-settings.ts'
+
+/** The running broker with the lowest ID. A mere controller lacks a broker's listeners. */
+export function chooseModel({ host, home }: LocalCluster, leaving?: number): BrokerProcess {
+  const running = answeringBrokers(host, home).filter(({ id }) => id !== leaving)
+  const model = running.find(({ roles }) => roles.includes('broker')) ?? running[0]
+  if (model !== undefined) return model
+  throw new ClusterError(
+    leaving === undefined
+      ? 'no broker is running\nRun "jackdaw start" first.'
+      : 'no other broker is running',
+  )
+}
+
+/**
+ * The overrides of a running broker. If nothing has recorded them, they are what it describes
+ * differently from its file. `appliesEdits`: a line of a file that was edited since then wins.
+ */
+export async function recoverOverrides(
+  { host, home }: LocalCluster,
+  broker: BrokerProcess,
+  { warn, appliesEdits }: { warn: (text: string) => void; appliesEdits: boolean },
+): Promise<Overrides> {
+  const { id, state, startedAt } = broker
+  const recorded = state === 'stopping' ? [] : readRunningOverrides(home, broker)
+  if (recorded !== null) return recorded
+  const problem = `broker ${id} has no record of its overrides`
+  const configs = await readRunningConfigs(broker)
+  if (configs === null) {
+    warn(`${problem} and doesn't describe them, so none is carried over`)
+    return []
+  }
+  const written = readWritten(host, home, id)
+  const isEdited = appliesEdits && host.disk.stat(propertiesPath(home, id))!.modifiedMs > startedAt
+  const found = new Map<string, string>()
+  const lost: string[] = []
+  const implied = withDefaults(written)
+  for (const [name, value] of selectSource(configs, 'STATIC_BROKER_CONFIG')) {
+    const line = implied.get(name)
+    const isFromFile =
+      line !== undefined && (value === null || line.includes('${') || isSameValue(line, value))
+    // The share topic's replication is derived, and the rest is passed to every broker.
+    if (isFromFile || /^(jackdaw\.|share\.coordinator\.state\.topic\.(repl|min))/.test(name))
+      continue
+    if (value === null || (isEdited && written.has(name))) lost.push(name)
+    else found.set(name, value)
+  }
+  if (found.size > 0)
+    warn(`${problem}, so what differs from its file counts as one: ${joinWords([...found.keys()])}`)
+  if (lost.length > 0) warn(`${problem}, so any for ${joinWords(lost)} isn't carried over`)
+  return formatOverrides(found)
+}
+
+export type DynamicConfigs = ReadonlyMap<string, string | null>
+
+/** Those set for this broker alone. Null if it doesn't answer. */
+export async function readDynamicConfigs(broker: BrokerProcess): Promise<DynamicConfigs | null> {
+  const configs = broker.roles.includes('broker') ? await readRunningConfigs(broker) : new Map()
+  return configs && selectSource(configs, 'DYNAMIC_BROKER_CONFIG')
+}
+
+/** Returns the names that the new broker didn't get. No broker reveals a secret. */
+export async function copyDynamicConfigs(
+  cluster: Cluster,
+  configs: DynamicConfigs,
+  to: BrokerProcess,
+): Promise<string[]> {
+  const resource = { type: 'broker', name: String(to.id) } as const
+  const alter = async (changes: readonly ConfigChange[]) =>
+    changes.length === 0 ||
+    (await incrementalAlterConfigs(cluster, new Map([[resource, changes]]))).get(resource)!.ok
+  // The metadata keeps the configs of a removed broker that had the same ID.
+  const stale = [...((await readDynamicConfigs(to))?.keys() ?? [])]
+  await alter(stale.map((name) => ({ operation: 'delete', name })))
+  const changes = [...configs].flatMap(([name, value]): ConfigChange[] =>
+    value !== null && isTransferable(name) ? [{ operation: 'set', name, value }] : [],
+  )
+  const missing = new Set(configs.keys())
+  // Some configs are only valid together, but one that is refused must not hold back the others.
+  const areAllSet = await alter(changes)
+  for (const change of changes)
+    if (areAllSet || (await alter([change]))) missing.delete(change.name)
+  return [...missing]
+}
+
+export async function findDisagreements(local: LocalCluster): Promise<string[]> {
+  const ids = listDataBrokers(local)
+  const running = answeringBrokers(local.host, local.home).filter(({ id }) => ids.includes(id))
+  const described = await Promise.all(
+    running.map(async (broker) => {
+      const configs = await readRunningConfigs(broker)
+      if (configs === null) return []
+      const dynamic = [...selectSource(configs, 'DYNAMIC_BROKER_CONFIG')].filter(([name]) =>
+        isTransferable(name),
+      )
+      return [
+        [
+          broker.id,
+          new Map([...selectSource(configs, 'STATIC_BROKER_CONFIG'), ...dynamic]),
+        ] as const,
+      ]
+    }),
+  )
+  return listDifferences(local, ids, new Map(described.flat()))
+}

@@ -1,0 +1,166 @@
+/** Makes the replicas of Jackdaw's own topics, and their minimum ISR, follow a local cluster's size. */
+import { joinWords, plural } from '../base/format.ts'
+import { describeCluster, listPartitionReassignments } from '../client/admin/cluster.ts'
+import { describeConfigs, incrementalAlterConfigs } from '../client/admin/configs.ts'
+import type { Cluster } from '../client/cluster.ts'
+import { orThrow } from '../client/result.ts'
+import { ClusterError } from '../cluster/brokers.ts'
+import type { LocalCluster } from '../cluster/local-cluster.ts'
+import { chooseReplication, listDataBrokers } from '../cluster/settings/size.ts'
+import { pollUntil } from '../host/clock.ts'
+import { KafkaError } from '../protocol/errors.ts'
+import { isOwnTopic, ownReplicasMax } from '../protocol/names.ts'
+import { chooseModel } from './broker-settings.ts'
+import { findMoveObstacles } from './move-obstacles.ts'
+import { startMoves } from './moves.ts'
+import { type PlacedTopic, readPlacements } from './placements.ts'
+import { explainCordons, planMoreReplicas } from './replicas.ts'
+
+/** `commands` finish the job once the problem is gone. Each is the words after `jackdaw`. */
+export type Warn = (text: string, commands?: readonly (readonly string[])[]) => void
+
+const minInSyncConfig = 'min.insync.replicas'
+const waitMaxMs = 30_000
+/** Most moves end sooner, even beside a throttle. */
+const obstacleCheckMs = 3000
+/** Another command may add a broker meanwhile, and a client may create one of these topics. */
+const roundsMax = 3
+
+export const countReplicas = ({ partitions }: PlacedTopic): number =>
+  Math.min(...partitions.map(({ replicas }) => replicas.length))
+
+/**
+ * Adds the replicas that are missing for the cluster's size, or those of `earlier` that still fit.
+ * Returns the topics that it has finished, and warns about the others instead of failing.
+ */
+export async function replicateOwnTopics(
+  local: LocalCluster,
+  cluster: Cluster,
+  warn: Warn,
+  earlier?: ReadonlyMap<string, number>,
+): Promise<string[]> {
+  try {
+    const raised = new Set<string>()
+    let state = await readState(local, cluster, earlier)
+    let delay: string | null = null
+    for (let round = 0; round < roundsMax && state.moves.length > 0 && delay === null; round++) {
+      await startMoves(cluster, state.placements, state.moves)
+      for (const { topic } of state.moves) raised.add(topic)
+      delay = await awaitMoves(cluster, raised)
+      state = await readState(local, cluster, earlier)
+    }
+    return await finish(cluster, state, { raised, delay, warn })
+  } catch (error) {
+    if (!(error instanceof KafkaError || error instanceof ClusterError)) throw error
+    warn(`the internal topics may lack replicas: ${error.message}`)
+    return []
+  }
+}
+
+async function readState(
+  local: LocalCluster,
+  cluster: Cluster,
+  earlier?: ReadonlyMap<string, number>,
+) {
+  const ids = listDataBrokers(local)
+  const { nodes } = await describeCluster(cluster, { includeFenced: true })
+  const registered = nodes.map(({ id }) => id).filter((id) => ids.includes(id))
+  const placements = await readPlacements(cluster)
+  const stopped = registered.filter((id) => !placements.brokers.some((broker) => broker.id === id))
+  const replication = chooseReplication(local, chooseModel(local).id, registered.length)
+  const topics = placements.topics.filter(({ name }) => isOwnTopic(name))
+  const counts = new Map(
+    topics.map(({ name }) => {
+      const wanted = earlier?.get(name) ?? replication.get(name)?.factor ?? ownReplicasMax
+      return [name, Math.min(wanted, registered.length)]
+    }),
+  )
+  return {
+    placements,
+    topics,
+    counts,
+    replication,
+    moves: planMoreReplicas(placements, counts, stopped),
+  }
+}
+
+/** Returns why the moves haven't finished, or null if they have. */
+async function awaitMoves(cluster: Cluster, topics: ReadonlySet<string>): Promise<string | null> {
+  const { clock } = cluster.settings.host
+  const listRunning = async () =>
+    (await listPartitionReassignments(cluster)).filter(({ topic }) => topics.has(topic))
+  const endWithin = (timeoutMs: number) =>
+    pollUntil(clock, async () => (await listRunning()).length === 0, { timeoutMs, intervalMs: 50 })
+  if (await endWithin(obstacleCheckMs)) return null
+  const obstacles = await findMoveObstacles(cluster, await listRunning())
+  if (obstacles.length > 0) return obstacles.map(({ text }) => text).join('; ')
+  return (await endWithin(waitMaxMs - obstacleCheckMs))
+    ? null
+    : `it takes more than ${waitMaxMs / 1000} s`
+}
+
+async function finish(
+  cluster: Cluster,
+  { placements, topics, counts, replication }: Awaited<ReturnType<typeof readState>>,
+  { raised, delay, warn }: { raised: ReadonlySet<string>; delay: string | null; warn: Warn },
+): Promise<string[]> {
+  const short: string[] = []
+  const commands: string[][] = []
+  for (const topic of topics) {
+    const { name, partitions } = topic
+    const isShort = countReplicas(topic) < counts.get(name)!
+    if (isShort) {
+      short.push(name)
+      commands.push(['topics', 'alter', name, '-r', String(counts.get(name))])
+    }
+    if (replication.get(name)?.minInSync !== 2 || !(isShort || raised.has(name))) continue
+    // Until the replicas are in sync, a higher minimum would stop the coordinator.
+    const isReady = !isShort && partitions.every(({ isr }) => isr.length >= 2)
+    if (isReady) await changeMinInSync(cluster, name, { from: 1, to: 2 })
+    else commands.push(['topics', 'alter', name, '--config', `${minInSyncConfig}=2`])
+  }
+  const problems = [
+    ...(short.length > 0
+      ? [`${joinWords(short)} couldn't get enough replicas${explainCordons(placements)}`]
+      : []),
+    ...(delay === null
+      ? []
+      : [`replicating the internal topics continues in the background: ${delay}`]),
+  ]
+  if (problems.length === 0 && commands.length === 0) return [...raised]
+  warn(problems.join('; ') || 'the internal topics have too few in-sync replicas', commands)
+  return []
+}
+
+/** Prepares the coordinators' topics for the removal of a broker. */
+export async function lowerMinInSync(
+  local: LocalCluster,
+  cluster: Cluster,
+  topics: readonly PlacedTopic[],
+  { leaving, warn }: { leaving: number; warn: Warn },
+): Promise<void> {
+  const size = listDataBrokers(local).filter((id) => id !== leaving).length
+  const replication = chooseReplication(local, chooseModel(local, leaving).id, size)
+  for (const [name, { factor, factorConfig, minInSync }] of replication) {
+    const exists = topics.some((topic) => topic.name === name)
+    if (exists && minInSync === 1) await changeMinInSync(cluster, name, { from: 2, to: 1 })
+    if (!exists && factor > size) {
+      warn(
+        `${name} can't be created on ${plural(size, 'broker')} until you lower ${factorConfig}, which is ${factor}`,
+      )
+    }
+  }
+}
+
+/** Any other value than `from` is the user's. */
+async function changeMinInSync(
+  cluster: Cluster,
+  topic: string,
+  { from, to }: { from: number; to: number },
+): Promise<void> {
+  const resource = { type: 'topic', name: topic } as const
+  const described = await describeConfigs(cluster, [resource], { names: [minInSyncConfig] })
+  if (Number(orThrow(described.get(resource)!)[0]?.value) !== from) return
+  const change = { operation: 'set', name: minInSyncConfig, value: String(to) } as const
+  orThrow((await incrementalAlterConfigs(cluster, new Map([[resource, [change]]]))).get(resource)!)
+}
