@@ -27,11 +27,13 @@ import { formatFinding } from '../../output/findings.ts'
 import { announce } from '../../output/messages.ts'
 import { toned } from '../../output/sheet.ts'
 import { formatNotes } from '../../output/table.ts'
+import { context } from '../../run/context.ts'
 import type { Machine } from '../../run/machine.ts'
 import { describeCauses } from './causes.ts'
 import { examine } from './examine.ts'
 import { examineCluster, knowOnlyLocal } from './examine-cluster.ts'
 import type { Access } from './examine-login.ts'
+import { examineSettings } from './examine-settings.ts'
 import { listTokenWarnings } from './examine-tokens.ts'
 import { describeUsability, toChecks } from './show-findings.ts'
 
@@ -63,7 +65,11 @@ export async function doctor(
   const isLocal = named === undefined
   let client: Cluster | undefined
   let findings: readonly ClusterFinding[] = []
+  let hasDrifted = false
   async function* examineAll(): AsyncGenerator<Finding> {
+    const examining = isLocal ? examineSettings(context(machine, { home })) : null
+    // A failure is thrown below, after the other checks.
+    examining?.catch(() => {})
     const reached = yield* examineAddresses(addresses, settings, {
       route,
       flags: profile?.login,
@@ -88,7 +94,10 @@ export async function doctor(
     }
     findings = listFindings(evidence)
     yield* toChecks(findings, evidence, client)
-    if (isLocal) {
+    if (examining !== null) {
+      const { drifts, gaps } = await examining
+      hasDrifted = drifts.length > 0
+      yield* [...drifts, ...gaps]
       for (const text of listRestartAdvice(clusterHost, findHome(home, machine.env))) {
         yield { verdict: 'good', isWarning: true, text }
       }
@@ -119,7 +128,7 @@ export async function doctor(
   const target = cluster === undefined ? named && { bootstrapServer: named } : { cluster }
   const options = { ...(home && { home }), ...target, ...(commandConfig && { commandConfig }) }
   machine.stdout.write(await describeCauses(machine, client, options))
-  announce({ machine }, describeUsability(findings))
+  announce({ machine }, describeUsability(findings, hasDrifted))
   return 0
 }
 

@@ -52,8 +52,10 @@ function explain(
 }
 
 /** For a cluster that has failed no check. */
-export function describeUsability(findings: readonly ClusterFinding[]): string {
+export function describeUsability(findings: readonly ClusterFinding[], hasDrifted = false): string {
   const { isAllClear, problems, faults } = judge(findings)
+  if (isAllClear && hasDrifted)
+    return 'Clients can connect to this cluster, but its settings need correcting.'
   if (isAllClear) return 'Clients can use this cluster.'
   const reservation = sortWorstFirst(problems)[0]?.text ?? describeFaultCount(faults.length)
   return `Clients can connect to this cluster, but ${reservation}.`
