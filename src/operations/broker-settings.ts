@@ -5,8 +5,8 @@ import type { Cluster } from '../client/cluster.ts'
 import { answeringBrokers, type BrokerProcess, ClusterError } from '../cluster/brokers.ts'
 import { propertiesPath } from '../cluster/home.ts'
 import type { LocalCluster } from '../cluster/local-cluster.ts'
-import { listDifferences } from '../cluster/settings/differences.ts'
-import { readWritten, withDefaults } from '../cluster/settings/file.ts'
+import { listDifferences, omitWritten } from '../cluster/settings/differences.ts'
+import { readWritten } from '../cluster/settings/file.ts'
 import {
   formatOverrides,
   type Overrides,
@@ -42,7 +42,7 @@ export async function recoverOverrides(
   const recorded = state === 'stopping' ? [] : readRunningOverrides(home, broker)
   if (recorded !== null) return recorded
   const problem = `broker ${id} has no record of its overrides`
-  const configs = await readRunningConfigs(broker)
+  const configs = state === 'running' && broker.socket ? await readRunningConfigs(broker) : null
   if (configs === null) {
     warn(`${problem} and doesn't describe them, so none is carried over`)
     return []
@@ -51,14 +51,11 @@ export async function recoverOverrides(
   const isEdited = appliesEdits && host.disk.stat(propertiesPath(home, id))!.modifiedMs > startedAt
   const found = new Map<string, string>()
   const lost: string[] = []
-  const implied = withDefaults(written)
-  for (const [name, value] of selectSource(configs, 'STATIC_BROKER_CONFIG')) {
-    const line = implied.get(name)
-    const isFromFile =
-      line !== undefined && (value === null || line.includes('${') || isSameValue(line, value))
-    // The share topic's replication is derived, and the rest is passed to every broker.
-    if (isFromFile || /^(jackdaw\.|share\.coordinator\.state\.topic\.(repl|min))/.test(name))
-      continue
+  for (const [name, value] of omitWritten(
+    selectSource(configs, 'STATIC_BROKER_CONFIG'),
+    written,
+    isSameValue,
+  )) {
     if (value === null || (isEdited && written.has(name))) lost.push(name)
     else found.set(name, value)
   }

@@ -19,7 +19,7 @@ export function listSizedLines(brokers: number): [name: string, value: number][]
 }
 
 /** The size for which Jackdaw wrote these lines. Undefined if their values are the user's. */
-export const findWrittenSize = (written: Properties): number | undefined =>
+export const findWrittenSize = (written: ReadonlyMap<string, string | null>): number | undefined =>
   [1, 2, 3].find((size) =>
     listSizedLines(size).every(([name, value]) => Number(written.get(name)) === value),
   )

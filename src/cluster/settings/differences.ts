@@ -1,5 +1,8 @@
+import { withDefaults } from '../../broker/configs/jackdaw-configs.ts'
+import { findWrittenSize } from '../../broker/configs/sized-configs.ts'
 import type { LocalCluster } from '../local-cluster.ts'
 import { certificatePath } from '../secure.ts'
+import type { Settings } from './file.ts'
 import { isIdentifying } from './new-broker.ts'
 import { findOverrides, readSettings } from './overrides.ts'
 import { isSizedTimeout } from './template.ts'
@@ -9,9 +12,28 @@ type Values = ReadonlyMap<string, string | null>
 /** A broken line can turn part of a secret into a name. */
 const isConfigName = (name: string): boolean => /^([a-z]+(\.[a-z\d_-]+)+|listeners)$/.test(name)
 
+const isReplication = (name: string): boolean =>
+  /\.(topic|log)\.(replication\.factor|min\.isr)$/.test(name)
+
 /** A running broker only gets these at its next start. */
-const followsSize = (name: string): boolean =>
-  isSizedTimeout(name) || /\.(topic|log)\.(replication\.factor|min\.isr)$/.test(name)
+const followsSize = (name: string): boolean => isSizedTimeout(name) || isReplication(name)
+
+/** The static configs of a running broker that neither its file nor Jackdaw explains. */
+export function omitWritten(
+  described: Values,
+  written: Settings,
+  isSame: (line: string, value: string) => boolean,
+): Values {
+  const lines = withDefaults(written)
+  const isSized = findWrittenSize(described) !== undefined
+  return new Map(
+    [...described].filter(([name, value]) => {
+      if (name.startsWith('jackdaw.') || (isSized && isReplication(name))) return false
+      const line = lines.get(name)
+      return line === undefined || !(value === null || line.includes('${') || isSame(line, value))
+    }),
+  )
+}
 
 /**
  * Compares the files and overrides of all brokers, which include secrets, and what the running ones

@@ -3,8 +3,6 @@ import { decodeProperties, formatProperties, parseProperties } from '../../base/
 import type { Disk } from '../../host/disk.ts'
 import { type Home, propertiesPath } from '../home.ts'
 
-export { withDefaults } from '../../broker/configs/jackdaw-configs.ts'
-
 export type Settings = ReadonlyMap<string, string>
 
 type Reader = { readonly disk: Pick<Disk, 'readFile'> }
