@@ -2,6 +2,7 @@
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { startKafka } from '../../../src/library/kafka.ts'
 import type { Kafka, KafkaOptions } from '../../../src/library/types.ts'
+import { issue } from '../../support/certificates.ts'
 import { requireKafkaJs } from '../../support/kafkajs-script.ts'
 import { freePorts } from '../../support/ports.ts'
 import { newSession, type Session } from '../session.ts'
@@ -269,6 +270,27 @@ describe('a suite with its own logins', () => {
       expect(stderr).toContain('logs are in')
     },
   )
+})
+
+test("a failed run says why a client's certificate was rejected", async () => {
+  const { sh, env } = openSession()
+  const ca = issue('ca', null, { isAuthority: true })
+  const [broker, app] = [issue('broker', ca), issue('app', ca, { hasExpired: true })]
+  const ssl = JSON.stringify({ ca: ca.certificate, cert: app.certificate, key: app.key })
+  env.CLIENT = `const port = Number(process.env.KAFKA_BROKERS.split(':')[1])
+    require('tls').connect(port, '127.0.0.1', ${ssl}).on('error', () => {}).resume()
+    process.exitCode = 1`
+  const options = [
+    'listeners=SSL://127.0.0.1:0',
+    'ssl.client.auth=required',
+    'ssl.keystore.type=PEM',
+    `ssl.keystore.key=${broker.key}`,
+    `ssl.keystore.certificate.chain=${broker.certificate}`,
+    'ssl.truststore.type=PEM',
+    `ssl.truststore.certificates=${ca.certificate}`,
+  ].map((setting) => `--override '${setting}'`)
+  const { stderr } = await sh(`TMPDIR=$PWD jackdaw run ${options.join(' ')} node -e "$CLIENT"`)
+  expect(stderr).toContain("jackdaw: a client's certificate was rejected: cert has expired\n")
 })
 
 test('run warns of the local cluster only if that alone got a new TCP client', async () => {

@@ -1,0 +1,159 @@
+/** What the commands say and keep when a cluster changes, and when several of them run at once. */
+import { existsSync, statSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, onTestFinished, test } from 'vitest'
+import { isAlive, systemProcesses } from '../../../../src/host/processes.ts'
+import { startKafka } from '../../../../src/library/kafka.ts'
+import { asOverrides, authorizer, createCoordinatorTopics, openHome } from './support.ts'
+
+const small = asOverrides([
+  'offsets.topic.num.partitions=2',
+  'transaction.state.log.num.partitions=2',
+])
+const slow = { tags: 'slow' }
+
+test('a new broker keeps the form of each setting, and no secret leaves its place', async () => {
+  const { run, read, readStatus, describe, home } = openHome()
+  await run(`jackdaw start ${asOverrides(['ssl.key.password=hunter2', 'num.partitions=7', 'broker.rack=a'])}
+    jackdaw configs --alter --broker 1 --add-config log.retention.ms=-1,leader.replication.throttled.rate=9,listener.name.x.ssl.key.password=hunter2
+    echo log.segment.bytes=2000000 >> home/broker-1.properties`)
+  const said = await run('jackdaw broker add')
+  expect(said).toContain(
+    'of broker 1: leader.replication.throttled.rate, listener.name.x.ssl.key.password\n',
+  )
+  expect(said).toContain('has no broker.rack')
+  expect(said).toContain('disagree about log.segment.bytes;')
+  const args = await run(`ps -ww -o args= -p ${readStatus(2).pid}`)
+  expect([said, args, read('run/2.json'), read('broker-2.properties')].join()).not.toContain(
+    'hunter2',
+  )
+  expect(statSync(join(home, 'run/2.overrides')).mode & 0o777).toBe(0o600)
+  expect(await describe(2)).toMatchObject({ 'num.partitions': '7', 'log.retention.ms': '-1' })
+  await run('jackdaw stop 2; test ! -e home/run/2.overrides; jackdaw start 2')
+  expect(await describe(2)).toMatchObject({ 'num.partitions': '1', 'log.retention.ms': '-1' })
+})
+
+test("a later override stays with a temporary broker, which ends with the cluster's owner", async () => {
+  const { startTemporary, run, sh, describe, readStatus, env } = openHome()
+  const owner = await startTemporary(asOverrides(['listeners=A://127.0.0.1:0', 'num.partitions=7']))
+  const { address } = readStatus(1)
+  await run('jackdaw stop; jackdaw start --override num.partitions=8; jackdaw stop')
+  expect((await sh('jackdaw start --override num.partitions=x')).code).toBe(1)
+  expect(await describe(1)).toMatchObject({ 'num.partitions': '8', listeners: `A://${address}` })
+  const broker = readStatus(1)
+  owner.child.kill('SIGKILL')
+  await expect.poll(() => isAlive(systemProcesses, broker), { timeout: 60_000 }).toBe(false)
+  expect(existsSync(env.JACKDAW_HOME!)).toBe(false)
+})
+
+test("the library doesn't start a broker that was removed", slow, async () => {
+  const kafka = await startKafka({ brokers: 2 })
+  onTestFinished(() => kafka.stop())
+  await openHome().run(`jackdaw broker remove 1 --home ${kafka.home}`)
+  await kafka.kill()
+  await kafka.start()
+  expect(kafka.brokers).toHaveLength(1)
+})
+
+test('a stopped broker gets its replicas when it returns, and costs none', slow, async () => {
+  const { run, until, describeOwnTopics } = openHome()
+  await run(`jackdaw start --brokers 2 ${small}; jackdaw stop 2; ${createCoordinatorTopics}`)
+  expect(Object.values(await describeOwnTopics())).toEqual(['2/1', '2/1'])
+  await run(`jackdaw start 2 ${small}; jackdaw broker add; jackdaw broker add; jackdaw stop 4`)
+  expect(await run('jackdaw broker remove 3')).toContain("wait for broker 4, which isn't running")
+  await run('jackdaw start 4')
+  await until('jackdaw reassign-partitions --list', (text) => text.startsWith('No'))
+  expect(await describeOwnTopics()).toEqual({
+    __consumer_offsets: '3/1',
+    __transaction_state: '3/2',
+  })
+})
+
+test(
+  "add succeeds beside a cordon, keeps the user's factor, and says how to finish",
+  slow,
+  async () => {
+    const { run, describeOwnTopics } = openHome()
+    await run(`jackdaw start --brokers 2 ${small} --override offsets.topic.replication.factor=1
+    ${createCoordinatorTopics}
+    echo '{"partitions":[{"topic":"__transaction_state","partition":0,"replicas":[1]}]}' > plan.json
+    jackdaw reassign-partitions --execute --reassignment-json-file plan.json
+    jackdaw configs --alter --broker 2 --add-config 'cordoned.log.dirs=*'`)
+    const said = await run('jackdaw broker add')
+    expect(said).toContain("__transaction_state couldn't get enough replicas, because broker 2 is")
+    await run(
+      'jackdaw configs --alter --broker 2 --delete-config cordoned.log.dirs; jackdaw restart',
+    )
+    await run(said.match(/^ {2}jackdaw (topics|configs).*/gm)!.join('\n'))
+    expect(await describeOwnTopics()).toEqual({
+      __consumer_offsets: '1/1',
+      __transaction_state: '3/2',
+    })
+  },
+)
+
+test('a broker that fails to start is not added', async () => {
+  const { run, sh, status } = openHome()
+  await run('jackdaw start; echo num.partitions=x >> home/broker-1.properties')
+  expect(await sh('jackdaw broker add')).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining('no broker was added'),
+  })
+  expect((await status()).brokers).toHaveLength(1)
+  const hint = 'jackdaw: the local cluster has 1 broker; run "jackdaw broker add"'
+  const create = 'topics --create --topic wide --replication-factor 3'
+  expect((await sh(create)).stderr).toContain(hint)
+  expect((await sh(`${create} --bootstrap-server $PWD/home/run/1.sock`)).stderr).not.toContain(hint)
+})
+
+test('doctor names drifted settings, and the commands tell the truth about a paused broker', async () => {
+  const { run, until, status } = openHome()
+  await run(`jackdaw start --brokers 2 ${small}; ${createCoordinatorTopics}
+    jackdaw configs --alter --broker 2 --add-config log.retention.ms=604800000`)
+  expect(await run('jackdaw doctor'), 'seven days in another unit').not.toMatch(/differ|expire/)
+  await run(`jackdaw configs --alter --topic __consumer_offsets --delete-config cleanup.policy
+    jackdaw configs --alter --broker 2 --add-config log.retention.ms=-1
+    jackdaw stop 2; jackdaw start 2 --override ${authorizer}`)
+  const said = await until(
+    'jackdaw doctor && echo passed',
+    (text) => /isn't compacted.*passed/s.test(text) && !text.includes("couldn't"),
+  )
+  expect(said).toContain('no ACL applies on broker 1; authorizer.class.name is set on broker 2')
+  expect(said).toContain('log.retention.hours=168 on broker 1; log.retention.ms=-1 on broker 2')
+  await run(said.match(/(?<=")jackdaw (configs|topics alter)[^"]*/g)!.join('\n'))
+  await until('jackdaw doctor', (text) => !/retention|compacted/.test(text))
+
+  await run('jackdaw topics create solo --replica-assignment 2; jackdaw fail Produce --hold')
+  expect(await run('jackdaw pause 2; jackdaw fail --end')).toContain(
+    'broker 2 is paused, and keeps its faults',
+  )
+  const why = await until('jackdaw why solo', (text) => text.includes('no leader'))
+  expect(why).not.toContain('jackdaw start')
+  expect(await run('jackdaw start 2')).toContain('resumed broker 2')
+  expect((await status()).brokers[1]!.state).toBe('running')
+})
+
+test('commands at once act as if they had run in turn', async () => {
+  const { run, read } = openHome()
+  const said = await run('jackdaw start --brokers 2 & jackdaw start --brokers 1 & wait')
+  expect(said.match(/--brokers \d: the cluster in/g)).toHaveLength(1)
+  const added = await run('jackdaw broker add & jackdaw broker add & wait')
+  expect(new Set(added.match(/^broker \d runs/gm)).size).toBe(2)
+  await run(`for name in a b c d; do
+      echo "topics: {$name: 1}" > $name.yaml; jackdaw apply $name.yaml & jackdaw user add $name &
+    done; wait`)
+  for (const file of ['applied.json', 'security/users.json'])
+    expect(Object.keys(JSON.parse(read(file))), file).toHaveLength(4)
+})
+
+test('a restart finds the overrides of a broker without a record, and applies an edit', async () => {
+  const { run, describe } = openHome()
+  const said = await run(`jackdaw start --override log.retention.hours=-1
+    echo group.initial.rebalance.delay.ms=5 >> home/broker-1.properties
+    rm home/run/1.overrides; jackdaw restart`)
+  expect(said).toContain('counts as one: log.retention.hours\n')
+  expect(await describe(1)).toMatchObject({
+    'log.retention.hours': '-1',
+    'group.initial.rebalance.delay.ms': '5',
+  })
+})
