@@ -1,3 +1,4 @@
+/** The addresses of a home's brokers, from their properties files and the command line. */
 import {
   advertisedAddress,
   hostAndPort,

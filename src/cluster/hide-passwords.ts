@@ -1,3 +1,7 @@
+/**
+ * Earlier releases let everybody read the properties files of brokers, in which users put
+ * passwords.
+ */
 import { hideFile, isCommonFile } from '../host/private-folder.ts'
 import type { ClusterHost } from './brokers.ts'
 import { type Home, propertiesPath } from './home.ts'

@@ -1,3 +1,4 @@
+/** Where the schema registry of a local cluster answers. */
 import {
   createOwnerToken,
   readOwnerToken,

@@ -1,3 +1,4 @@
+/** Compares the settings of a home's brokers with each other, and with their files. */
 import { withDefaults } from '../../broker/configs/jackdaw-configs.ts'
 import { findWrittenSize } from '../../broker/configs/sized-configs.ts'
 import type { LocalCluster } from '../local-cluster.ts'
