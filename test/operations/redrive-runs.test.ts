@@ -403,7 +403,11 @@ for (const topic of ['t', 'dlt']) {
       await kafka.recreate('t')
       await kafka.write('dlt', Array(501).fill(letter('a')))
       kafka.before('EndTxn', () => kafka.recreate(topic))
-      expect(await run()).toEqual({ sent: 500, error: containing(`${topic} was recreated`) })
+      expect(await run()).toEqual({
+        sent: 500,
+        error: containing(`${topic} was recreated`),
+        ...(topic === 'dlt' && { isPermanent: true }),
+      })
     },
   )
 }

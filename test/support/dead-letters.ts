@@ -42,6 +42,7 @@ export async function createTopic(
 /** All committed records, once no transaction is open. */
 export async function readCommitted(cluster: Cluster, topic: string) {
   const all = { topic, partitions: [0, 1, 2] }
+  cluster.cache.expire(topic)
   const ends = await readOffsets(cluster, all, 'latest', 'read_uncommitted')
   await until(async () => {
     const stable = await readOffsets(cluster, all, 'latest', 'read_committed')

@@ -83,7 +83,7 @@ export class EarlierSends {
     return sends
   }
 
-  async #readTarget({ topic, partitionCount }: Target, sends: Sends): Promise<void> {
+  async #readTarget({ topic, topicId, partitionCount }: Target, sends: Sends): Promise<void> {
     const findings: Findings = { sends, listed: new Map() }
     const all = { topic, partitions: Array.from({ length: partitionCount }, (_, index) => index) }
     const starts = await readOffsets(this.#cluster, all, 'earliest')
@@ -93,7 +93,7 @@ export class EarlierSends {
       const end = ends.get(partition)!
       const start = larger(starts.get(partition)!, end - count)
       ends.set(partition, start)
-      return start < end ? this.#read({ topic, partition, start, end }, findings) : 0
+      return start < end ? this.#read({ topic, topicId, partition, start, end }, findings) : 0
     }
     for (const partition of all.partitions) {
       const recordBytes = (await readBack(partition, sampleRecords)) / Number(sampleRecords)

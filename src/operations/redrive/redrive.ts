@@ -1,9 +1,12 @@
 /** Sends dead letters back to their topics, each at most once. */
 
-import { plural } from '../../base/format.ts'
+import { larger } from '../../base/bigint.ts'
+import { joinSome, plural } from '../../base/format.ts'
 import { UserError } from '../../base/user-error.ts'
+import { zeroUuid } from '../../base/uuid.ts'
 import { describeTopics } from '../../client/admin/describe-topics.ts'
 import type { Cluster } from '../../client/cluster.ts'
+import { isDeleted, TopicDeleted } from '../../client/deleted-topic.ts'
 import { offsetsIn } from '../../client/offset-ranges.ts'
 import { isFenced } from '../../client/producer/transaction.ts'
 import type { PartitionRange } from '../../client/read-range.ts'
@@ -96,6 +99,7 @@ class Redrive {
   /** Fixed at the start, because the topic grows if the consumer is still failing. */
   #ranges: readonly PartitionRange[] = []
   #topicId: string | null = null
+  #lastHandled: Letter | undefined
   #journal!: RedriveJournal
   /** Null if the journal can't be read. */
   #earlierSends: EarlierSends | null = null
@@ -125,6 +129,12 @@ class Redrive {
         const cause = `another redrive of ${this.#request.topic} has taken over`
         return { summary, error: `${cause}, or the transaction has timed out`, isPermanent: false }
       }
+      if (
+        error instanceof TopicDeleted &&
+        error.topic === this.#request.topic &&
+        this.#ranges.length > 0
+      )
+        return { summary, error: this.#describeDeletion(), isPermanent: true }
       const isForeseen = error instanceof KafkaError || error instanceof UserError
       if (!isForeseen || summary.total === 0) throw error
       const isPermanent =
@@ -135,6 +145,19 @@ class Redrive {
       this.#options.reporter?.progress(null)
       await this.#writer?.close()
     }
+  }
+
+  #describeDeletion(): string {
+    const { topic } = this.#request
+    const last = this.#lastHandled ?? { partition: -1, offset: 0n }
+    const unread = this.#ranges.flatMap(({ partition, start, end }) => {
+      const from = partition === last.partition ? larger(start, last.offset + 1n) : start
+      return partition >= last.partition && from < end
+        ? `${from} to ${end - 1n} of partition ${partition}`
+        : []
+    })
+    const fate = this.#cluster.cache.idOf(topic) === null ? 'deleted' : 'recreated'
+    return `${topic} was ${fate} while it was read, so offsets ${joinSome(unread)} were left out`
   }
 
   async #prepare(): Promise<void> {
@@ -210,9 +233,9 @@ class Redrive {
     const summary = this.#summary
     const { rate, topic } = this.#request
     // These letters may have been fetched before their topic was deleted.
-    if ((await this.#readTopicId()) !== this.#topicId) {
-      throw new TopicRecreated(`${topic} was recreated while it was read`)
-    }
+    if (await isDeleted(this.#cluster, { topic, topicId: this.#topicId ?? zeroUuid }))
+      throw new TopicDeleted(topic)
+    this.#lastHandled = chunk.at(-1)
     for (const letter of chunk) {
       if (!this.#isChosen(letter)) continue
       summary.total++

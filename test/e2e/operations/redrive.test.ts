@@ -142,7 +142,9 @@ test('a run stops if its dead-letter topic is recreated, and the next one sends 
       return true
     },
   })
-  expect(error).toBe('swap-dlt was recreated while it was read')
+  expect(error).toBe(
+    'swap-dlt was recreated while it was read, so offsets 0 to 0 of partition 1 were left out',
+  )
   await redrive('swap-dlt --execute')
   expect(await readValues('swap')).toEqual(['old', 'new'])
 })
