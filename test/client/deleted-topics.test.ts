@@ -140,3 +140,15 @@ test('a producer takes a new ID in a new cluster, which may have given its old o
   await send()
   expect(producerIdOf(successor!.batches[0]!)).not.toBe(producerIdOf(partitions[0]!.batches[0]!))
 })
+
+test('records without a key move to the partitions that the recreated topic has', async () => {
+  // Only partition 1 has a leader, which makes it the sticky one.
+  const { cluster } = await begin([-1, 1])
+  const producer = new Producer(cluster.options(), { batchSize: 0 })
+  producer.followTopics({ onMissing() {}, onRecreated() {}, onNewCluster() {} })
+  const topic = await play(cluster.clock, producer.topic('t'))
+  const [successor] = cluster.recreateTopic('t', [1])
+  for (const value of 'abcdefgh') topic.append(1, null, Buffer.from(value))
+  await play(cluster.clock, producer.flush())
+  expect(successor!.values).toEqual([...'abcdefgh'])
+})

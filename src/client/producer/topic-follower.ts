@@ -71,9 +71,13 @@ export class TopicFollower {
     counts.set(topicId, count)
     queues.push(...spare.splice(0))
     spare.push(...queues.splice(count))
-    for (const queue of queues) queue.refusal = null
-    // Kafka's producer keeps their records until they expire.
-    if (this.#cluster.settings.imitatesKafka) return
-    for (const queue of spare) queue.refusal = new MissingPartition(queue, count)
+    for (const queue of queues) queue.refusal = queue.heir = null
+    for (const queue of spare) {
+      if (!queue.isChosen) queue.heir = queues[queue.partition % count]!
+      // Kafka's producer keeps the records until they expire.
+      else if (!this.#cluster.settings.imitatesKafka)
+        queue.refusal = new MissingPartition(queue, count)
+      queue.handOver()
+    }
   }
 }

@@ -62,17 +62,20 @@ class Story {
   readonly #stored = new Map<string, string[]>()
   /** The log start offsets that purges have left, by the same key. */
   readonly #purges: { key: string; offset: number }[] = []
+  readonly #hasKeys: boolean
   #isBrokerOut = false
 
-  constructor(world: LedgerWorld) {
+  constructor(world: LedgerWorld, { hasKeys }: { hasKeys: boolean }) {
+    this.#hasKeys = hasKeys
     this.#world = world
     const producer = new Producer(connectFrom(new Machine('writer', world.time), world), {
+      stickyBytes: 50,
       onDelivered: ({ count }) => {
         this.#fates.acknowledged += count
       },
       onFailure: ({ count, error }) => {
         this.#fates.failed += count
-        if (error.message.includes('has no partition'))
+        if (hasKeys && error.message.includes('has no partition'))
           reached.add('a record was left without its partition')
         else world.fault ??= `a write failed: ${error.message}`
       },
@@ -161,7 +164,11 @@ class Story {
   #write(): void {
     for (let left = 2 + this.#world.random.below(20); left > 0; left--) {
       const number = Buffer.from(`${this.#producer.recordCount}`)
-      this.#targets[left === 1 ? 1 : 0]!.append(1_800_000_000_000, number, number)
+      this.#targets[left === 1 ? 1 : 0]!.append(
+        1_800_000_000_000,
+        this.#hasKeys ? number : null,
+        number,
+      )
     }
   }
 
@@ -308,5 +315,9 @@ export function playDeletionsSeed(seed: number, trace?: Trace): Promise<string |
     'min.insync.replicas': '2',
   }
   const world = new LedgerWorld({ seed, voters: 3, others: 0, troubleMs: 0, properties, trace })
-  return faultOf(seed, world, new Story(world).play({ isDestructive: seed % 4 !== 0 }))
+  return faultOf(
+    seed,
+    world,
+    new Story(world, { hasKeys: seed % 3 !== 0 }).play({ isDestructive: seed % 4 !== 0 }),
+  )
 }
