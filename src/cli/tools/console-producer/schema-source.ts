@@ -72,7 +72,7 @@ export async function encodeSource(
     return { source, encoder: schema.encoder }
   }
   if ((isTyped || isSync || rate !== undefined) && !isSingle) {
-    if (plan.isNew && !isTyped && !isSync && given instanceof LookAhead) {
+    if (plan.isNew && !isTyped && rate !== undefined && given instanceof LookAhead) {
       const { source } = await encode(given, plan.draft, { ...setup, onDoubt() {} })
       checkRecords(source, await given.holdArrived(pacedHeadBytes))
     }
