@@ -251,10 +251,12 @@ export class ConsumerMember implements Membership {
   }
 
   #handleError(error: KafkaError): number {
-    const { retryBackoffMs } = this.#cluster.settings
+    const { retryBackoffMs, imitatesKafka } = this.#cluster.settings
     this.#mustSendAll = true
     if (this.#coordinator.handleError(error) || error.fate !== 'final') return retryBackoffMs
-    if (fencingErrors.includes(error.error)) {
+    // The group is gone, as after a reset. For a joining member, it has another type instead.
+    const isGroupGone = error.error === 'GROUP_ID_NOT_FOUND' && this.#epoch !== joinEpoch
+    if ((isGroupGone && !imitatesKafka) || fencingErrors.includes(error.error)) {
       this.#epoch = joinEpoch
       this.#isFenced = true
       this.#heartbeats.stop()

@@ -88,6 +88,16 @@ describe('a reader', () => {
     },
   )
 
+  test('with a pattern finds the recreated topic before its metadata expires', async () => {
+    const topic = await fill('old\n')
+    const reader = start(`console-consumer --include ${topic} --group pattern --from-beginning`)
+    await reader.prints('old\n')
+    await remove(topic)
+    await reader.says('waiting for it to be recreated')
+    await put(topic, 'new\n')
+    await reader.prints('old\nnew\n')
+  })
+
   test('in a script for Kafka does so without a note', async () => {
     const topic = await fill('old\n')
     const reader = start(
@@ -216,19 +226,21 @@ describe('a writer', () => {
       join(session.folder, 'row.avsc'),
       JSON.stringify({ type: 'record', name: 'Row', fields }),
     )
+    const readers = [follow('plain -g reset'), follow(`plain -g reset-modern ${kip848}`)]
     const plain = start('jackdaw produce plain --timeout 5')
     const typed = start('jackdaw produce typed --schema row.avsc --rate 100')
     plain.type('one\n')
     typed.type('{"id": 1}\n')
     await holds('plain', 'one\n')
     await session.until('get-offsets --topic typed', (end) => end === 'typed:0:1\n')
+    for (const reader of readers) await reader.prints('one\n')
     await run('jackdaw reset --yes')
     plain.type('two\n')
     typed.type('{"id": 2}\n')
     await plain.says('broker 1')
     expect((await session.sh('topics --list --no-start')).code, 'nothing has started it').toBe(1)
     await run('jackdaw start')
-    await holds('plain', 'two\n')
+    for (const reader of readers) await reader.prints('one\ntwo\n')
     expect(await plain.finish()).toMatchObject({ code: 0 })
     const { code, stderr } = await typed.running.finished
     expect([code, stderr.toString()]).toEqual([
