@@ -80,7 +80,7 @@ test('a node:zlib that reads every frame gets all of them in one call', async ()
 })
 
 /** An addon that `libraries` doesn't have fails to load. */
-async function loadWith(version: string, libraries: Record<string, object>) {
+async function loadWith(version: string, libraries: Record<string, object>, node = '24.24.0') {
   vi.resetModules()
   vi.doMock('../../../src/base/lazy.ts', () => ({ lazily: (name: string) => libraries[name] }))
   onTestFinished(() => {
@@ -88,13 +88,14 @@ async function loadWith(version: string, libraries: Record<string, object>) {
     vi.resetModules()
   })
   const { loadZstd } = await import('../../../src/protocol/batch/compression/zstd-libraries.ts')
-  return loadZstd(version)
+  return loadZstd(version, node)
 }
 
 test.each([
   { version: '', decoder: 'addon' },
   { version: '1.5.7', decoder: 'addon' },
   { version: '1.6.0', decoder: 'zlib' },
+  { version: '1.6.0', node: '22.24.0', decoder: 'addon' },
   { version: '1.10.0', decoder: 'zlib' },
   { version: '2.0.0', decoder: 'zlib' },
 ])('if Node.js has zstd $version, the $decoder decodes and the addon encodes', async (row) => {
@@ -103,10 +104,14 @@ test.each([
     encodeSync = named('addon')
     decodeSync = named('addon')
   }
-  const { compress, decompress } = await loadWith(row.version, {
-    '@toondepauw/node-zstd': { Encoder: Coder, Decoder: Coder },
-    'node:zlib': { zstdCompressSync: named('zlib'), zstdDecompressSync: named('zlib') },
-  })
+  const { compress, decompress } = await loadWith(
+    row.version,
+    {
+      '@toondepauw/node-zstd': { Encoder: Coder, Decoder: Coder },
+      'node:zlib': { zstdCompressSync: named('zlib'), zstdDecompressSync: named('zlib') },
+    },
+    row.node,
+  )
   expect([compress(content, 3), decompress(content, [content])].map(String)).toEqual([
     'addon',
     row.decoder,

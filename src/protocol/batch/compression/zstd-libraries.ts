@@ -35,9 +35,13 @@ interface Zlib {
  * without the Visual C++ runtime. Throws the addon's error if there is neither.
  *
  * Before zstd 1.6, crafted data can make the decoder return uninitialized memory (CVE-2026-124851).
- * The addon is older than that, so a fixed `node:zlib` does the decoding.
+ * The addon is older than that, so a fixed `node:zlib` does the decoding, except on Node.js 22.
+ * That keeps each call's decoder until a garbage collection, so small batches take gigabytes.
  */
-export function loadZstd(builtInVersion = process.versions.zstd): ZstdLibrary {
+export function loadZstd(
+  builtInVersion = process.versions.zstd,
+  nodeVersion = process.versions.node,
+): ZstdLibrary {
   let addon: ZstdLibrary
   try {
     addon = loadAddon()
@@ -46,6 +50,7 @@ export function loadZstd(builtInVersion = process.versions.zstd): ZstdLibrary {
     if (builtIn === null) throw error
     return builtIn
   }
+  if (nodeVersion.startsWith('22.')) return addon
   const [major = 0, minor = 0] = builtInVersion?.split('.').map(Number) ?? []
   const fixed = major > 1 || (major === 1 && minor >= 6) ? loadBuiltIn() : null
   return fixed === null ? addon : { ...addon, decompress: fixed.decompress }
