@@ -6,7 +6,7 @@
  */
 import type { ErrorName } from '../protocol/errors.ts'
 import { persist, refusedProducerId, reply, type Step } from './effects.ts'
-import type { ProducerIdAndEpoch, TransactionRequest } from './events.ts'
+import type { MarkersWrittenEvent, ProducerIdAndEpoch, TransactionRequest } from './events.ts'
 import {
   bumpsEpoch,
   isClientEpoch,
@@ -217,12 +217,34 @@ export function sendMarkers(step: Step): void {
 
 export function completeTransaction(
   step: Step,
-  { producerId, producerEpoch }: ProducerIdAndEpoch,
+  { producerId, producerEpoch, isPartitionAhead }: MarkersWrittenEvent,
 ): void {
   const { metadata } = step.transaction
   if (metadata === null || !isEnding(metadata)) return
   if (metadata.producerId !== producerId || metadata.producerEpoch !== producerEpoch) return
   persist(step, completed(metadata, step.world.now))
+  if (isPartitionAhead && isClientEpoch(producerEpoch)) retireProducerId(step, metadata)
+}
+
+/**
+ * A partition is ahead if the coordinator's log has lost its end, as in a power failure, so it's
+ * unknown which epochs were handed out. An abort with the highest epoch fences them all, ends what
+ * they have left open in these partitions, and makes InitProducerId assign a new producer id.
+ *
+ * A replaced coordinator also finds partitions ahead. It can't replicate this record, so it never
+ * sends these markers.
+ */
+function retireProducerId(step: Step, { partitions }: TransactionMetadata): void {
+  persist(
+    step,
+    transition(step.transaction.metadata!, {
+      state: 'PrepareAbort',
+      producerEpoch: maxProducerEpoch,
+      lastProducerEpoch: noEpoch,
+      partitions,
+    }),
+  )
+  sendMarkers(step)
 }
 
 function completed(metadata: TransactionMetadata, now: number): TransactionMetadata {

@@ -45,6 +45,13 @@ export interface DescribeEvent {
   readonly kind: 'describe'
 }
 
+/** Every partition of the transaction has taken its marker, or needs none. */
+export interface MarkersWrittenEvent extends ProducerIdAndEpoch {
+  readonly kind: 'markers-written'
+  /** A partition has refused its marker, because it has seen a later transaction. */
+  readonly isPartitionAhead?: boolean
+}
+
 export type RequestEvent = InitEvent | AddPartitionsEvent | VerifyEvent | EndEvent | DescribeEvent
 
 /** A request with the id that its reply needs. */
@@ -55,8 +62,7 @@ export type TransactionRequest<K extends keyof Outcomes> = Extract<
 
 export type TransactionEvent =
   | (RequestEvent & { readonly requestId: RequestId })
-  /** The markers have been written to every partition of the transaction. */
-  | ({ readonly kind: 'markers-written' } & ProducerIdAndEpoch)
+  | MarkersWrittenEvent
   /** The records of the id's partition have been replayed. */
   | { readonly kind: 'loaded' }
   /** Periodic: aborts the transaction if it exceeds its timeout. */

@@ -26,6 +26,8 @@ export interface MarkerSenderOptions {
   readonly write: (marker: Marker, at: TopicPartition) => Promise<ErrorName>
 }
 
+export type Marked = { readonly isPartitionAhead: boolean }
+
 type Sent = Markers & { readonly coordinatorEpoch: number }
 type Results = readonly { readonly at: TopicPartition; readonly error: ErrorName }[]
 interface Entry {
@@ -44,8 +46,9 @@ export class MarkerSender {
     this.#options = options
   }
 
-  /** Returns false if the coordinator was fenced or `isWanted` returns false. */
-  async send(markers: Sent, isWanted: () => boolean): Promise<boolean> {
+  /** Returns null if the coordinator was fenced or `isWanted` returns false. */
+  async send(markers: Sent, isWanted: () => boolean): Promise<Marked | null> {
+    let isPartitionAhead = false
     let left: TopicPartition[] = []
     for (const [topic, ids] of markers.partitions) {
       for (const partition of ids) left.push({ topic, partition })
@@ -53,13 +56,22 @@ export class MarkerSender {
     for (;;) {
       const rounds = await Promise.all(this.#sendToLeaders(markers, left))
       const results = rounds.flat()
-      if (results.some(({ error }) => markerFate(error) === 'fenced')) return false
+      if (results.some(({ error }) => markerFate(error) === 'fenced')) return null
+      const ahead = results.find(({ error }) => markerFate(error) === 'ahead')
+      if (ahead !== undefined) {
+        isPartitionAhead = true
+        const fields = { ...ahead.at, producerId: markers.producerId }
+        this.#options.logger.warn(
+          fields,
+          'a partition has a later producer epoch than this coordinator',
+        )
+      }
       const unwritten = results.filter(({ error }) => markerFate(error) === 'retry')
-      if (unwritten.length === 0) return true
+      if (unwritten.length === 0) return { isPartitionAhead }
       this.#options.logger.debug(unwritten[0]!, 'repeating a marker')
       left = unwritten.map(({ at }) => at)
       await pause(this.#options.clock, retryDelayMs)
-      if (!isWanted()) return false
+      if (!isWanted()) return null
     }
   }
 

@@ -23,6 +23,7 @@ import { step } from '../../transactions/step.ts'
 import { CoordinatorState } from '../coordinators/coordinator-state.ts'
 import type { CoordinatorJournal } from '../coordinators/journal.ts'
 import type { Logger } from '../logger.ts'
+import type { Marked } from './marker-sender.ts'
 
 export interface ShardOptions {
   readonly partition: number
@@ -32,8 +33,8 @@ export interface ShardOptions {
   readonly world: () => World
   /** @throws {KafkaError} if the controller gives no producer ids. */
   readonly producerId: () => Promise<bigint>
-  /** Resolves when all markers are written. False: this broker is no longer the coordinator. */
-  readonly sendMarkers: (markers: Markers, isWanted: () => boolean) => Promise<boolean>
+  /** Resolves when all markers are written. Null: this broker is no longer the coordinator. */
+  readonly sendMarkers: (markers: Markers, isWanted: () => boolean) => Promise<Marked | null>
 }
 
 export class TransactionShard {
@@ -171,9 +172,9 @@ export class TransactionShard {
   async #sendMarkers(id: string, markers: Markers): Promise<void> {
     const isWanted = this.#state.activeCheck()
     const { producerId, producerEpoch } = markers
-    const isMarked = await this.#options.sendMarkers(markers, isWanted)
-    if (isMarked && isWanted())
-      this.#handleOwn(id, { kind: 'markers-written', producerId, producerEpoch })
+    const marked = await this.#options.sendMarkers(markers, isWanted)
+    if (marked !== null && isWanted())
+      this.#handleOwn(id, { kind: 'markers-written', producerId, producerEpoch, ...marked })
   }
 
   #keep(transaction: Transaction): void {
