@@ -11,6 +11,7 @@ import type { CallOptions, Connection } from '../wire/connection.ts'
 import { AnyBroker } from './any-broker.ts'
 import { Connections, type Purpose } from './connections.ts'
 import { controllersOf } from './controllers.ts'
+import type { Details } from './details.ts'
 import { type Leader, MetadataCache, type MetadataResponse } from './metadata-cache.ts'
 import { Outages } from './outages.ts'
 import { done, orThrow, type Results } from './result.ts'
@@ -29,6 +30,7 @@ export class Cluster {
   readonly settings: ClientSettings
   readonly cache = new MetadataCache()
   readonly outages: Outages
+  readonly details: Details
   readonly #connections: Connections
   readonly #anyBroker: AnyBroker
   readonly #watched = new Set<string>()
@@ -47,6 +49,7 @@ export class Cluster {
   constructor(options: ClientOptions) {
     this.settings = clientSettings(options)
     this.#connections = new Connections(this.settings, this.cache, () => void this.#checkBrokers())
+    this.details = this.#connections.details
     this.#anyBroker = new AnyBroker(this.settings, this.cache, this.#connections)
     this.outages = new Outages(this.settings, this.cache, this.#connections)
   }

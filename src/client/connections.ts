@@ -11,7 +11,8 @@ import { addressText } from '../wire/address.ts'
 import { Connection } from '../wire/connection.ts'
 import { backoffMs, jitter } from './backoff.ts'
 import { controllersOf } from './controllers.ts'
-import { BrokerHealth, checkIntervalMs, silenceMs } from './health.ts'
+import { Details, isBehindDetail } from './details.ts'
+import { BrokerHealth, checkIntervalMs, roundTripsAllowed, silenceMs } from './health.ts'
 import type { MetadataCache } from './metadata-cache.ts'
 import type { ClientSettings } from './settings.ts'
 import { Unavailable } from './unavailable.ts'
@@ -23,8 +24,12 @@ import { Unavailable } from './unavailable.ts'
  */
 export type Purpose = 'general' | 'fetch' | 'coordinator' | 'quorum' | 'sizes' | 'reassignments'
 
+/** While `Details.isHurried`, a detail is overdue after this long. */
+const hurriedMs = 200
+
 type Slot = {
   address: Address
+  purpose: Purpose
   connection: Connection | null
   connecting: Promise<Connection> | null
   /** Failed attempts and broken connections since the last connection opened. */
@@ -40,12 +45,14 @@ export class Connections {
   silences = 0
   /** Called after each check of the brokers, with whether one is slow or out. */
   onCheck: (isWaiting: boolean) => void = () => {}
+  readonly details: Details
   readonly #settings: ClientSettings
   readonly #slots = new Map<string, Slot>()
   readonly #cache: MetadataCache
   readonly #health = new Map<string, BrokerHealth>()
   /** The connections of probes, which stay open to notice a recovery. */
   readonly #probes = new WeakSet<Connection>()
+  readonly #hurried = new Set<Connection>()
   readonly #onSilence: () => void
   #cancelCheck: Cancel | null = null
   #refusals = 0
@@ -56,6 +63,7 @@ export class Connections {
     this.#onSilence = onSilence
     this.#settings = settings
     this.#cache = cache
+    this.details = new Details(settings)
   }
 
   findHealth(address: Address): BrokerHealth {
@@ -164,6 +172,7 @@ export class Connections {
     if (slot === undefined) {
       slot = {
         address,
+        purpose,
         connection: null,
         connecting: null,
         failures: 0,
@@ -228,6 +237,11 @@ export class Connections {
         isReadOnly,
         readOnlyProfile: this.#settings.readOnlyProfile,
         connectTimeoutMs,
+        screen: (api, request, on) => {
+          const refusal = this.details.refuse(health, api, request)
+          if (refusal === undefined) this.#hurry(on)
+          return refusal
+        },
         onCreate(created) {
           health.watch(created)
           onCreate?.(created)
@@ -261,16 +275,59 @@ export class Connections {
     const all = [...this.#health.values()]
     // A broker that has never responded is probably as far away as the others.
     const farthestMs = Math.max(0, ...all.map(({ roundTripMs }) => roundTripMs ?? 0))
+    const behindDetails = this.#listBehindDetails()
     for (const health of all) {
       const { address } = health
       health.wasListed ||= this.#findId(address) !== undefined
-      if (health.check(health.roundTripMs ?? farthestMs)) void this.#probe(health)
+      const urgent = health.connections.filter((connection) => behindDetails.has(connection))
+      if (health.check(health.roundTripMs ?? farthestMs, urgent)) void this.#probe(health)
       if (health.silentMs === 0) this.silences++
       this.#warnIfOut(health)
       if (this.isAvoided(address)) this.#abandonReads(health)
       else if (health.silentMs !== null && health.wasListed) this.#onSilence()
     }
+    this.details.check()
+    for (const connection of behindDetails.keys()) this.#hurry(connection)
     this.onCheck(all.some(({ isQuiet, isTroubled }) => isQuiet || isTroubled))
+  }
+
+  /** A consumer's fetches are no detail, and have nothing behind them. */
+  #listBehindDetails(): Map<Connection, Slot> {
+    return new Map(
+      [...this.#slots.values()].flatMap((slot) => {
+        const { connection, purpose } = slot
+        return connection && purpose !== 'fetch' && isBehindDetail(connection)
+          ? [[connection, slot]]
+          : []
+      }),
+    )
+  }
+
+  /** Probes without waiting for the next checks, each of which would add to the command's time. */
+  #hurry(connection: Connection): void {
+    if (!this.details.isHurried || this.#hurried.has(connection)) return
+    this.#hurried.add(connection)
+    const health = this.findHealth(connection.address)
+    const { receivedBytes } = connection
+    const isStuck = (other: Connection) =>
+      other === connection && other.isWaiting && other.receivedBytes === receivedBytes
+    const waitMs = hurriedMs + roundTripsAllowed * (health.roundTripMs ?? 0)
+    this.#settings.host.clock.schedule(waitMs, () => {
+      this.#hurried.delete(connection)
+      if (!this.#listBehindDetails().has(connection) || health.isTroubled) return
+      if (!isStuck(connection)) this.#hurry(connection)
+      else if (health.probes === 0) void this.#probe(health, isStuck)
+    })
+  }
+
+  #setAsideDetails(health: BrokerHealth, isStuck?: (connection: Connection) => boolean): void {
+    const brokerName = this.#formatName(health.address)
+    for (const [connection, slot] of this.#listBehindDetails()) {
+      if (!health.isOverdue(connection) && !isStuck?.(connection)) continue
+      slot.connection = null
+      const findSuccessor = () => this.get(slot.address, slot.purpose)
+      void this.details.setAside({ connection, health, brokerName }, findSuccessor)
+    }
   }
 
   /** A bootstrap address that refuses connections has had its warning, and may never be needed. */
@@ -284,7 +341,7 @@ export class Connections {
     health.warning = outage.message
   }
 
-  async #probe(health: BrokerHealth): Promise<void> {
+  async #probe(health: BrokerHealth, isStuck?: (connection: Connection) => boolean): Promise<void> {
     const timeoutMs = this.#settings.socketConnectionSetupTimeoutMs
     let probe: Connection | undefined
     health.probes++
@@ -294,6 +351,7 @@ export class Connections {
       else await probe.call(metadata, { topics: [], allowAutoTopicCreation: false })
       health.noteProbeAnswer()
       for (const other of health.connections) if (this.#probes.has(other)) other.close()
+      this.#setAsideDetails(health, isStuck)
       const forgotten = health.findForgotten().filter(({ hasPendingWrite }) => !hasPendingWrite)
       for (const connection of forgotten) connection.close()
       if (forgotten.length > 0) this.#discardIdle()

@@ -21,7 +21,7 @@ const probeIntervalMs = 3000
 /** How long it takes to find a broker silent, apart from round trips. */
 export const silenceMs = probeAfterMs + probeTimeoutMs
 /** A TLS connection takes three round trips until its first response. */
-const roundTripsAllowed = 4
+export const roundTripsAllowed = 4
 /** A NAT or a firewall may have forgotten a connection that was idle for this long. */
 const idleMsMax = 5000
 
@@ -32,6 +32,8 @@ type Watched = {
   idleMs: number
   /** How long it has been waiting without receiving anything. */
   quietMs: number
+  /** The `quietMs` at which it last asked for a probe of its own. */
+  probedMs: number
 }
 
 export class BrokerHealth {
@@ -53,6 +55,8 @@ export class BrokerHealth {
   #quietMs = 0
   #probeAfterMs = probeAfterMs
   #sinceProbeMs = 0
+  /** Whether its last answer to a probe has overtaken another request. */
+  #isHolding = false
 
   constructor(address: Address) {
     this.address = address
@@ -78,6 +82,8 @@ export class BrokerHealth {
 
   /** The end of a sentence about the broker. */
   describe(): string {
+    if (this.#isHolding && !this.isTroubled && this.#sinceProbeMs <= backoffKeptMs)
+      return "responds, but didn't answer a request in time"
     const isRefusing = this.silentMs === null && this.failure?.error.error === 'NETWORK_EXCEPTION'
     return isRefusing ? 'is unreachable' : "doesn't respond"
   }
@@ -87,7 +93,13 @@ export class BrokerHealth {
   }
 
   watch(connection: Connection): void {
-    this.#connections.set(connection, { receivedBytes: 0, answerCount: 0, idleMs: 0, quietMs: 0 })
+    this.#connections.set(connection, {
+      receivedBytes: 0,
+      answerCount: 0,
+      idleMs: 0,
+      quietMs: 0,
+      probedMs: 0,
+    })
     connection.onClose(() => {
       this.#closedRoundTripMs = Math.min(this.#closedRoundTripMs, connection.roundTripMs)
       this.#connections.delete(connection)
@@ -97,9 +109,10 @@ export class BrokerHealth {
   /**
    * Call this every `checkIntervalMs`. Counting calls instead of time leaves out the periods in
    * which this process couldn't listen, because it was suspended or blocked on its output.
-   * Returns whether to start a probe.
+   * Returns whether to start a probe. An overdue connection in `urgent` gets one even during the
+   * back-off, or while others make progress.
    */
-  check(roundTripMs: number): boolean {
+  check(roundTripMs: number, urgent: readonly Connection[] = []): boolean {
     const { isWaiting, hasProgress, hasAnswer } = this.#readConnections()
     if (hasAnswer) this.silentMs = null
     this.#sinceProbeMs += checkIntervalMs
@@ -110,6 +123,13 @@ export class BrokerHealth {
       return this.probes === 0 || this.silentMs % probeIntervalMs === 0
     }
     this.#quietMs = isWaiting && !hasProgress ? this.#quietMs + checkIntervalMs : 0
+    for (const connection of this.probes === 0 ? urgent : []) {
+      const watched = this.#connections.get(connection)!
+      if (!this.isOverdue(connection) || watched.quietMs < 2 * watched.probedMs) continue
+      watched.probedMs = watched.quietMs
+      this.#quietMs = 0
+      return true
+    }
     const limitMs = Math.max(
       this.probes > 0 ? probeTimeoutMs : this.#probeAfterMs,
       roundTripsAllowed * roundTripMs,
@@ -120,12 +140,20 @@ export class BrokerHealth {
     return this.probes === 0
   }
 
+  /** Whether the connection has waited for longer than the distance explains, without any bytes. */
+  isOverdue(connection: Connection): boolean {
+    const watched = this.#connections.get(connection)
+    if (watched?.receivedBytes !== connection.receivedBytes || !connection.isWaiting) return false
+    return watched.quietMs >= Math.max(probeAfterMs, roundTripsAllowed * (this.roundTripMs ?? 0))
+  }
+
   /** The broker has answered a probe. If it wasn't silent, the probe was a false alarm. */
   noteProbeAnswer(): void {
     const doubledMs = Math.min(probeAfterMsMax, 2 * this.#probeAfterMs)
     this.#probeAfterMs = this.silentMs === null ? doubledMs : probeAfterMs
     this.#sinceProbeMs = 0
     this.silentMs = null
+    this.#isHolding = this.connections.some(({ isWaiting, inFlight }) => isWaiting && inFlight > 0)
   }
 
   /** The connections that are waiting after an idle period, although a new one gets a response. */
@@ -142,7 +170,7 @@ export class BrokerHealth {
       found.hasAnswer ||= answerCount > watched.answerCount
       if (receivedBytes > watched.receivedBytes) {
         found.hasProgress = true
-        Object.assign(watched, { receivedBytes, answerCount, idleMs: 0, quietMs: 0 })
+        Object.assign(watched, { receivedBytes, answerCount, idleMs: 0, quietMs: 0, probedMs: 0 })
       } else watched[isWaiting ? 'quietMs' : 'idleMs'] += checkIntervalMs
     }
     return found

@@ -8,7 +8,7 @@ import type { MetadataCache } from './metadata-cache.ts'
 import { formatOutageWarning, type QuorumOutage } from './quorum-outage.ts'
 import type { ClientSettings } from './settings.ts'
 import { keyOf, type TopicPartition } from './topic-partition.ts'
-import { explainLeaderless, MissingPartition, Unavailable } from './unavailable.ts'
+import { explainLeaderless, MissingPartition, Unanswered, Unavailable } from './unavailable.ts'
 
 /** How long a report waits for a coordinator to load, so that it ends within `failoverMs`. */
 const loadingMs = 15_000
@@ -202,6 +202,7 @@ export class Outages {
     { isOfItem = false } = {},
   ): boolean {
     if (error instanceof Unavailable || error instanceof MissingPartition) return false
+    if (error instanceof Unanswered) return false
     return isErrorIn(error.error, ...retriable) || (!isOfItem && error.fate !== 'final')
   }
 

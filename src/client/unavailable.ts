@@ -35,6 +35,13 @@ export class MissingPartition extends KafkaError {
   }
 }
 
+/** A broker responds, but holds a request that the command can do without. It isn't retried. */
+export class Unanswered extends KafkaError {
+  constructor(message: string) {
+    super('REQUEST_TIMED_OUT', message)
+  }
+}
+
 /** A broker has answered, but it's behind. An attempt throws this to be repeated. */
 export class NotYet extends KafkaError {
   constructor(message: string) {
@@ -57,7 +64,7 @@ export function toGap(error: KafkaError): Gap {
       return { reason: cause.reason, brokers: cause.brokers, message }
     }
   }
-  return { reason: classify(error), brokers: [], message }
+  return { reason: error instanceof Unanswered ? 'failed' : classify(error), brokers: [], message }
 }
 
 function classify({ error }: KafkaError): Gap['reason'] {

@@ -66,6 +66,8 @@ export type ConnectionOptions = {
   chance?: number
   /** Receives the connection before it connects, so that it can be watched and closed. */
   onCreate?: (connection: Connection) => void
+  /** Sees each request first, and returns an error if it isn't worth sending. */
+  screen?: (api: AnyApi, request: unknown, on: Connection) => KafkaError | undefined
 }
 
 export type CallOptions = Usable & {
@@ -127,6 +129,8 @@ export class Connection {
   /** Resolves when no request is pending. */
   #answered: Deferred<void> | null = null
   #cancelRenewal: Cancel = () => {}
+  /** Set by `divert`. */
+  #findSuccessor: (() => Promise<Connection>) | null = null
 
   /** Connects and negotiates versions. Throws NETWORK_EXCEPTION with the address and the cause. */
   static async open(options: ConnectionOptions): Promise<Connection> {
@@ -209,13 +213,20 @@ export class Connection {
   ): Promise<ResponseOf<A>> {
     return new Promise((resolve, reject) => {
       const send = () => {
+        if (this.#findSuccessor !== null && !isOfSasl(api)) {
+          const answer = this.#findSuccessor().then((next) => next.call(api, request, options))
+          return void answer.then(resolve, reject)
+        }
+        const refusal = this.#options.screen?.(api, request, this)
+        if (refusal !== undefined) return reject(refusal)
         try {
           const version = options.version ?? chooseVersion(api, this.#supported, options)
           const timeoutMs = options.timeoutMs ?? this.#options.requestTimeoutMs
           const correlationId = this.#write(api, version, request)
           const isRead = isReadRequest(api, version, request)
           const sent = { api, version, correlationId, isRaw: false, isRead, timeoutMs }
-          this.#pending.add({ ...sent, waitMs: options.waitMs, resolve, reject })
+          const read = isRead ? { body: request, resend: send } : undefined
+          this.#pending.add({ ...sent, read, waitMs: options.waitMs, resolve, reject })
         } catch (error) {
           reject(error)
         }
@@ -223,6 +234,30 @@ export class Connection {
       if (this.#held === null || isOfSasl(api)) send()
       else this.#held.push(send)
     }) as Promise<ResponseOf<A>>
+  }
+
+  /** The request that the others are waiting behind. */
+  get firstAwaited(): PendingRequest | undefined {
+    return this.#pending.firstAwaited
+  }
+
+  /**
+   * Leaves the connection to the pending requests that `stays` accepts, and closes it after their
+   * responses. The other reads, and all later requests, go to the successor.
+   */
+  divert(
+    findSuccessor: () => Promise<Connection>,
+    stays: (request: PendingRequest) => boolean,
+  ): void {
+    this.#findSuccessor = findSuccessor
+    this.#cancelRenewal()
+    this.#pending.resendReads(stays)
+    this.#sendHeld()
+  }
+
+  /** Closes the connection, and fails its requests with this error. */
+  abandon(error: KafkaError): void {
+    this.#end(error)
   }
 
   close(reason = `the connection to ${this.#text} was closed`): void {
@@ -318,6 +353,10 @@ export class Connection {
   /** Sends the waiting requests, unless there is another reason to wait. */
   #release(): void {
     if (this.#closed === null && (this.#isRenewing || this.#isThrottled)) return
+    this.#sendHeld()
+  }
+
+  #sendHeld(): void {
     const held = this.#held ?? []
     this.#held = null
     for (const send of held) send()
@@ -357,6 +396,7 @@ export class Connection {
     this.receivedBytes += chunk.length
     try {
       this.#frames.push(chunk, (frame) => this.#take(frame))
+      if (this.#findSuccessor !== null && this.firstAwaited === undefined) this.close()
     } catch (error) {
       this.#end(
         unreachable(`${this.#text} sent an invalid response: ${(error as Error).message}`, error),

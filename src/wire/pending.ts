@@ -18,6 +18,8 @@ export type PendingRequest = {
   readonly timeoutMs: number
   /** How long the broker may hold it back on purpose. `timeoutMs` includes this. */
   readonly waitMs?: number | undefined
+  /** What it takes to send a read again on another connection. */
+  readonly read?: { readonly body: unknown; readonly resend: () => void } | undefined
   resolve(answer: unknown): void
   reject(error: KafkaError): void
 }
@@ -28,6 +30,8 @@ type Waiting = {
   /** Its timeout counts from here: from `sentAt`, plus the announced waits before it. */
   startAt: number
   cancelTimer: Cancel
+  /** It was sent again on another connection, so this one can't fail it. */
+  isResent?: boolean
 }
 
 const findWaitEnd = ({ startAt, request }: Waiting): number => startAt + (request.waitMs ?? 0)
@@ -51,6 +55,20 @@ export class Pending {
 
   get hasWrite(): boolean {
     return this.#waiting.some(({ request }) => !request.isRead)
+  }
+
+  /** The first request whose caller depends on this connection. */
+  get firstAwaited(): PendingRequest | undefined {
+    return this.#waiting.find(({ isResent }) => !isResent)?.request
+  }
+
+  resendReads(stays: (request: PendingRequest) => boolean): void {
+    for (const waiting of this.#waiting) {
+      if (waiting.request.read === undefined || stays(waiting.request)) continue
+      waiting.isResent = true
+      waiting.cancelTimer()
+      waiting.request.read.resend()
+    }
   }
 
   /** The API of the response that arrives next. */
@@ -83,6 +101,7 @@ export class Pending {
   }
 
   #arm(waiting: Waiting, now: number): void {
+    if (waiting.isResent) return
     const { request, startAt } = waiting
     const leftMs = Math.max(0, request.timeoutMs + (startAt - now))
     waiting.cancelTimer()
@@ -117,9 +136,9 @@ export class Pending {
   }
 
   failAll(cause: KafkaError): void {
-    for (const { request, cancelTimer } of this.#waiting.splice(0)) {
+    for (const { request, cancelTimer, isResent } of this.#waiting.splice(0)) {
       cancelTimer()
-      request.reject(request.isRead ? cause : new LostWrite(cause))
+      if (!isResent) request.reject(request.isRead ? cause : new LostWrite(cause))
     }
   }
 }
