@@ -20,6 +20,7 @@ export class GroupFindings {
     this.#console = console
     this.#group = group
     this.#cluster = new Cluster({ ...console.cluster.settings, warn: () => {} })
+    this.#cluster.details.doWithout()
     this.#cancel = console.clock.schedule(firstMs, () => void this.#diagnose())
   }
 

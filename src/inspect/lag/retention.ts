@@ -1,5 +1,4 @@
 /** Reads when retention deletes records of a partition, whether or not they have been read. */
-import { describeCluster } from '../../client/admin/cluster.ts'
 import { describeLogDirs } from '../../client/admin/log-dirs.ts'
 import { keyOf, type TopicPartition } from '../../client/topic-partition.ts'
 import { KafkaError } from '../../protocol/errors.ts'
@@ -75,17 +74,20 @@ async function readSizes(
   of: readonly TopicPartition[],
   denials: Denials,
 ): Promise<Map<string, number>> {
-  const { nodes } = await describeCluster(cluster, { timeoutMs })
   const sizes = new Map<string, number>()
   const answers = await Promise.all(
-    nodes.map(({ id }) =>
-      describeLogDirs(cluster, id, { timeoutMs, of }).catch((error) => {
-        // Without an answer from a broker its sizes are unknown. The rest of the report does not
-        // need them.
-        if (!(error instanceof KafkaError)) throw error
-        denials.note(error, 'sizes')
-        return []
-      }),
+    [...cluster.cache.brokers.keys()].map((id) =>
+      // One attempt to connect is enough: a broker that has just stopped is still listed.
+      cluster
+        .broker(id)
+        .then(() => describeLogDirs(cluster, id, { timeoutMs, of }))
+        .catch((error) => {
+          // Without an answer from a broker its sizes are unknown. The rest of the report does not
+          // need them.
+          if (!(error instanceof KafkaError)) throw error
+          denials.note(error, 'sizes')
+          return []
+        }),
     ),
   )
   for (const { replicas } of answers.flat()) {

@@ -20,7 +20,7 @@ export const isDense = ({ isCompacted, mayHaveMarkers }: TopicGaps): boolean =>
   isCompacted === false && !mayHaveMarkers
 
 /** The cluster's first transaction creates it. */
-const transactionsTopic = '__transaction_state'
+export const transactionsTopic = '__transaction_state'
 
 /** A request that fails leaves its part unknown. */
 export async function readTopicGaps(

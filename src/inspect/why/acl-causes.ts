@@ -11,6 +11,7 @@ import {
   wildcard,
 } from '../../protocol/acls.ts'
 import type { Refusal } from './clients.ts'
+import type { Facts } from './facts.ts'
 
 type Wanted = {
   readonly type: 'TOPIC' | 'GROUP'
@@ -22,13 +23,14 @@ type Wanted = {
 export function explainDenial(
   { principal, clientHost }: Refusal,
   { type, name, operation }: Wanted,
-  acls: readonly Acl[] = [],
+  { acls = [], unanswered }: Facts,
 ): { evidence: string[]; command: string[] } {
   // ACLs compare hosts as text, in Java's notation.
   const host = clientHost === '::1' ? '0:0:0:0:0:0:0:1' : clientHost
   const resource = [`--${type.toLowerCase()}`, name]
   const access = ['--operation', operation.toLowerCase(), ...resource]
   const list = ['acls', '--list', ...resource, '--resource-pattern-type', 'match']
+  if (unanswered?.includes('DescribeAcls')) return { evidence: [], command: list }
   const own = acls.filter(
     (acl) =>
       acl.resourceType === aclResourceTypes[type] &&

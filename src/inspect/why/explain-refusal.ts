@@ -116,7 +116,7 @@ function explainAccessError(refusal: Refusal, facts: Facts): Explained | null {
         why: `${principal} isn't authorized to ${operation === 'WRITE' ? 'write to' : operation === 'READ' ? 'read' : facts.topicNames.includes(topic) ? 'describe' : 'describe or create'} ${topic || 'a topic'}`,
         ...(topic === ''
           ? { command: ['acls', '--list', '--principal', principal] }
-          : explainDenial(refusal, { type: 'TOPIC', name: topic, operation }, facts.acls)),
+          : explainDenial(refusal, { type: 'TOPIC', name: topic, operation }, facts)),
       }
     }
     case 'GROUP_AUTHORIZATION_FAILED': {
@@ -125,7 +125,7 @@ function explainAccessError(refusal: Refusal, facts: Facts): Explained | null {
       const action = isLookup ? 'access' : isCommitRefusal(refusal) ? 'commit offsets for' : 'join'
       return {
         why: `${principal} isn't authorized to ${action} group ${group}`,
-        ...explainDenial(refusal, { type: 'GROUP', name: group, operation: 'READ' }, facts.acls),
+        ...explainDenial(refusal, { type: 'GROUP', name: group, operation: 'READ' }, facts),
       }
     }
     case 'TRANSACTIONAL_ID_AUTHORIZATION_FAILED':
@@ -242,8 +242,10 @@ function explainTopicError(refusal: Refusal, facts: Facts): Explained | null {
     }
     case 'NOT_ENOUGH_REPLICAS':
     case 'NOT_ENOUGH_REPLICAS_AFTER_APPEND': {
+      const isMinUnknown = facts.unanswered?.includes('DescribeConfigs')
       const isInSync = topicFacts?.partitions.every(
-        ({ isr, replicas }) => isr.length >= Math.min(topicFacts.inSyncMin, replicas.length),
+        ({ isr, replicas }) =>
+          isr.length >= Math.min(isMinUnknown ? Infinity : topicFacts.inSyncMin, replicas.length),
       )
       // Fault injection causes this error with all replicas in sync.
       const isResolved = isInSync === true && facts.now - refusal.lastAt > persistent.agoMs
@@ -342,6 +344,10 @@ function explainFencing({ connection, firstAt, lastAt }: Refusal, clients: Clien
       {
         text: 'Another producer uses the same transactional.id.',
         check: 'Each running instance needs its own.',
+      },
+      {
+        text: "A power failure took the coordinator's last writes.",
+        check: 'If the machine has crashed, start the producer again.',
       },
     ],
     command,

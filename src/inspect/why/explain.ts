@@ -74,6 +74,7 @@ export async function explainInConsole(
   options: ConnectOptions,
 ): Promise<Answer> {
   const cluster = new Cluster({ ...settings, warn: () => {} })
+  cluster.details.doWithout()
   try {
     return await explain(cluster, asked, options)
   } finally {

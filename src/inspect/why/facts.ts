@@ -4,6 +4,7 @@
  */
 
 import type { BrokerTimeline } from '../../client/admin/timeline.ts'
+import type { Detail } from '../../client/details.ts'
 import type { LocalEvidence } from '../../client/local-evidence.ts'
 import type { QuorumOutage } from '../../client/quorum-outage.ts'
 import type { TopicPartition } from '../../client/topic-partition.ts'
@@ -48,6 +49,8 @@ export interface Facts {
   readonly quotas: readonly Quota[]
   /** Only read if a client was denied something. */
   readonly acls?: readonly Acl[]
+  /** The requests that a broker has held, so that an empty answer proves nothing. */
+  readonly unanswered?: readonly Detail[]
   /** Only local brokers report it. */
   readonly expiry?: Expiry
   readonly local?: LocalEvidence | null
@@ -68,6 +71,8 @@ export interface Gap extends Unanswered {
     | 'transactions'
     | 'transactional-ids'
     | 'disks'
+    /** Another held request. Its `name` says what is unknown. */
+    | 'detail'
   /** The topic, partition or group. Empty if the subject has none. */
   readonly name: string
   /** The diagnosis is complete without it. */
@@ -170,6 +175,8 @@ export interface WatchedPartition extends TopicPartition {
    * records. `none`: there is no such record. Null if that wasn't looked up.
    */
   readonly nextRecord: bigint | 'none' | null
+  /** The leader didn't answer that lookup. */
+  readonly isUnconfirmed?: boolean | undefined
   readonly reverted?: Reverted | undefined
   /** The timestamp of the first waiting record. Only looked up without a timeline. */
   readonly oldestAt: number | null

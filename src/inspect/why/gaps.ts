@@ -1,5 +1,6 @@
 /** What `jackdaw why` couldn't check, why, and which broker has it. */
 import { groupBy } from '../../base/group-by.ts'
+import type { Detail, MissingDetail } from '../../client/details.ts'
 import { toGap } from '../../client/unavailable.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import type { Facts, Gap } from './facts.ts'
@@ -14,6 +15,14 @@ export function listNames(names: readonly string[]): string {
 
 type Wanted = Pick<Gap, 'subject'> & Partial<Pick<Gap, 'name' | 'isDetail'>>
 
+const subjectsOfDetails: Partial<Record<Detail, Gap['subject']>> = {
+  DescribeConfigs: 'configs',
+  DescribeLogDirs: 'disks',
+  DescribeProducers: 'transactions',
+  DescribeTimeline: 'clients',
+  ListTransactions: 'transactional-ids',
+}
+
 /** Collects the gaps while the cluster is read. */
 export class Gaps {
   readonly #gaps = new Map<string, Gap>()
@@ -25,6 +34,16 @@ export class Gaps {
   add(wanted: Wanted, error: KafkaError): void {
     const gap = { name: '', ...wanted, ...toGap(error) }
     this.#gaps.set(`${gap.subject} ${gap.brokers} ${gap.name}`, gap)
+  }
+
+  /** Adds the held requests that their readers have done without in silence. */
+  addDetails(missing: readonly MissingDetail[]): void {
+    for (const { detail, subject: name, error } of missing) {
+      const known = this.list().find(({ subject }) => subject === subjectsOfDetails[detail])
+      if (known === undefined) this.add({ subject: 'detail', name, isDetail: true }, error)
+      // This error counts all the brokers that have held the request.
+      else if (known.name === '' && known.brokers.length === 0) this.add(known, error)
+    }
   }
 
   /** Null if the request fails. The other facts are still worth showing. */
@@ -51,6 +70,7 @@ const subjects: Record<Gap['subject'], (names: string, isOne: boolean) => string
   transactions: (names) => `the open transactions in ${names}`,
   'transactional-ids': () => 'the IDs of open transactions',
   disks: () => 'the disks',
+  detail: (name) => name,
 }
 
 /** Avoids the messages that name an item, which would give each a sentence of its own. */
@@ -75,7 +95,10 @@ export function describeGaps(gaps: readonly Gap[]): string[] {
 /** Includes the running brokers whose timeline is missing. */
 export function listGaps({ gaps = [], timelines, brokers }: Facts): Gap[] {
   const silent = brokers.filter(
-    ({ id }) => timelines !== null && !timelines.some(({ brokerId }) => brokerId === id),
+    ({ id }) =>
+      timelines !== null &&
+      !timelines.some(({ brokerId }) => brokerId === id) &&
+      !gaps.some((gap) => gap.subject === 'clients' && gap.brokers.includes(id)),
   )
   return [
     ...gaps,

@@ -4,6 +4,7 @@ import { keyOf, type TopicPartition } from '../../client/topic-partition.ts'
 import { lastDeparture, type MemberEvent } from '../groups/churn.ts'
 import { countOffsets } from '../lag/compute.ts'
 import { countReverted } from '../lag/reverted.ts'
+import { transactionsTopic } from '../lag/topic-gaps.ts'
 import type { GroupPartitionView } from '../types.ts'
 import {
   type Clients,
@@ -55,7 +56,14 @@ export function buildGroupCase(
   const { id, type } = group.group
   const watched = new Map(group.partitions.map((partition) => [keyOf(partition), partition]))
   const manualClients = new Set<string>()
-  const views = [...group.detail.partitions, ...listAbandoned(group, facts, clients)]
+  // A group that has read a whole transaction is one marker behind, and only a fetch shows that.
+  const mayHaveMarkers = clients === null || facts.topicNames.includes(transactionsTopic)
+  const measured = group.detail.partitions.map((view) =>
+    mayHaveMarkers && view.lag === 1n && watched.get(keyOf(view))?.isUnconfirmed
+      ? { ...view, lag: null }
+      : view,
+  )
+  const views = [...measured, ...listAbandoned(group, facts, clients)]
   const evidence = views.map((view): PartitionCase => {
     const {
       commits = [],

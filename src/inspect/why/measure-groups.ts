@@ -83,11 +83,11 @@ export async function measureGroups(
       group: group.view(),
       detail: group.detail(),
       partitions: group.rows.map((row): WatchedPartition => {
-        const { topic, partition, gap, reverted } = row
+        const { topic, partition, gap, reverted, isUnconfirmed } = row
         const { commits = [], ends = [] } = trails.get(id)!.get(keyOf(row)) ?? {}
         const nextRecord = gap === undefined ? null : gap.isBounded ? gap.to : 'none'
         const oldestAt = hasTimeline || row.timeLagMs === null ? null : row.oldestAt
-        return { topic, partition, commits, ends, nextRecord, reverted, oldestAt }
+        return { topic, partition, commits, ends, nextRecord, isUnconfirmed, reverted, oldestAt }
       }),
       watchedSince,
       hasNeverJoined:

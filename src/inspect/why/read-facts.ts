@@ -48,8 +48,11 @@ export async function readFacts(
   { watchMs }: { readonly watchMs: number },
 ): Promise<Facts> {
   const gaps = new Gaps()
+  const since = cluster.settings.host.clock.monotonic()
   const facts = await readAll(cluster, asked, { watchMs, gaps })
-  return { ...facts, gaps: gaps.list() }
+  const missing = cluster.details.listUnanswered(since)
+  gaps.addDetails(missing)
+  return { ...facts, gaps: gaps.list(), unanswered: missing.map(({ detail }) => detail) }
 }
 
 export const knowNothing = (
@@ -129,6 +132,10 @@ async function readAll(
     readTopics(cluster, relevant, offsets, gaps),
     hasTimeline ? readExpiry(cluster) : null,
   ])
+  for (const id of found?.silent ?? []) {
+    if (cluster.outages.isResponsive(id))
+      gaps.add({ subject: 'clients' }, cluster.outages.explain(id))
+  }
   return {
     now: clock.now(),
     asked,

@@ -127,7 +127,7 @@ function describeUnknownTopic(
 
 function describeThrottling(
   refusal: Refusal,
-  { quotas, now }: Facts,
+  { quotas, now, unanswered }: Facts,
   clients: Clients,
 ): Finding | null {
   const { clientId, principal, lastAt, topic } = refusal
@@ -139,6 +139,7 @@ function describeThrottling(
     quotas.find(isForUser) ??
     quotas.find((candidate) => candidate.clientId === clientId) ??
     quotas.find(({ entity }) => entity.includes('--entity-default'))
+  const isLifted = quota === undefined && !unanswered?.includes('DescribeClientQuotas')
   return {
     kind: 'throttled',
     topic: topic || null,
@@ -146,12 +147,12 @@ function describeThrottling(
     text: `${quota === undefined ? 'The broker throttled' : 'A quota is throttling'} ${clientId || 'a client'}${topic === '' ? '' : ` on ${topic}`}.`,
     evidence: [
       `The broker delayed ${plural(count, 'request')} by a total of ${timeText(throttledMs)} over ${secondsText(lastAt - firstAt)}.`,
-      ...(quota === undefined ? ['No quota for its user or client ID is set now.'] : []),
+      ...(isLifted ? ['No quota for its user or client ID is set now.'] : []),
     ],
     command:
       quota === undefined
         ? ['configs', '--describe', '--entity-type', 'clients']
         : ['configs', '--alter', ...quota.entity, '--delete-config', quota.names.join(',')],
-    isNote: quota === undefined && now - lastAt > persistent.agoMs,
+    isNote: isLifted && now - lastAt > persistent.agoMs,
   }
 }

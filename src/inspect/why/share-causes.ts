@@ -261,7 +261,7 @@ function findShareStart({
   clients,
   shareOffsetReset = 'latest',
 }: GroupCase): Finding[] {
-  if (shareOffsetReset !== 'latest') return []
+  if (shareOffsetReset !== 'latest' || facts.unanswered?.includes('DescribeConfigs')) return []
   const filled = evidence.filter((at) => countRecords(at, at.end ?? 0n) > 0n)
   const isOlder = ({ topic, partition }: GroupPartitionView) => {
     const log = findLog(facts, { topic, partition })

@@ -135,7 +135,9 @@ function isKnownUnfetched(group: GroupCase, at: PartitionCase): boolean {
 /** Whether every waiting record has a reader, and the lag isn't growing. */
 export function isProven(group: GroupCase, accounts: readonly Account[]): boolean {
   if (group.clients?.isComplete === false && sumWaiting(accounts) > 0) return false
-  if (accounts.some(({ lag, end }) => lag === null && end === null)) return false
+  const hasUnconfirmed = group.partitions.some(({ isUnconfirmed }) => isUnconfirmed)
+  if (accounts.some(({ lag, end }) => lag === null && (end === null || hasUnconfirmed)))
+    return false
   const open = accounts.filter(({ stage }) => stage !== 'keeping-up' && stage !== 'not-readable')
   if (open.length === 0) return true
   if (open.some(({ stage }) => stage !== 'behind')) return false

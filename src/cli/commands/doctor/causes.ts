@@ -4,6 +4,7 @@ import { compareNames } from '../../../base/compare-names.ts'
 import { exactText } from '../../../base/format.ts'
 import { groupBy } from '../../../base/group-by.ts'
 import type { Cluster } from '../../../client/cluster.ts'
+import { describeMissingDetail } from '../../../client/details.ts'
 import { type ConnectOptions, formatCommand } from '../../../inspect/connect-options.ts'
 import { findWarning } from '../../../inspect/why/advice.ts'
 import type { ShownFinding } from '../../../inspect/why/cause.ts'
@@ -35,15 +36,23 @@ export async function describeCauses(
     if (count > diagnosedPartitionsMax)
       return formatNotes([`To check the topics and groups too, run "${why}".`], machine)
     const { explain } = await import('../../../inspect/why/explain.ts')
+    const since = machine.clock.monotonic()
+    const named = cluster.details.listUnanswered().map(({ detail }) => detail)
     const answer = await explain(cluster, null, { ...options, watchMs: 0 })
+    const unknown = cluster.details
+      .listUnanswered(since)
+      .filter(({ detail }) => !named.includes(detail))
+      .map((missing) => warn(describeMissingDetail(missing)))
+      .join('')
     // A loss already has its line, as the only finding about the cluster that is a cause here.
     const causes = answer.causes.filter(({ kind }) => kind !== 'data-lost')
-    if (shows('layout', machine)) return summarize(causes, why).map(format).join('')
+    if (shows('layout', machine)) return unknown + summarize(causes, why).map(format).join('')
     const lines = causes
       .slice(0, shownCausesMax)
       .flatMap((cause) => causeLines(cause, { mark: '!! ', machine }))
     const more = causes.length - shownCausesMax
     return (
+      unknown +
       lines.map((line) => `${line}\n`).join('') +
       (more > 0 ? warn(`and ${more} more; to see all, run "${why}"`) : '')
     )

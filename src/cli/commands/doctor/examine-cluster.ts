@@ -4,6 +4,7 @@ import { describeCluster } from '../../../client/admin/cluster.ts'
 import { describeLogDirs } from '../../../client/admin/log-dirs.ts'
 import { listTopics } from '../../../client/admin/topics.ts'
 import type { Cluster } from '../../../client/cluster.ts'
+import { describeMissingDetail } from '../../../client/details.ts'
 import { within } from '../../../client/within.ts'
 import { checkQuorum, quorumTimeoutsMs } from '../../../inspect/check-quorum.ts'
 import {
@@ -46,6 +47,7 @@ export async function* examineCluster(
   cluster: Cluster,
   earlier: Earlier,
 ): AsyncGenerator<Finding, Evidence> {
+  cluster.details.doWithout()
   await cluster.outages.beginReport()
   const local = await cluster.outages.readLocalEvidence()
   try {
@@ -74,6 +76,8 @@ export async function* examineCluster(
       toTopicEvidence(topic, topic.isInternal),
     )
     const replication = await readReplication(cluster, topics, { asksController: outage === null })
+    for (const missing of cluster.details.listUnanswered())
+      yield { ...good(describeMissingDetail(missing)), isWarning: true }
     return {
       ...{ local, quorum, disks },
       contact: 'answered',

@@ -19,6 +19,7 @@ import { colours, paint } from '../../output/colours.ts'
 import { shows } from '../../output/display.ts'
 import { jsonLine } from '../../output/json.ts'
 import { getWidth, wrapCommand, wrapProse } from '../../output/prose.ts'
+import { withSpinner } from '../../output/spinner.ts'
 import type { Context } from '../../run/context.ts'
 import { withoutStart } from '../../run/without-start.ts'
 import { listMissing } from './missing.ts'
@@ -123,10 +124,13 @@ async function examine(
   options: ConnectOptions,
 ): Promise<{ answer: Answer; local: LocalEvidence | null }> {
   try {
-    return await withReadOnlyCluster(withoutStart(machine), options, async (cluster) => ({
-      answer: await explain(cluster, asked, { ...options, asksQuorum: true }),
-      local: cluster.outages.localEvidence,
-    }))
+    return await withReadOnlyCluster(withoutStart(machine), options, async (cluster) => {
+      cluster.details.doWithout()
+      const answer = await withSpinner(machine, 'checking the cluster', () =>
+        explain(cluster, asked, { ...options, asksQuorum: true }),
+      )
+      return { answer, local: cluster.outages.localEvidence }
+    })
   } catch (error) {
     if (!(error instanceof ClusterError)) throw error
     const { bootstrapServer, cluster: name } = options

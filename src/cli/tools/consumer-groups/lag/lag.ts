@@ -5,6 +5,7 @@
 
 import { groupDigits } from '../../../../base/format.ts'
 import { terminalText } from '../../../../base/terminal-text.ts'
+import { describeMissingDetail } from '../../../../client/details.ts'
 import type { QuorumOutage } from '../../../../client/quorum-outage.ts'
 import { textOf } from '../../../../compat/exceptions.ts'
 import { refused } from '../../../../compat/tool-error.ts'
@@ -137,6 +138,9 @@ const isForScreen = ({ options, machine }: Run): boolean =>
 const listGaps = ({ report, scope }: Measurement): string[] =>
   describeMissing([...scope.unlisted, ...report.groups.flatMap(listMissing)])
 
+const listMissingDetails = ({ cluster }: Run['admin']): string[] =>
+  cluster.details.listUnanswered().map(describeMissingDetail)
+
 /** A named group or topic with nothing to measure fails every limit. */
 function listViolations({ report, scope }: Measurement, limits: Limits, request: Run): string[] {
   const { groups } = report
@@ -220,7 +224,7 @@ function formatOutcome(measurement: Measurement, hasPassed: boolean, request: Ru
 
 function shown(
   measurement: Measurement,
-  { options, machine }: Run,
+  { options, machine, admin }: Run,
   outage: QuorumOutage | null = null,
 ): string {
   const { report } = measurement
@@ -236,6 +240,7 @@ function shown(
     missing: [
       ...(outage ? wrapProse(formatOutage(outage), getWidth(machine.stdout) - 1) : []),
       ...listGaps(measurement),
+      ...listMissingDetails(admin).flatMap((text) => wrapProse(text, getWidth(machine.stdout) - 1)),
     ],
   }
   // The cursor needs the last line of the screen.
@@ -269,7 +274,9 @@ async function watch(request: Run, measure: Measure): Promise<number> {
     if (look.ok) {
       // One write for the whole screen prevents flicker.
       stdout.write(drawn(shown(look, request, judgment.outage)))
-      const gaps = isInPlace(options, machine) ? [] : listGaps(look)
+      const gaps = isInPlace(options, machine)
+        ? []
+        : [...listGaps(look), ...listMissingDetails(request.admin)]
       warn(
         gaps.filter((gap) => !reported.includes(gap)),
         machine,
