@@ -27,7 +27,7 @@ interface Zlib {
     done: (error: Error | null, compressed: Buffer) => void,
   ): void
   zstdCompressSync(bytes: Uint8Array, options: ZlibOptions): Buffer
-  zstdDecompressSync(bytes: Uint8Array): Buffer
+  zstdDecompressSync(bytes: Uint8Array, options?: { chunkSize: number }): Buffer
 }
 
 /**
@@ -46,13 +46,13 @@ export function loadZstd(
   try {
     addon = loadAddon()
   } catch (error) {
-    const builtIn = loadBuiltIn()
+    const builtIn = loadBuiltIn(nodeVersion)
     if (builtIn === null) throw error
     return builtIn
   }
   if (nodeVersion.startsWith('22.')) return addon
   const [major = 0, minor = 0] = builtInVersion?.split('.').map(Number) ?? []
-  const fixed = major > 1 || (major === 1 && minor >= 6) ? loadBuiltIn() : null
+  const fixed = major > 1 || (major === 1 && minor >= 6) ? loadBuiltIn(nodeVersion) : null
   return fixed === null ? addon : { ...addon, decompress: fixed.decompress }
 }
 
@@ -74,12 +74,20 @@ function loadAddon(): ZstdLibrary {
   }
 }
 
-function loadBuiltIn(): ZstdLibrary | null {
+/** By default, even a tiny frame leaves 16 KiB of output buffer for the garbage collector. */
+const chooseChunkSize = ({ length }: Uint8Array): number =>
+  Math.min(16 * 1024, Math.max(1024, 8 * length))
+
+function loadBuiltIn(nodeVersion: string): ZstdLibrary | null {
   const zlib = lazily('node:zlib') as Zlib
   if (!('zstdCompressSync' in zlib)) return null
   const withLevel = (level: number) => ({
     params: { [zlib.constants.ZSTD_c_compressionLevel]: level },
   })
+  // Node.js 26 takes less memory without the option.
+  const fitsChunks = nodeVersion.startsWith('24.')
+  const decode = (bytes: Uint8Array) =>
+    zlib.zstdDecompressSync(bytes, fitsChunks ? { chunkSize: chooseChunkSize(bytes) } : undefined)
   let joinsFrames: boolean | undefined
   return {
     compress: (bytes, level) => zlib.zstdCompressSync(bytes, withLevel(level)),
@@ -92,11 +100,11 @@ function loadBuiltIn(): ZstdLibrary | null {
       }),
     decompress(bytes, frames) {
       if (bytes.length === 0) throw new Error('incomplete frame')
-      if (frames.length === 1) return zlib.zstdDecompressSync(frames[0]!)
+      if (frames.length === 1) return decode(frames[0]!)
       joinsFrames ??= readsEveryFrame(zlib)
       // Each call sets up a decoder, which takes seconds for a batch of many tiny frames.
-      if (joinsFrames && frames.length > 0) return zlib.zstdDecompressSync(Buffer.concat(frames))
-      return Buffer.concat(frames.map((frame) => zlib.zstdDecompressSync(frame)))
+      if (joinsFrames && frames.length > 0) return decode(Buffer.concat(frames))
+      return Buffer.concat(frames.map(decode))
     },
   }
 }
