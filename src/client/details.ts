@@ -108,13 +108,15 @@ export class Details {
     at: Pick<Held, 'connection' | 'health' | 'brokerName'>,
     findSuccessor: () => Promise<Connection>,
   ): Promise<void> {
-    const { connection } = at
+    const { connection, health } = at
+    const { answerCount } = connection
     const detail = findPendingDetail(connection.firstAwaited)!
     const held = { ...at, detail, receivedBytes: connection.receivedBytes, waitedMs: 0 }
     this.#held.add(held)
     connection.onClose(() => {
       this.#held.delete(held)
       if (connection.hasTimedOut) this.#noteGivenUp(held)
+      else if (connection.answerCount > answerCount) health.noteLateAnswer()
     })
     connection.divert(findSuccessor, (request) => findPendingDetail(request) === detail)
     this.#isLocal ??= Boolean(await this.#settings.findLocalCluster?.())

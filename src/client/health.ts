@@ -54,6 +54,7 @@ export class BrokerHealth {
   #closedRoundTripMs = Number.POSITIVE_INFINITY
   #quietMs = 0
   #probeAfterMs = probeAfterMs
+  #overdueMs = probeAfterMs
   #sinceProbeMs = 0
   /** Whether its last answer to a probe has overtaken another request. */
   #isHolding = false
@@ -116,7 +117,7 @@ export class BrokerHealth {
     const { isWaiting, hasProgress, hasAnswer } = this.#readConnections()
     if (hasAnswer) this.silentMs = null
     this.#sinceProbeMs += checkIntervalMs
-    if (this.#sinceProbeMs > backoffKeptMs) this.#probeAfterMs = probeAfterMs
+    if (this.#sinceProbeMs > backoffKeptMs) this.#probeAfterMs = this.#overdueMs = probeAfterMs
     if (this.silentMs !== null) {
       this.silentMs += checkIntervalMs
       // A broker that is back may never respond to an earlier probe.
@@ -144,7 +145,12 @@ export class BrokerHealth {
   isOverdue(connection: Connection): boolean {
     const watched = this.#connections.get(connection)
     if (watched?.receivedBytes !== connection.receivedBytes || !connection.isWaiting) return false
-    return watched.quietMs >= Math.max(probeAfterMs, roundTripsAllowed * (this.roundTripMs ?? 0))
+    return watched.quietMs >= Math.max(this.#overdueMs, roundTripsAllowed * (this.roundTripMs ?? 0))
+  }
+
+  /** An overdue request was only slow. A busy broker mustn't get new connections for each one. */
+  noteLateAnswer(): void {
+    this.#overdueMs = Math.min(probeAfterMsMax, 2 * this.#overdueMs)
   }
 
   /** The broker has answered a probe. If it wasn't silent, the probe was a false alarm. */

@@ -115,3 +115,11 @@ test("a broker that holds a required request isn't called unresponsive", async (
   delay([listOffsetsApi], () => 600_000)
   expect(await play(clock, readEnd())).toMatch(/responds, but didn't answer a request in time/)
 })
+
+test('a broker whose every detail is slow gets few new connections', async () => {
+  const { cluster, clock, delay, readAge, count } = await begin()
+  cluster.details.doWithout()
+  delay([fetch], () => 2000)
+  for (let round = 0; round < 12; round++) expect(await play(clock, readAge())).toBe('answered')
+  expect(count('ApiVersions')).toBeLessThanOrEqual(5)
+})
