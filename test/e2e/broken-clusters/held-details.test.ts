@@ -129,6 +129,7 @@ async function checkCommands(apis: readonly string[]): Promise<string[]> {
     ['doctor', 0, /has no active members|An open transaction/],
     ['lag billing', 0, /orders +0 +3 +9 +6/],
     ['lag billing --output prometheus', 0, /group="billing".*} 6$/m],
+    ['why orders 0:5', 1, /billing/],
     [`topics alter moved -r ${replicas}`, 0, new RegExp(`replication factor of ${replicas}`)],
   ])
   for (const api of apis) {

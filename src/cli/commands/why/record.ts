@@ -4,8 +4,10 @@ import { terminalText } from '../../../base/terminal-text.ts'
 import { listOffsets } from '../../../client/admin/offsets.ts'
 import { recordTimes } from '../../../client/admin/record-times.ts'
 import { noSuchTopic } from '../../../client/admin/topics.ts'
+import { describeMissingDetail } from '../../../client/details.ts'
 import { orThrow } from '../../../client/result.ts'
 import { keyOf } from '../../../client/topic-partition.ts'
+import { Unanswered } from '../../../client/unavailable.ts'
 import { refused } from '../../../compat/tool-error.ts'
 import type { ConnectOptions } from '../../../inspect/connect-options.ts'
 import { readReverted, skipReverted } from '../../../inspect/lag/reverted.ts'
@@ -17,25 +19,27 @@ import {
   passageText,
 } from '../../../inspect/why/passage-text.ts'
 import { type Passage, passagesOf } from '../../../inspect/why/passages.ts'
-import { withReadOnlyCluster } from '../../connect/cluster.ts'
+import { warnAboutData } from '../../output/data-warning.ts'
 import { shows } from '../../output/display.ts'
 import { jsonLine } from '../../output/json.ts'
 import { formatNotes } from '../../output/table.ts'
 import { formatTime } from '../../output/times.ts'
 import type { Context } from '../../run/context.ts'
-import { withoutStart } from '../../run/without-start.ts'
+import { withExaminedCluster } from './connect.ts'
 import { listMissing } from './missing.ts'
 
 /** Exits with 0 if there are groups and all have read past it, or 2 if some are unknown. */
 export async function whyRecord(
-  { machine }: Context,
+  context: Context,
   { name: topic, place }: { readonly name: string; readonly place: string },
   { json = false, ...options }: ConnectOptions & { readonly json?: boolean },
 ): Promise<number> {
   const found = /^(\d{1,9}):(\d{1,18})$/.exec(place)
   if (found === null) throw refused(`expected PARTITION:OFFSET, such as 0:17, not "${place}"`)
   const at = { topic, partition: Number(found[1]), offset: BigInt(found[2]!) }
-  return withReadOnlyCluster(withoutStart(machine), options, async (cluster) => {
+  return withExaminedCluster(context.machine, options, async (cluster, machine) => {
+    cluster.details.doWithout()
+    const since = machine.clock.monotonic()
     await cluster.metadata([topic])
     const known = cluster.cache.topics.get(topic)?.partitions ?? []
     if (known.length === 0) throw refused(await noSuchTopic(cluster, topic))
@@ -69,9 +73,11 @@ export async function whyRecord(
       )
     } else {
       const fate =
-        written === null
-          ? 'was deleted or is unreadable'
-          : `was written at ${formatTime(written, machine, { hasMs: true })}`
+        time?.ok === false && time.error instanceof Unanswered
+          ? "couldn't be read in time"
+          : written === null
+            ? 'was deleted or is unreadable'
+            : `was written at ${formatTime(written, machine, { hasMs: true })}`
       const isLaidOut = shows('layout', machine)
       const describe = (passage: Passage) =>
         isLaidOut
@@ -84,6 +90,8 @@ export async function whyRecord(
       ]
       machine.stdout.write(formatNotes(lines.map(terminalText), machine))
     }
+    for (const missing of cluster.details.listUnanswered(since))
+      warnAboutData(machine, 'jackdaw why', describeMissingDetail(missing))
     if (passages.some(({ hasPassed }) => !hasPassed)) return 1
     return limits.length > 0 ? 2 : passages.length > 0 ? 0 : 1
   })

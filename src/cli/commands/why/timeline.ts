@@ -4,14 +4,13 @@ import { UserError } from '../../../base/user-error.ts'
 import type { ConnectOptions } from '../../../inspect/connect-options.ts'
 import { listLaneLines } from '../../../inspect/why/lane-lines.ts'
 import { readLanes } from '../../../inspect/why/lanes.ts'
-import { withReadOnlyCluster } from '../../connect/cluster.ts'
 import { padToWidth, widthOf } from '../../output/characters.ts'
 import { colours } from '../../output/colours.ts'
 import { jsonLine } from '../../output/json.ts'
 import { getWidth, wrapProse } from '../../output/prose.ts'
 import { formatTime } from '../../output/times.ts'
 import type { Context } from '../../run/context.ts'
-import { withoutStart } from '../../run/without-start.ts'
+import { withExaminedCluster } from './connect.ts'
 
 /** With less room beside the names, each event starts on a line of its own. */
 const textWidthMin = 30
@@ -24,9 +23,7 @@ export async function printTimeline(
 ): Promise<number> {
   if (group === undefined)
     throw new UserError('--timeline requires a group: jackdaw why GROUP --timeline')
-  const lanes = await withReadOnlyCluster(withoutStart(machine), options, (cluster) =>
-    readLanes(cluster, group),
-  )
+  const lanes = await withExaminedCluster(machine, options, (cluster) => readLanes(cluster, group))
   const exitCode = lanes.lanes.length === 0 ? 1 : 0
   if (json) {
     machine.stdout.write(jsonLine({ version: 1, group, ...lanes }))

@@ -11,7 +11,6 @@ import type { Tone } from '../../../inspect/watch/columns.ts'
 import type { Answer, ShownFinding } from '../../../inspect/why/cause.ts'
 import { explain, toAnswer } from '../../../inspect/why/explain.ts'
 import { knowNothing } from '../../../inspect/why/read-facts.ts'
-import { withReadOnlyCluster } from '../../connect/cluster.ts'
 import { findHomeOption } from '../../local/local-command.ts'
 import { findAwaited } from '../../local/recovery-notes.ts'
 import { causeLines } from '../../output/cause-lines.ts'
@@ -19,9 +18,8 @@ import { colours, paint } from '../../output/colours.ts'
 import { shows } from '../../output/display.ts'
 import { jsonLine } from '../../output/json.ts'
 import { getWidth, wrapCommand, wrapProse } from '../../output/prose.ts'
-import { withSpinner } from '../../output/spinner.ts'
 import type { Context } from '../../run/context.ts'
-import { withoutStart } from '../../run/without-start.ts'
+import { withExaminedCluster } from './connect.ts'
 import { listMissing } from './missing.ts'
 
 const notesMax = 10
@@ -124,11 +122,9 @@ async function examine(
   options: ConnectOptions,
 ): Promise<{ answer: Answer; local: LocalEvidence | null }> {
   try {
-    return await withReadOnlyCluster(withoutStart(machine), options, async (cluster) => {
+    return await withExaminedCluster(machine, options, async (cluster) => {
       cluster.details.doWithout()
-      const answer = await withSpinner(machine, 'checking the cluster', () =>
-        explain(cluster, asked, { ...options, asksQuorum: true }),
-      )
+      const answer = await explain(cluster, asked, { ...options, asksQuorum: true })
       return { answer, local: cluster.outages.localEvidence }
     })
   } catch (error) {
