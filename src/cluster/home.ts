@@ -109,6 +109,10 @@ export const olderLogPath = (home: Home, id: number): string => `${logPath(home,
 export const historyPath = (home: Home, id: number): string =>
   join(home.root, 'history', `${id}.jsonl`)
 
+/** Exists while the quorum lacks voters, because brokers were absent when the size changed. */
+export const missingVotersPath = (home: Home): string =>
+  join(home.root, 'history', 'missing-voters')
+
 export const securityPath = (home: Pick<Home, 'root'>, name: string): string =>
   join(home.root, 'security', name)
 

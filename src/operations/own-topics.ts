@@ -23,7 +23,7 @@ const minInSyncConfig = 'min.insync.replicas'
 const waitMaxMs = 30_000
 /** Most moves end sooner, even beside a throttle. */
 const obstacleCheckMs = 3000
-/** Another command may add a broker meanwhile, and a client may create one of these topics. */
+/** Another command may add or remove a broker meanwhile, and a client may create one of these topics. */
 const roundsMax = 3
 
 export const countReplicas = ({ partitions }: PlacedTopic): number =>
@@ -44,7 +44,9 @@ export async function replicateOwnTopics(
     let state = await readState(local, cluster, earlier)
     let delay: string | null = null
     for (let round = 0; round < roundsMax && state.moves.length > 0 && delay === null; round++) {
-      await startMoves(cluster, state.placements, state.moves)
+      await startMoves(cluster, state.placements, state.moves).catch((error) => {
+        if (round === roundsMax - 1 || !(error instanceof ClusterError)) throw error
+      })
       for (const { topic } of state.moves) raised.add(topic)
       delay = await awaitMoves(cluster, raised)
       state = await readState(local, cluster, earlier)
@@ -62,17 +64,18 @@ async function readState(
   cluster: Cluster,
   earlier?: ReadonlyMap<string, number>,
 ) {
-  const ids = listDataBrokers(local)
-  const { nodes } = await describeCluster(cluster, { includeFenced: true })
-  const registered = nodes.map(({ id }) => id).filter((id) => ids.includes(id))
   const placements = await readPlacements(cluster)
+  // In this order, a replica's broker is only missing if it was removed.
+  const { nodes } = await describeCluster(cluster, { includeFenced: true })
+  const registered = nodes.map(({ id }) => id)
   const stopped = registered.filter((id) => !placements.brokers.some((broker) => broker.id === id))
-  const replication = chooseReplication(local, chooseModel(local).id, registered.length)
+  const size = listDataBrokers(local).filter((id) => registered.includes(id)).length
+  const replication = chooseReplication(local, chooseModel(local).id, size)
   const topics = placements.topics.filter(({ name }) => isOwnTopic(name))
   const counts = new Map(
     topics.map(({ name }) => {
       const wanted = earlier?.get(name) ?? replication.get(name)?.factor ?? ownReplicasMax
-      return [name, Math.min(wanted, registered.length)]
+      return [name, Math.min(wanted, size)]
     }),
   )
   return {

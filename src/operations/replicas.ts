@@ -111,8 +111,8 @@ const isResizing = ({ move }: PlacedPartition): boolean =>
   move !== undefined && move.adding.length !== move.removing.length
 
 /**
- * Raises these topics to their counts as far as possible, and removes no replica. If too few
- * brokers run, it takes `stopped` ones, whose moves finish when they return.
+ * Raises these topics to their counts as far as possible, and only removes the replicas of brokers
+ * that are gone. If too few brokers run, it takes `stopped` ones, whose moves finish when they return.
  */
 export function planMoreReplicas(
   placements: Placements,
@@ -120,13 +120,20 @@ export function planMoreReplicas(
   stopped: readonly number[] = [],
 ): Move[] {
   const load = new BrokerLoad(placements, placements.topics)
+  const registered = [...placements.brokers.map(({ id }) => id), ...stopped]
   return placements.topics.flatMap(({ name, partitions }) =>
     partitions.flatMap((placed) => {
-      const { partition, replicas } = placed
-      const count = counts.get(name) ?? 0
-      const running = load.choose(count - replicas.length, placed)
-      const target = [...new Set([...replicas, ...running, ...stopped])].slice(0, count)
-      return target.length > replicas.length ? [{ topic: name, partition, replicas: target }] : []
+      const count = counts.get(name)
+      const kept = placed.replicas.filter((id) => registered.includes(id))
+      if (count === undefined || kept.length === 0) return []
+      const running = load.choose(count - kept.length, placed)
+      const target = [...new Set([...kept, ...running, ...stopped])].slice(
+        0,
+        Math.max(count, kept.length),
+      )
+      return `${target}` === `${placed.replicas}`
+        ? []
+        : [{ topic: name, partition: placed.partition, replicas: target }]
     }),
   )
 }

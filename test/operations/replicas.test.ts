@@ -121,3 +121,10 @@ test('no plan gives a replica to a cordoned broker, but it keeps those that it h
     "t-0 can't move: without broker 1, there are too few brokers for 2 replicas, because brokers 3 and 4 are cordoned",
   )
 })
+
+test("a replica of Jackdaw's own topics on a broker that is gone is replaced", () => {
+  const topics = [topic('_schemas', '1: 1,3,2 / 1,3'), topic('t', '1: 1,2 / 1')]
+  expect(planMoreReplicas(place(topics, [1, 3, 4]), new Map([['_schemas', 3]]))).toEqual([
+    { topic: '_schemas', partition: 0, replicas: [1, 3, 4] },
+  ])
+})

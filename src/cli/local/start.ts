@@ -7,7 +7,7 @@ import {
   statusOf,
 } from '../../cluster/brokers.ts'
 import { collectTokenWarnings } from '../../cluster/client-listeners.ts'
-import { securityPath } from '../../cluster/home.ts'
+import { missingVotersPath, securityPath } from '../../cluster/home.ts'
 import { chooseBrokerCount } from '../../cluster/local.ts'
 import { listRestartAdvice } from '../../cluster/other-builds.ts'
 import { isPort, portMax, portNote } from '../../cluster/ports.ts'
@@ -155,6 +155,13 @@ export async function startAndAnnounce(
       '"jackdaw user add NAME" to create a user',
     ]
     announce(context, `Clients can use ${where}. Run ${next}.`, `with ${where}; run ${next}\n`)
+  }
+  if (host.disk.stat(missingVotersPath(home)) !== null) {
+    const { completeVoters } = await import('../../operations/brokers.ts')
+    await completeVoters(context, {
+      warn,
+      onVotersChanged: (voters) => warn(`the metadata quorum now has ${voters.length} voters`),
+    })
   }
   return { brokerProcesses, isNewCluster: known.length === 0 }
 }

@@ -55,13 +55,13 @@ test("the library doesn't start a broker that was removed", slow, async () => {
   expect(kafka.brokers).toHaveLength(1)
 })
 
-test('a stopped broker gets its replicas when it returns, and costs none', slow, async () => {
+test('a stopped broker gets its replicas and its vote when it returns', slow, async () => {
   const { run, until, describeOwnTopics } = openHome()
   await run(`jackdaw start --brokers 2 ${small}; jackdaw stop 2; ${createCoordinatorTopics}`)
   expect(Object.values(await describeOwnTopics())).toEqual(['2/1', '2/1'])
   await run(`jackdaw start 2 ${small}; jackdaw broker add; jackdaw broker add; jackdaw stop 4`)
   expect(await run('jackdaw broker remove 3')).toContain("wait for broker 4, which isn't running")
-  await run('jackdaw start 4')
+  expect(await run('jackdaw start 4')).toContain('the metadata quorum now has 3 voters')
   await until('jackdaw reassign-partitions --list', (text) => text.startsWith('No'))
   expect(await describeOwnTopics()).toEqual({
     __consumer_offsets: '3/1',
@@ -156,4 +156,18 @@ test('a restart finds the overrides of a broker without a record, and applies an
     'log.retention.hours': '-1',
     'group.initial.rebalance.delay.ms': '5',
   })
+})
+
+test('an addition beside a removal, and two removals, leave whole topics', slow, async () => {
+  const { run, until, status, describeOwnTopics } = openHome()
+  const atOnce = (one: string, other: string) =>
+    run(`jackdaw broker ${one} & jackdaw broker ${other}; wait $!`)
+  await run(`jackdaw start --brokers 3; ${createCoordinatorTopics}`)
+  await atOnce('add', 'remove 2')
+  await until('jackdaw reassign-partitions --list', (text) => text.startsWith('No'))
+  expect(await run('jackdaw topics --describe')).not.toMatch(/Replicas: [\d,]*2/)
+  expect(Object.values(await describeOwnTopics()).sort()).toEqual(['3/1', '3/2'])
+  await atOnce('remove 3', 'remove 4')
+  expect((await status()).brokers).toHaveLength(1)
+  expect(await run('jackdaw topics --describe')).not.toMatch(/Replicas: [\d,]*[34]/)
 })
