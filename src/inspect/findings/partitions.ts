@@ -32,8 +32,11 @@ export const countReplicas = ({ replicas, reassignment }: Sets): number =>
   replicas.length - (reassignment?.adding.length ?? 0)
 
 /** A broker never requires more in-sync replicas than a partition has replicas. */
-export const isBelowMinIsr = ({ leader, isr, replicas }: Replicas, minIsr = 1): boolean =>
-  leader !== null && isr.length < Math.min(minIsr, replicas.length)
+export const meetsMinIsr = ({ isr, replicas }: Sets, minIsr: number): boolean =>
+  isr.length >= Math.min(minIsr, replicas.length)
+
+export const isBelowMinIsr = (partition: Replicas, minIsr = 1): boolean =>
+  partition.leader !== null && !meetsMinIsr(partition, minIsr)
 
 export type PartitionState = 'offline' | 'unreachable' | 'underReplicated' | 'healthy'
 

@@ -3,6 +3,7 @@
 import { bytesText } from '../../base/format.ts'
 import { findFamily, pickFor, remedies, settingNames } from '../../client/libraries.ts'
 import { parseRefusalReason } from '../../protocol/reasons.ts'
+import { meetsMinIsr } from '../findings/partitions.ts'
 import { isDeparture } from '../groups/churn.ts'
 import { explainDenial } from './acl-causes.ts'
 import {
@@ -243,9 +244,8 @@ function explainTopicError(refusal: Refusal, facts: Facts): Explained | null {
     case 'NOT_ENOUGH_REPLICAS':
     case 'NOT_ENOUGH_REPLICAS_AFTER_APPEND': {
       const isMinUnknown = facts.unanswered?.includes('DescribeConfigs')
-      const isInSync = topicFacts?.partitions.every(
-        ({ isr, replicas }) =>
-          isr.length >= Math.min(isMinUnknown ? Infinity : topicFacts.inSyncMin, replicas.length),
+      const isInSync = topicFacts?.partitions.every((partition) =>
+        meetsMinIsr(partition, isMinUnknown ? Infinity : topicFacts.inSyncMin),
       )
       // Fault injection causes this error with all replicas in sync.
       const isResolved = isInSync === true && facts.now - refusal.lastAt > persistent.agoMs
