@@ -1,4 +1,5 @@
 /** What `jackdaw why` couldn't check, why, and which broker has it. */
+import { nameBrokers } from '../../base/format.ts'
 import { groupBy } from '../../base/group-by.ts'
 import type { Detail, MissingDetail } from '../../client/details.ts'
 import { toGap } from '../../client/unavailable.ts'
@@ -34,6 +35,14 @@ export class Gaps {
   add(wanted: Wanted, error: KafkaError): void {
     const gap = { name: '', ...wanted, ...toGap(error) }
     this.#gaps.set(`${gap.subject} ${gap.brokers} ${gap.name}`, gap)
+  }
+
+  /** For brokers that respond otherwise. `listGaps` adds those that don't. */
+  addLateTimelines(ids: readonly number[]): void {
+    if (ids.length === 0) return
+    const brokers = ids.toSorted((a, b) => a - b)
+    const message = `${nameBrokers(brokers)} didn't answer DescribeTimeline in time`
+    this.#gaps.set('clients', { subject: 'clients', name: '', reason: 'failed', brokers, message })
   }
 
   /** Adds the held requests that their readers have done without in silence. */

@@ -132,10 +132,7 @@ async function readAll(
     readTopics(cluster, relevant, offsets, gaps),
     hasTimeline ? readExpiry(cluster) : null,
   ])
-  for (const id of found?.silent ?? []) {
-    if (cluster.outages.isResponsive(id))
-      gaps.add({ subject: 'clients' }, cluster.outages.explain(id))
-  }
+  gaps.addLateTimelines(found?.silent.filter((id) => cluster.outages.isResponsive(id)) ?? [])
   return {
     now: clock.now(),
     asked,

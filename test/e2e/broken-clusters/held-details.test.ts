@@ -136,6 +136,7 @@ async function checkCommands(apis: readonly string[]): Promise<string[]> {
     for (const output of [why, doctor])
       expect.soft(output).toMatch(new RegExp(`ouldn't check .*didn't answer ${api}`))
   }
+  expect.soft(doctor).not.toMatch(/couldn't check the retention/)
   // Its lag is only a transaction marker.
   expect(why).not.toContain('Group done')
   expect(why).not.toContain('No quota')
@@ -157,7 +158,10 @@ test('a diagnosis is incomplete without the timeline or the open transactions', 
 }, async () => {
   await hold(
     ['DescribeTimeline', 'DescribeProducers'],
-    [['why', 1, /is incomplete.*6 records in orders/s]],
+    [
+      ['why', 1, /is incomplete.*6 records in orders/s],
+      ['why --json', 1, /"part":"clients","reason":"failed","brokers":\[1,2,3\]/],
+    ],
   )
 })
 

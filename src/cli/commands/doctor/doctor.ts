@@ -92,12 +92,15 @@ export async function doctor(
       const examined = new Set(addresses.map(addressText))
       evidence = yield* examineCluster(client, { examined, isPlain: settings === null, isLocal })
     }
+    const unanswered = client?.details.listUnanswered() ?? []
     findings = listFindings(evidence)
     yield* toChecks(findings, evidence, client)
     if (examining !== null) {
       const { drifts, gaps } = await examining
       hasDrifted = drifts.length > 0
-      yield* [...drifts, ...gaps]
+      yield* drifts
+      // Held configs already have their warning.
+      if (!unanswered.some(({ detail }) => detail === 'DescribeConfigs')) yield* gaps
       for (const text of listRestartAdvice(clusterHost, findHome(home, machine.env))) {
         yield { verdict: 'good', isWarning: true, text }
       }
