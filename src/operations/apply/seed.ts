@@ -30,7 +30,8 @@ export async function seedTopics(
   }
   const report = () => {
     for (const [topic, { total, stored, refused }] of begun) {
-      if (stored === total || refused === total) continue
+      // A single record is either stored, or written by the next run.
+      if (total === 1 || stored === total || refused === total) continue
       const has = stored > 0 && refused > 0 ? 'has' : 'may have'
       onPartial(
         `topic ${topic} ${has} only part of its records: ${exactText(stored)} of ${exactText(total)} are confirmed`,

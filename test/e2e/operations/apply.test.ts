@@ -302,8 +302,11 @@ test.each(['apply', 'start --apply'])(
   async (words) => {
     const { sh } = session
     const topic = `half.${words.length}`
-    file('half.yaml', `topics: {${topic}: {records: [a, b]}}`)
-    await sh(`jackdaw fail Produce --drop-response --times 100000 --topic ${topic}`)
+    file(
+      'half.yaml',
+      `topics: {single.${words.length}: {records: [a]}, ${topic}: {records: [a, b]}}`,
+    )
+    await sh('jackdaw fail Produce --drop-response --times 100000')
     const running = session.start(`exec jackdaw ${words} half.yaml`)
     await session.until(`get-offsets --topic ${topic}`, (text) => /:[12]$/m.test(text))
     running.child.kill('SIGINT')
@@ -312,6 +315,7 @@ test.each(['apply', 'start --apply'])(
     expect(stderr).toContain(
       `topic ${topic} may have only part of its records: 0 of 2 are confirmed`,
     )
+    expect(stderr).not.toContain('single')
     const again = await sh(`${/Run "(.*)"/.exec(stderr)![1]} && jackdaw apply half.yaml`)
     expect(again).toMatchObject({
       code: 0,
