@@ -2,10 +2,12 @@
 import { pause } from '../../../../host/clock.ts'
 import { findAddresses } from '../../../connect/server.ts'
 import type { Call } from '../../../run/invocation.ts'
-import { formatTimeout, intervalOf, warn } from './lag.ts'
+import { formatTimeout, intervalOf, parseAwaitedLimits, warn } from './lag.ts'
 
 /** Resolves with the part of `--timeout` that it has used, or with null if no broker came. */
 export async function awaitLocalCluster({ options, machine }: Call): Promise<number | null> {
+  // An invalid limit is refused before the wait.
+  parseAwaitedLimits(options)
   const { clock } = machine
   const timeoutMs = Number(options.long('timeout'))
   const intervalMs = intervalOf(options)

@@ -199,6 +199,11 @@ function limitsOf(options: Options<ConsumerGroupsOption>): Limits {
   }
 }
 
+export const parseAwaitedLimits = (options: Options<ConsumerGroupsOption>): Limits => ({
+  ...limitsOf(options),
+  lag: notNegative(options, 'until-lag'),
+})
+
 function notNegative(
   options: Options<ConsumerGroupsOption>,
   name: ConsumerGroupsOption,
@@ -333,7 +338,7 @@ export const formatTimeout = (timeoutMs: number): string =>
 async function until(request: Run, measure: Measure): Promise<number> {
   const { options, admin, machine } = request
   const { clock, stdout } = machine
-  const limits: Limits = { ...limitsOf(options), lag: notNegative(options, 'until-lag') }
+  const limits = parseAwaitedLimits(options)
   const intervalMs = intervalOf(options)
   const deadline = clock.monotonic() + admin.timeoutMs - (request.waitedMs ?? 0)
   const untilSignal = listenForSignal(machine)
