@@ -505,6 +505,18 @@ export function findDisconnected({
   const gone = detail.members.flatMap((member) => {
     const connection = clients?.findMembership(id, member.id)?.connection
     if (connection === undefined || isOpen(connection) || member.assigned.length === 0) return []
+    // A member that has reconnected may commit before its next heartbeat.
+    const hasReturned = clients
+      ?.listCommits(id)
+      .some(
+        (commit) =>
+          isOpen(commit.connection) &&
+          commit.connection.openedAt >= connection.closedAt &&
+          member.assigned.some(
+            ({ topic, partition }) => topic === commit.topic && partition === commit.partition,
+          ),
+      )
+    if (hasReturned) return []
     return `${describeClient(connection)} owns ${namesOf(member.assigned)}, and disconnected ${secondsText(facts.now - connection.closedAt)} ago.`
   })
   if (gone.length === 0) return []

@@ -982,6 +982,21 @@ test.each<[string, Partial<Facts>, RegExp]>([
   expect(news).toBe('No definite problem found.')
 })
 
+test.each([
+  ['its own partition has returned', 0, false],
+  ['another partition is another member', 1, true],
+])('after a disconnection, a client that commits %s', (_, partition, isNoted) => {
+  const member = { group: 'billing', memberId: 'worker-1', topics: ['orders'], assignors: [] }
+  const closed = connection('worker-1', {
+    closedAt: now - 2000,
+    memberships: [{ ...member, joinedAt: now - 9000, heardAt: now - 2500 }],
+  })
+  const activities = [{ ...activity('commit', 'billing', [1, 100, 100]), partition }]
+  const opened = connection('worker-1', { id: 2, openedAt: now - 1500, activities })
+  const { notes } = diagnose(facts(withTimeline([], [closed, opened])))
+  expect(notes.map(describeFinding).join().includes('has disconnected')).toBe(isNoted)
+})
+
 test('commits that move the offset back are the first reason for a stall', () => {
   const commits = activity('commit', 'billing', [90, 100, 100], [89, 40, 40])
   const writes = activity('produce', '', [91, 0, 100])
