@@ -5,12 +5,19 @@ import {
   readRegistryHolder,
   registryHost,
 } from '../broker/registry-holder.ts'
+import { pollUntil } from '../host/clock.ts'
 import { isEverywhere } from '../host/http-hosts.ts'
 import { checkProcess } from '../host/processes.ts'
-import { brokerIds, ClusterError, type ClusterHost, runningProcess } from './brokers.ts'
+import {
+  answeringBrokers,
+  brokerIds,
+  ClusterError,
+  type ClusterHost,
+  runningProcess,
+} from './brokers.ts'
 import { type Home, registryPath } from './home.ts'
 import { chooseRegistryPort } from './ports.ts'
-import { editFile, readWritten, withProperty } from './settings/file.ts'
+import { editFile, readWritten, skimWritten, withProperty } from './settings/file.ts'
 
 export { createOwnerToken, registryHost }
 
@@ -38,6 +45,17 @@ export function runningRegistry(host: ClusterHost, home: Home): RunningRegistry 
   if (!isRunning && !brokerIds(host, home).some(isHolder)) return null
   const { host: address = registryHost, port, pid } = holder
   return { url: urlOf(port), host: address, port, pid }
+}
+
+const takeoverTiming = { timeoutMs: 5000, intervalMs: 50 }
+
+/** If the broker that held the registry's port has ended, waits for another to take it over. */
+export async function awaitRegistry(host: ClusterHost, home: Home): Promise<void> {
+  const isSettled = () =>
+    runningRegistry(host, home) !== null ||
+    readRegistryHolder(host, registryPath(home)) === null ||
+    !answeringBrokers(host, home).some(({ id }) => skimWritten(host, home, id).has(portProperty))
+  await pollUntil(host.clock, isSettled, takeoverTiming)
 }
 
 /** Null if this user can't read the token, or if it belongs to a registry on another port. */

@@ -241,11 +241,10 @@ async function expectSurvival(home: Home, ids: number[], startOptions: string) {
       `without ${id}`,
     )
     expect(await home.run(`jackdaw produce jobs job-${id}; ${share}`)).toContain(`job-${id}`)
-    await home.until(
-      'cat $JACKDAW_HOME/run/registry',
-      (text) => JSON.parse(text).pid !== home.readStatus(id).pid,
+    const registry = `--registry http://127.0.0.1:${JSON.parse(home.read('run/registry')).port}`
+    await home.until(`jackdaw schemas show name-value ${registry}`, (text) =>
+      text.includes('string'),
     )
-    await home.until('jackdaw schemas show name-value', (text) => text.includes('string'))
     await home.run(`jackdaw start ${id} ${startOptions}`)
   }
 }
