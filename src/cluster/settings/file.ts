@@ -1,6 +1,7 @@
 /** `broker-N.properties`, which belongs to the user. Edits keep its other lines and its comments. */
 import { decodeProperties, formatProperties, parseProperties } from '../../base/properties.ts'
 import type { Disk } from '../../host/disk.ts'
+import { findRealPath } from '../../host/files.ts'
 import { type Home, propertiesPath } from '../home.ts'
 
 export type Settings = ReadonlyMap<string, string>
@@ -28,14 +29,33 @@ export function editFile(
 ): void {
   const before = readFileText(host, home, id)
   const after = edit(before)
-  if (after !== before) host.disk.replaceFile(propertiesPath(home, id), Buffer.from(after))
+  if (after === before) return
+  const path = propertiesPath(home, id)
+  try {
+    // A symbolic link stays one, unless its target is read-only.
+    host.disk.replaceFile(findRealPath(path), Buffer.from(after))
+  } catch (error) {
+    if (!['EACCES', 'EPERM', 'EROFS'].includes((error as NodeJS.ErrnoException).code ?? ''))
+      throw error
+    host.disk.replaceFile(path, Buffer.from(after))
+  }
+}
+
+/** Gives `edit` lines that end with LF, and ends those of its result like the text's first. */
+export function editLines(text: string, edit: (text: string) => string): string {
+  const plain = text.replace(/\r\n?/g, '\n')
+  const edited = edit(plain)
+  return edited === plain ? text : edited.replaceAll('\n', /\r\n?|\n/.exec(text)?.[0] ?? '\n')
 }
 
 /**
  * Replaces the value of a property, or removes the property if the value is null. Keeps comments
  * and order.
  */
-export function withProperty(text: string, name: string, value: string | null): string {
+export const withProperty = (text: string, name: string, value: string | null): string =>
+  editLines(text, (lines) => replaceLine(lines, name, value))
+
+function replaceLine(text: string, name: string, value: string | null): string {
   const kept: string[] = []
   let isMeant = false
   let isContinued = false
@@ -48,7 +68,7 @@ export function withProperty(text: string, name: string, value: string | null): 
       kept.push(formatProperties([[name, value!]]).trimEnd())
       isWritten = true
     }
-    isContinued = !isComment && /(?<!\\)(\\\\)*\\\r?$/.test(line)
+    isContinued = !isComment && /(?<!\\)(\\\\)*\\$/.test(line)
   }
   return isWritten ? kept.join('\n') : appendLines(text, formatProperties([[name, value!]]))
 }

@@ -1,7 +1,7 @@
 /** What Jackdaw writes into a broker's file, and how that follows the size of the cluster. */
 import { formatProperties, parseProperties } from '../../base/properties.ts'
 import { findWrittenSize, listSizedLines } from '../../broker/configs/sized-configs.ts'
-import { appendLines, type Settings, withProperty } from './file.ts'
+import { appendLines, editLines, type Settings, withProperty } from './file.ts'
 
 export interface LocalBroker {
   readonly id: number
@@ -62,7 +62,10 @@ leader.imbalance.check.interval.seconds=5
 export const isSizedTimeout = (name: string): boolean => parseProperties(patience).has(name)
 
 /** A file's text for a cluster that has grown or shrunk to this size. */
-export function resizeText(text: string, brokers: number, overrides: Settings): string {
+export const resizeText = (text: string, brokers: number, overrides: Settings): string =>
+  editLines(text, (lines) => resizeLines(lines, brokers, overrides))
+
+function resizeLines(text: string, brokers: number, overrides: Settings): string {
   const written = parseProperties(text)
   // A start explains an empty file, which it must still recognize.
   if (written.size === 0) return text
