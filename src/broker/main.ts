@@ -20,7 +20,7 @@ import { syncsAtOnce } from '../log/flushing/flush-rounds.ts'
 import { scramCredentials } from '../metadata/scram.ts'
 import type { Properties } from '../protocol/configs/effective.ts'
 import { readBuild } from './build.ts'
-import { readArguments } from './configs/arguments.ts'
+import { completeRecord, readArguments } from './configs/arguments.ts'
 import { own } from './configs/jackdaw-configs.ts'
 import type { OverridesRecord } from './configs/overrides-file.ts'
 import { lookUpVariables, textOf } from './configs/properties-file.ts'
@@ -87,14 +87,18 @@ export async function run(args: readonly string[], options: RunOptions = {}): Pr
       const { node, quorum } = options.format
       formatNewNode({ disk: withoutSyncs(systemDisk), clock: systemClock }, node, quorum)
     }
-    const { given, ...ofHome } = readArguments(args, options.record)
-    const properties = await withLogins(await lookUpVariables(given, process.env))
+    const { given, loginFile, ...ofHome } = readArguments(args, options.record)
+    const { properties, path } = await withLogins(await lookUpVariables(given, process.env), {
+      inherited: loginFile,
+      isAdded: ofHome.record?.atFirstStart !== undefined,
+    })
+    const record = ofHome.record && completeRecord(ofHome.record, path)
     const nodeId = Number(properties.get('node.id') ?? properties.get('broker.id') ?? 1)
     const logFile = own(properties, 'jackdaw.log.file')
     const rotated = logFile === null ? undefined : withRotation(standardOutput, systemDisk, logFile)
     const output = fileLogger({ nodeId, clock: systemClock, output: options.log ?? rotated })
     const loggers = new Loggers(output, own(properties, 'jackdaw.log.level'))
-    return await serve(properties, loggers, { ...options, ...ofHome })
+    return await serve(properties, loggers, { ...options, ...ofHome, record })
   } catch (error) {
     reportFailure(error as Error)
     if (args.includes('--debug')) process.stderr.write(`${(error as Error).stack}\n`)
@@ -327,12 +331,26 @@ function signal(stopRequest?: Promise<void>): Promise<NodeJS.Signals> {
   })
 }
 
-async function withLogins(properties: Properties): Promise<Properties> {
+/**
+ * Takes the first JAAS file that has logins for this broker, because a script's `KAFKA_OPTS` may be
+ * meant for its clients. An added broker prefers that of the broker that it copies.
+ */
+async function withLogins(
+  given: Properties,
+  { inherited, isAdded }: { inherited: string | undefined; isAdded: boolean },
+): Promise<{ properties: Properties; path?: string }> {
   const options = process.env.KAFKA_OPTS ?? ''
-  if (!options.includes('login.config')) return properties
-  const { loginFileIn } = await import('../security/jaas.ts')
-  const path = loginFileIn(options)
-  if (path === null) return properties
-  const { withLoginFile } = await import('./security/login-file.ts')
-  return withLoginFile(properties, { path, read: () => textOf(path, 'KAFKA_OPTS') })
+  const named = options.includes('login.config')
+    ? (await import('../security/jaas.ts')).loginFileIn(options)
+    : null
+  let fallback = given
+  for (const path of isAdded ? [inherited, named] : [named, inherited]) {
+    if (!path) continue
+    const { withLoginFile } = await import('./security/login-file.ts')
+    const properties = withLoginFile(given, { path, read: () => textOf(path, 'KAFKA_OPTS') })
+    const isLogin = (name: string) => name.endsWith('.sasl.jaas.config') && !given.has(name)
+    if ([...properties.keys()].some(isLogin)) return { properties, path: resolve(path) }
+    fallback = properties
+  }
+  return { properties: fallback }
 }

@@ -477,7 +477,7 @@ async function startBroker(
   const temporary = attached?.removesHome
     ? { home: home.root, owner: describeThisProcess() }
     : undefined
-  recordOverrides(host, home, id, overrides, temporary)
+  recordOverrides(host, home, id, overrides, temporary && { temporary })
   let child: DetachedProcess
   if (restart) {
     const supervisor = supervisorCommand(host, home, id, link !== null)

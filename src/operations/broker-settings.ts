@@ -6,13 +6,16 @@ import { answeringBrokers, type BrokerProcess, ClusterError } from '../cluster/b
 import { propertiesPath } from '../cluster/home.ts'
 import type { LocalCluster } from '../cluster/local-cluster.ts'
 import { listDifferences, omitWritten } from '../cluster/settings/differences.ts'
-import { readWritten } from '../cluster/settings/file.ts'
+import { readWritten, type Settings } from '../cluster/settings/file.ts'
 import {
   formatOverrides,
   type Overrides,
+  parseOverrides,
+  readRecord,
   readRunningOverrides,
 } from '../cluster/settings/overrides.ts'
 import { listDataBrokers } from '../cluster/settings/size.ts'
+import { findUnapplied } from '../cluster/settings/unapplied.ts'
 import { readRunningConfigs, selectSource } from '../inspect/broker-configs.ts'
 import { isTransferable } from '../protocol/configs/broker.ts'
 import { isSameValue } from './graduate/node-settings.ts'
@@ -63,6 +66,40 @@ export async function recoverOverrides(
     warn(`${problem}, so what differs from its file counts as one: ${joinWords([...found.keys()])}`)
   if (lost.length > 0) warn(`${problem}, so any for ${joinWords(lost)} isn't carried over`)
   return formatOverrides(found)
+}
+
+/** What a running broker has instead of the edits to its file. Null for a line that it lacks. */
+export async function readUnapplied(
+  { host, home }: LocalCluster,
+  broker: BrokerProcess,
+): Promise<Map<string, string | null>> {
+  const { id, hasOverridesFile, startedAt } = broker
+  const overrides = readRunningOverrides(home, broker)
+  // In that case, `recoverOverrides` takes each difference for an override.
+  if (overrides === null) return new Map()
+  const written = readWritten(host, home, id)
+  const recorded = hasOverridesFile && readRecord(home, id)?.applied
+  if (recorded) return findUnapplied(new Map(recorded), written)
+  if (host.disk.stat(propertiesPath(home, id))!.modifiedMs < startedAt) return new Map()
+  return findUnapplied(await inferApplied(broker, written, parseOverrides(overrides)), written)
+}
+
+/** The file as a broker of an earlier release has read it, except for secrets. */
+async function inferApplied(
+  broker: BrokerProcess,
+  written: Settings,
+  overrides: Settings,
+): Promise<Settings> {
+  const configs = await readRunningConfigs(broker)
+  if (configs === null) return written
+  const described = selectSource(configs, 'STATIC_BROKER_CONFIG')
+  // The authorizer's configs are only described if they're set.
+  const isAdded = (name: string) =>
+    !described.has(name) && (configs.has(name) || /^(super\.users|allow\.everyone\.)/.test(name))
+  const applied = new Map([...written].filter(([name]) => !isAdded(name)))
+  for (const [name, value] of omitWritten(described, written, isSameValue))
+    if (value !== null && !overrides.has(name)) applied.set(name, value)
+  return applied
 }
 
 export type DynamicConfigs = ReadonlyMap<string, string | null>

@@ -3,11 +3,13 @@ import { joinWords, plural } from '../base/format.ts'
 import { describeCluster, listPartitionReassignments } from '../client/admin/cluster.ts'
 import { describeConfigs, incrementalAlterConfigs } from '../client/admin/configs.ts'
 import type { Cluster } from '../client/cluster.ts'
+import { findCoordinators } from '../client/coordinators.ts'
 import { orThrow } from '../client/result.ts'
-import { ClusterError } from '../cluster/brokers.ts'
+import { answeringBrokers, type BrokerProcess, ClusterError } from '../cluster/brokers.ts'
 import type { LocalCluster } from '../cluster/local-cluster.ts'
 import { chooseReplication, listDataBrokers } from '../cluster/settings/size.ts'
 import { pollUntil } from '../host/clock.ts'
+import { askBroker } from '../inspect/broker-configs.ts'
 import { KafkaError } from '../protocol/errors.ts'
 import { isOwnTopic, ownReplicasMax } from '../protocol/names.ts'
 import { chooseModel } from './broker-settings.ts'
@@ -21,6 +23,7 @@ export type Warn = (text: string, commands?: readonly (readonly string[])[]) => 
 
 const minInSyncConfig = 'min.insync.replicas'
 const waitMaxMs = 30_000
+const askTimeoutMs = 10_000
 /** Most moves end sooner, even beside a throttle. */
 const obstacleCheckMs = 3000
 /** Another command may add or remove a broker meanwhile, and a client may create one of these topics. */
@@ -70,7 +73,8 @@ async function readState(
   const registered = nodes.map(({ id }) => id)
   const stopped = registered.filter((id) => !placements.brokers.some((broker) => broker.id === id))
   const size = listDataBrokers(local).filter((id) => registered.includes(id)).length
-  const replication = chooseReplication(local, chooseModel(local).id, size)
+  const model = chooseModel(local)
+  const replication = chooseReplication(local, model.id, size)
   const topics = placements.topics.filter(({ name }) => isOwnTopic(name))
   const counts = new Map(
     topics.map(({ name }) => {
@@ -82,6 +86,7 @@ async function readState(
     placements,
     topics,
     counts,
+    model,
     replication,
     moves: planMoreReplicas(placements, counts, stopped),
   }
@@ -104,7 +109,7 @@ async function awaitMoves(cluster: Cluster, topics: ReadonlySet<string>): Promis
 
 async function finish(
   cluster: Cluster,
-  { placements, topics, counts, replication }: Awaited<ReturnType<typeof readState>>,
+  { placements, topics, counts, model, replication }: Awaited<ReturnType<typeof readState>>,
   { raised, delay, warn }: { raised: ReadonlySet<string>; delay: string | null; warn: Warn },
 ): Promise<string[]> {
   const short: string[] = []
@@ -119,7 +124,7 @@ async function finish(
     if (replication.get(name)?.minInSync !== 2 || !(isShort || raised.has(name))) continue
     // Until the replicas are in sync, a higher minimum would stop the coordinator.
     const isReady = !isShort && partitions.every(({ isr }) => isr.length >= 2)
-    if (isReady) await changeMinInSync(cluster, name, { from: 1, to: 2 })
+    if (isReady) await changeMinInSync(cluster, name, { from: 1, to: 2, model, warn })
     else commands.push(['topics', 'alter', name, '--config', `${minInSyncConfig}=2`])
   }
   const problems = [
@@ -135,6 +140,21 @@ async function finish(
   return []
 }
 
+/**
+ * A running broker of an earlier release would create the coordinators' topics for the size at its
+ * start. Asking for a coordinator creates them now, so that they follow the size.
+ */
+export async function createForOlderBrokers({ host, home }: LocalCluster): Promise<void> {
+  const older = answeringBrokers(host, home).find(({ hasOverridesFile }) => !hasOverridesFile)
+  if (older === undefined) return
+  // A share partition's key has a group, a topic ID and a partition. The others take any text.
+  const key = `jackdaw:${'A'.repeat(22)}:0`
+  await askBroker(older, askTimeoutMs, async (cluster) => {
+    for (const kind of ['group', 'transaction', 'sharePartition'] as const)
+      await findCoordinators(cluster, await cluster.any(), kind, [key])
+  })
+}
+
 /** Prepares the coordinators' topics for the removal of a broker. */
 export async function lowerMinInSync(
   local: LocalCluster,
@@ -143,10 +163,12 @@ export async function lowerMinInSync(
   { leaving, warn }: { leaving: number; warn: Warn },
 ): Promise<void> {
   const size = listDataBrokers(local).filter((id) => id !== leaving).length
-  const replication = chooseReplication(local, chooseModel(local, leaving).id, size)
+  const model = chooseModel(local, leaving)
+  const replication = chooseReplication(local, model.id, size)
   for (const [name, { factor, factorConfig, minInSync }] of replication) {
     const exists = topics.some((topic) => topic.name === name)
-    if (exists && minInSync === 1) await changeMinInSync(cluster, name, { from: 2, to: 1 })
+    if (exists && minInSync === 1)
+      await changeMinInSync(cluster, name, { from: 2, to: 1, model, warn })
     if (!exists && factor > size) {
       warn(
         `${name} can't be created on ${plural(size, 'broker')} until you lower ${factorConfig}, which is ${factor}`,
@@ -159,11 +181,19 @@ export async function lowerMinInSync(
 async function changeMinInSync(
   cluster: Cluster,
   topic: string,
-  { from, to }: { from: number; to: number },
+  { from, to, model, warn }: { from: number; to: number; model: BrokerProcess; warn: Warn },
 ): Promise<void> {
   const resource = { type: 'topic', name: topic } as const
-  const described = await describeConfigs(cluster, [resource], { names: [minInSyncConfig] })
-  if (Number(orThrow(described.get(resource)!)[0]?.value) !== from) return
+  const described = await askBroker(model, askTimeoutMs, async (asked) => {
+    const results = await describeConfigs(asked, [resource], { names: [minInSyncConfig] })
+    return orThrow(results.get(resource)!)
+  })
+  if (described === null) {
+    return warn(`${topic} keeps its ${minInSyncConfig}, because the cluster doesn't describe it`, [
+      ['topics', 'alter', topic, '--config', `${minInSyncConfig}=${to}`],
+    ])
+  }
+  if (Number(described[0]?.value) !== from) return
   const change = { operation: 'set', name: minInSyncConfig, value: String(to) } as const
   orThrow((await incrementalAlterConfigs(cluster, new Map([[resource, [change]]]))).get(resource)!)
 }

@@ -19,6 +19,12 @@ test('a resized file equals the one that a new cluster of that size gets', () =>
       expect(resizeText(template(from), to, new Map())).toBe(template(to))
 })
 
+test.each(['\r\n', '\r'])('a resized file keeps the line ending %j', (ending) => {
+  const [one, three] = [1, 3].map((size) => template(size).replaceAll('\n', ending))
+  expect(resizeText(one!, 3, new Map())).toBe(three)
+  expect(resizeText(three!, 1, new Map())).toBe(one)
+})
+
 test.each([
   [1, 3, 'offsets.topic.replication.factor=2', 'transaction.state.log.replication.factor', '1'],
   [3, 1, 'transaction.state.log.min.isr=1', 'offsets.topic.replication.factor', '3'],
@@ -59,12 +65,22 @@ test.each([
   {
     what: "doesn't open a listener that a dynamic config has closed or narrowed",
     file: 'listeners=OPEN://:10,SAFE://:20',
-    dynamicListeners: 'SAFE://localhost:20,LATER://:30',
+    dynamic: { listeners: 'SAFE://localhost:20,LATER://:30' },
     written: { listeners: 'SAFE://localhost:21' },
+  },
+  {
+    what: 'takes the dynamic listeners if they have replaced all others',
+    file: 'listeners=OPEN://:10\rnum.partitions=2',
+    dynamic: { listeners: 'B://h:30', 'listener.security.protocol.map': 'B:SSL' },
+    written: {
+      listeners: 'B://h:31',
+      'listener.security.protocol.map': 'B:SSL',
+      'num.partitions': '2',
+    },
   },
 ])(
   'a new broker $what',
-  async ({ file, overrides = [], dynamicListeners, written, inherited = [] }) => {
+  async ({ file, overrides = [], dynamic = {}, written, inherited = [] }) => {
     const folder = mkdtempSync(join(tmpdir(), 'jackdaw-settings-'))
     const home = { ...findHome(folder, { XDG_STATE_HOME: folder }), run: join(folder, 'run') }
     onTestFinished(() => rmSync(folder, { recursive: true }))
@@ -73,7 +89,12 @@ test.each([
     const host = { ...clusterHost, ports: { claim: async () => true } }
     const broker = { id: 1, clusterId: 'c' } as BrokerProcess
     expect(
-      await writeNewBroker({ host, home }, 2, { broker, overrides, dynamicListeners }),
+      await writeNewBroker({ host, home }, 2, {
+        broker,
+        overrides,
+        dynamic: new Map(Object.entries<string>(dynamic)),
+        unapplied: new Map(),
+      }),
     ).toEqual(inherited)
     for (const [name, value] of Object.entries(written))
       expect(readWritten(host, home, 2).get(name), name).toBe(value)

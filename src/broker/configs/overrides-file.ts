@@ -12,7 +12,14 @@ export interface OverridesRecord {
   readonly overrides: readonly string[]
   /** Set in a temporary cluster, where the file outlives the broker. */
   readonly temporary?: { readonly home: string; readonly owner: RecordedProcess } | undefined
+  /** The settings that the broker took from its file, which may have been edited since. */
+  readonly applied?: readonly (readonly [string, string])[] | undefined
+  /** Only for an added broker's first start: values that replace its file's. Null removes one. */
+  readonly atFirstStart?: readonly (readonly [string, string | null])[] | undefined
 }
+
+/** A broker records its JAAS file as an override of this name, so that it's inherited like one. */
+export const loginFileOverride = 'KAFKA_OPTS'
 
 export const overridesPath = (statusFile: string): string =>
   statusFile.replace(/(\.json)?$/, '.overrides')

@@ -11,9 +11,10 @@ import { isSizedTimeout } from './template.ts'
 type Values = ReadonlyMap<string, string | null>
 
 /** A broken line can turn part of a secret into a name. */
-const isConfigName = (name: string): boolean => /^([a-z]+(\.[a-z\d_-]+)+|listeners)$/.test(name)
+export const isConfigName = (name: string): boolean =>
+  /^([a-z]+(\.[a-z\d_-]+)+|listeners)$/.test(name)
 
-const isReplication = (name: string): boolean =>
+export const isReplication = (name: string): boolean =>
   /\.(topic|log)\.(replication\.factor|min\.isr)$/.test(name)
 
 /** A running broker only gets these at its next start. */
@@ -30,7 +31,16 @@ export function omitWritten(
   return new Map(
     [...described].filter(([name, value]) => {
       if (name.startsWith('jackdaw.') || (isSized && isReplication(name))) return false
-      const line = lines.get(name)
+      // The super users are described in sorted order.
+      const line =
+        name === 'super.users'
+          ? lines
+              .get(name)
+              ?.split(/\s*;\s*/)
+              .filter(Boolean)
+              .sort()
+              .join(';')
+          : lines.get(name)
       return line === undefined || !(value === null || line.includes('${') || isSame(line, value))
     }),
   )

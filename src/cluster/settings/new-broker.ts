@@ -1,7 +1,7 @@
 /** What a new broker gets: the file and the overrides of a model, except for what identifies that. */
 import { type ListenerAddress, listenerText } from '../../broker/network/listener-addresses.ts'
 import { defaultListeners, listListeners } from '../addresses.ts'
-import { type BrokerProcess, brokerIds, ClusterError } from '../brokers.ts'
+import { type BrokerProcess, brokerIds } from '../brokers.ts'
 import { dataPath, ownerOnly, propertiesPath } from '../home.ts'
 import type { LocalCluster } from '../local-cluster.ts'
 import { choosePort } from '../ports.ts'
@@ -32,7 +32,10 @@ export const isIdentifying = (name: string): boolean =>
 export interface Model {
   readonly broker: BrokerProcess
   readonly overrides: Overrides
-  readonly dynamicListeners?: string | null | undefined
+  /** Its own dynamic configs. A secret has no value. */
+  readonly dynamic: ReadonlyMap<string, string | null>
+  /** What it runs with instead of the edits to its file. So does the new broker, until it stops. */
+  readonly unapplied: ReadonlyMap<string, string | null>
 }
 
 /** Writes the file of broker `id`, and returns its overrides. The caller has locked the home. */
@@ -62,9 +65,12 @@ export async function writeNewBroker(
     ['log.dirs', dataPath(home, id)],
     ['jackdaw.cluster.id', model.broker.clusterId],
   ])
-  dropClosedListeners(overrides, model, true)
-  dropClosedListeners(file, model, !overrides.has('listeners'))
-  await moveListeners(local, file, overrides)
+  const first = inherit(omitNulls(model.unapplied))
+  if (model.unapplied.get('listeners') === null) first.set('listeners', defaultListeners)
+  const layers = [overrides, first, file]
+  const inForce = layers.find((layer) => layer.has('listeners'))
+  for (const layer of layers) dropClosedListeners(layer, model, layer === inForce)
+  await moveListeners(local, { overrides, first, file })
   let text = readFileText(host, home, from).replace(`# Broker ${from} of a`, `# Broker ${id} of a`)
   for (const name of new Set([...written.keys(), ...file.keys()])) {
     if (file.get(name) !== written.get(name))
@@ -72,7 +78,10 @@ export async function writeNewBroker(
   }
   text = resizeText(text, listDataBrokers(local).length + 1, overrides)
   // The record comes first, so that no temporary broker ever exists without its overrides.
-  recordOverrides(host, home, id, formatOverrides(overrides), readRecord(home, from)?.temporary)
+  recordOverrides(host, home, id, formatOverrides(overrides), {
+    temporary: readRecord(home, from)?.temporary,
+    atFirstStart: [...[...model.unapplied.keys()].map((name) => [name, null] as const), ...first],
+  })
   host.disk.replaceFile(propertiesPath(home, id), Buffer.from(text), ownerOnly)
   inheritCertificate(host, home, { id, from })
   return formatOverrides(overrides)
@@ -80,17 +89,17 @@ export async function writeNewBroker(
 
 type Layer = Map<string, string>
 
+const omitNulls = (values: ReadonlyMap<string, string | null>): Layer =>
+  new Map([...values].flatMap(([name, value]) => (value === null ? [] : [[name, value] as const])))
+
 function setListeners(layer: Layer, name: string, listeners: readonly ListenerAddress[]): void {
   if (listeners.length > 0) layer.set(name, listeners.map(listenerText).join(','))
   else layer.delete(name)
 }
 
 /** Dynamic listeners aren't copied, but what they have closed or narrowed must not open again. */
-function dropClosedListeners(
-  layer: Layer,
-  { broker, dynamicListeners }: Model,
-  isInForce: boolean,
-): void {
+function dropClosedListeners(layer: Layer, { dynamic }: Model, isInForce: boolean): void {
+  const dynamicListeners = dynamic.get('listeners')
   if (!dynamicListeners) return
   const open = listListeners(new Map([['listeners', dynamicListeners]]))
   const among = (others: readonly ListenerAddress[]) => (listener: ListenerAddress) =>
@@ -98,10 +107,10 @@ function dropClosedListeners(
   const kept = open.filter(among(listListeners(layer)))
   if (layer.has('listeners') && kept.length === 0) {
     if (!isInForce) return
-    throw new ClusterError(
-      `no broker was added, because a dynamic config has replaced all listeners of broker ${broker.id}\n` +
-        `Write its present listeners into broker-${broker.id}.properties first.`,
-    )
+    // A broker can't start without a listener, so here they and their configs become static.
+    kept.push(...open)
+    for (const [name, value] of omitNulls(dynamic))
+      if (/^(listener|ssl|sasl)\./.test(name)) layer.set(name, value)
   }
   setListeners(layer, 'listeners', kept)
   setListeners(layer, advertised, listListeners(layer, advertised).filter(among(open)))
@@ -112,23 +121,24 @@ const advertised = 'advertised.listeners'
 /** Each listener takes the next free port after its namesakes, and its advertised port moves as far. */
 async function moveListeners(
   { host, home }: LocalCluster,
-  file: Layer,
-  overrides: Layer,
+  { overrides, first, file }: Record<'overrides' | 'first' | 'file', Layer>,
 ): Promise<void> {
-  const layers = [overrides, file]
+  const layers = [overrides, first, file]
   const ids = brokerIds(host, home)
   const written = ids.flatMap((id) => listListeners(readWritten(host, home, id)))
   const overridden = ids.flatMap((id) =>
     listListeners(parseOverrides(findOverrides(host, home, id))),
   )
-  const taken = new Set([...overridden, ...listListeners(overrides)].map(({ port }) => port))
+  const taken = new Set(
+    [...overridden, ...layers.flatMap((layer) => listListeners(layer))].map(({ port }) => port),
+  )
   const moves: (ListenerAddress & { readonly to: number; readonly layer: Layer })[] = []
   const findMove = ({ name, port }: ListenerAddress) =>
     moves.find((move) => move.name === name && move.port === port)
   for (const layer of layers) {
     const moved: ListenerAddress[] = []
     for (const listener of listListeners(layer)) {
-      const namesakes = (layer === file ? written : overridden).filter(
+      const namesakes = (layer === overrides ? overridden : written).filter(
         ({ name }) => name === listener.name,
       )
       const last = listener.port && Math.max(listener.port, ...namesakes.map(({ port }) => port))

@@ -3,6 +3,7 @@
  * which the broker reads. A lasting home's end when it stops, and a temporary cluster's stay.
  */
 import {
+  loginFileOverride,
   type OverridesRecord,
   overridesPath,
   parseOverrides,
@@ -15,7 +16,7 @@ import { type BrokerProcess, type ClusterHost, runningProcess } from '../brokers
 import { type Home, statusFilePath } from '../home.ts'
 import { readWritten, type Settings } from './file.ts'
 
-export { parseOverrides }
+export { loginFileOverride, parseOverrides }
 
 /** As name=value. The last one of a name counts. */
 export type Overrides = readonly string[]
@@ -38,9 +39,9 @@ export function recordOverrides(
   home: Home,
   id: number,
   overrides: Overrides,
-  temporary = readRecord(home, id)?.temporary,
+  changes: Omit<OverridesRecord, 'overrides'> = {},
 ): void {
-  writeOverridesFile(disk, recordPath(home, id), { overrides, temporary })
+  writeOverridesFile(disk, recordPath(home, id), { ...readRecord(home, id), ...changes, overrides })
 }
 
 /** What a temporary cluster's broker gets at every start. Undefined in a lasting home. */

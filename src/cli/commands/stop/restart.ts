@@ -9,6 +9,7 @@ import {
 import { withForeground } from '../../../cluster/foreground-link.ts'
 import { assertRestartable, listRestartAdvice } from '../../../cluster/other-builds.ts'
 import {
+  loginFileOverride,
   type Overrides,
   parseOverrides,
   readKeptOverrides,
@@ -52,8 +53,10 @@ async function stopAndStart(context: Context): Promise<BrokerProcess[]> {
     return (await startAndAnnounce(context, options, ids.map(String))).brokerProcesses
   } catch (error) {
     const ended = ids.flatMap((id) => (readKeptOverrides(home, id) ? [] : inherited.get(id)!))
-    if (ended.length === 0 || !(error instanceof ClusterError)) throw error
-    const names = [...parseOverrides(ended).keys()].join(', ')
+    const names = [...parseOverrides(ended).keys()]
+      .filter((name) => name !== loginFileOverride)
+      .join(', ')
+    if (names === '' || !(error instanceof ClusterError)) throw error
     throw new ClusterError(
       `${error.message}\nAt the next start, repeat your --override for ${names}.`,
       { cause: error },

@@ -1,9 +1,11 @@
 /** What the commands say and keep when a cluster changes, and when several of them run at once. */
-import { existsSync, statSync } from 'node:fs'
+import { existsSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
+import { registryServers } from '../../../../src/cli/connect/find-registry.ts'
 import { isAlive, systemProcesses } from '../../../../src/host/processes.ts'
 import { startKafka } from '../../../../src/library/kafka.ts'
+import { scriptedMachine } from '../../../cli/machine.ts'
 import { asOverrides, authorizer, createCoordinatorTopics, openHome } from './support.ts'
 
 const small = asOverrides([
@@ -16,13 +18,13 @@ test('a new broker keeps the form of each setting, and no secret leaves its plac
   const { run, read, readStatus, describe, home } = openHome()
   await run(`jackdaw start ${asOverrides(['ssl.key.password=hunter2', 'num.partitions=7', 'broker.rack=a'])}
     jackdaw configs --alter --broker 1 --add-config log.retention.ms=-1,leader.replication.throttled.rate=9,listener.name.x.ssl.key.password=hunter2
-    echo log.segment.bytes=2000000 >> home/broker-1.properties`)
+    mv home/broker-1.properties linked; ln -s ../linked home/broker-1.properties`)
   const said = await run('jackdaw broker add')
   expect(said).toContain(
     'of broker 1: leader.replication.throttled.rate, listener.name.x.ssl.key.password\n',
   )
   expect(said).toContain('has no broker.rack')
-  expect(said).toContain('disagree about log.segment.bytes;')
+  await run('test -L home/broker-1.properties')
   const args = await run(`ps -ww -o args= -p ${readStatus(2).pid}`)
   expect([said, args, read('run/2.json'), read('broker-2.properties')].join()).not.toContain(
     'hunter2',
@@ -31,6 +33,64 @@ test('a new broker keeps the form of each setting, and no secret leaves its plac
   expect(await describe(2)).toMatchObject({ 'num.partitions': '7', 'log.retention.ms': '-1' })
   await run('jackdaw stop 2; test ! -e home/run/2.overrides; jackdaw start 2')
   expect(await describe(2)).toMatchObject({ 'num.partitions': '1', 'log.retention.ms': '-1' })
+  expect(await run('jackdaw broker add')).toContain('disagree about num.partitions')
+})
+
+test("a new broker runs without the edits that await a restart, and with its model's JAAS file", async () => {
+  const { run, describe, read, home } = openHome()
+  const file = join(home, 'broker-1.properties')
+  await run('jackdaw start; jackdaw stop')
+  const open = read('broker-1.properties')
+  const closed = open.replace('PLAINTEXT:', 'SASL_PLAINTEXT:')
+  writeFileSync(file, `${closed}${authorizer}\nsasl.enabled.mechanisms=PLAIN\n`)
+  const login = 'org.apache.kafka.common.security.plain.PlainLoginModule required'
+  const jaas = 'KAFKA_OPTS=-Djava.security.auth.login.config=$PWD'
+  await run(`echo 'KafkaServer { ${login} user_a="b"; };' > server
+    echo 'KafkaClient { ${login} username="a" password="b"; };' > client
+    ${jaas}/server jackdaw start; ${jaas}/client jackdaw restart`)
+  writeFileSync(file, `${open}num.partitions=2\n`)
+  const said = await run('jackdaw broker add')
+  expect(said).toMatch(/your edit of listeners, .* after "jackdaw restart"/)
+  expect(said).not.toContain('disagree')
+  expect(await describe(2)).toMatchObject({
+    'authorizer.class.name': authorizer.split('=')[1],
+    listeners: expect.stringMatching(/^SASL_/),
+    'num.partitions': '1',
+  })
+  await run('jackdaw restart')
+  expect(await describe(2)).toMatchObject({ 'authorizer.class.name': '', 'num.partitions': '2' })
+})
+
+test('a cluster grows and shrinks although its brokers describe no configs', async () => {
+  const { run, describe } = openHome()
+  const refuse = 'jackdaw fail DescribeConfigs CLUSTER_AUTHORIZATION_FAILED --times 1000'
+  await run(`jackdaw start ${small}; ${createCoordinatorTopics}
+    jackdaw configs --alter --broker 1 --add-config log.retention.ms=-1
+    ${refuse}; jackdaw broker add`)
+  expect(await describe(2)).toMatchObject({ 'log.retention.ms': '-1' })
+  expect(await run('jackdaw broker remove 2')).toContain('keeps its min.insync.replicas')
+})
+
+test('a tool finds the registry while another broker takes over its port', async () => {
+  const { run, read, readStatus, home } = openHome()
+  await run('jackdaw start --brokers 3')
+  const { pid, port } = JSON.parse(read('run/registry'))
+  const holder = [1, 2, 3].map(readStatus).find((broker) => broker.pid === pid)!
+  process.kill(pid, 'SIGKILL')
+  await expect.poll(() => isAlive(systemProcesses, holder), { timeout: 60_000 }).toBe(false)
+  expect(await registryServers({ home }, scriptedMachine())).toMatchObject([
+    { url: `http://127.0.0.1:${port}` },
+  ])
+})
+
+test("a broker of an earlier release creates the coordinators' topics before a resize", async () => {
+  const { run, readStatus, describeOwnTopics, home } = openHome()
+  await run(`jackdaw start ${small} --override share.coordinator.state.topic.num.partitions=2
+    echo 'super.users=User:b;User:a' >> home/broker-1.properties; jackdaw restart`)
+  const older = { ...readStatus(1), hasOverridesFile: undefined }
+  writeFileSync(join(home, 'run/1.json'), JSON.stringify(older))
+  expect(await run('touch home/*.properties; jackdaw broker add')).not.toContain('super.users')
+  expect(Object.values(await describeOwnTopics())).toEqual(['2/1', '2/1', '2/1'])
 })
 
 test("a later override stays with a temporary broker, which ends with the cluster's owner", async () => {
@@ -92,9 +152,26 @@ test(
   },
 )
 
+test('add succeeds beside a broker that is cut off, and start finishes the quorum', {
+  ...slow,
+  timeout: 300_000,
+}, async () => {
+  const { run } = openHome()
+  const said = await run(
+    'jackdaw start --brokers 2; jackdaw fail --cut-off 2 --from brokers; jackdaw broker add',
+  )
+  expect(said).toContain('the metadata quorum may lack voters')
+  expect(await run('jackdaw fail --end; jackdaw start')).toContain('now has 3 voters')
+})
+
 test('a broker that fails to start is not added', async () => {
   const { run, sh, status } = openHome()
-  await run('jackdaw start; echo num.partitions=x >> home/broker-1.properties')
+  const fromVariable = asOverrides([
+    'config.providers=env',
+    'config.providers.env.class=org.apache.kafka.common.config.provider.EnvVarConfigProvider',
+    `num.partitions=\${env:COUNT}`,
+  ])
+  await run(`COUNT=2 jackdaw start ${fromVariable}`)
   expect(await sh('jackdaw broker add')).toMatchObject({
     code: 1,
     stderr: expect.stringContaining('no broker was added'),
