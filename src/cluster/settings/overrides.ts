@@ -10,6 +10,7 @@ import {
   readOverridesFile,
   writeOverridesFile,
 } from '../../broker/configs/overrides-file.ts'
+import { lookUpVariables } from '../../broker/configs/properties-file.ts'
 import { isSameFile } from '../../host/files.ts'
 import { readArguments } from '../../host/processes.ts'
 import { type BrokerProcess, type ClusterHost, runningProcess } from '../brokers.ts'
@@ -84,3 +85,17 @@ export const readSettings = (
 
 export const formatOverrides = (settings: Iterable<readonly [string, string]>): Overrides =>
   [...settings].map(([name, value]) => `${name}=${value}`)
+
+/** Throws if one of these overrides refers to an environment variable that `env` lacks. */
+export async function checkVariables(
+  settings: Settings,
+  overrides: Overrides,
+  env: Parameters<typeof lookUpVariables>[1],
+): Promise<void> {
+  const providers = [...settings].filter(([name]) => name.startsWith('config.providers'))
+  // A variable with a path is left to the broker, which has another working directory.
+  const values = [...parseOverrides(overrides)].filter(
+    ([, value]) => !/\$\{[^}]*:[^}]*:/.test(value),
+  )
+  await lookUpVariables(new Map([...providers, ...values]), env)
+}

@@ -9,10 +9,12 @@ import {
 import { withForeground } from '../../../cluster/foreground-link.ts'
 import { assertRestartable, listRestartAdvice } from '../../../cluster/other-builds.ts'
 import {
+  checkVariables,
   loginFileOverride,
   type Overrides,
   parseOverrides,
   readKeptOverrides,
+  readSettings,
 } from '../../../cluster/settings/overrides.ts'
 import { withStartLock } from '../../../cluster/start.ts'
 import { recoverOverrides } from '../../../operations/broker-settings.ts'
@@ -28,7 +30,11 @@ export function restart(context: Context): Promise<void> {
     assertRestartable(host, home, { isForeground: link !== null })
     const exists = (await settledStatusOf(host, home)).length > 0
     // Between the stop and the start, another command would start them without their overrides.
-    const started = exists ? await withStartLock(host, home, () => stopAndStart(context)) : []
+    const started = exists
+      ? await withStartLock(host, home, () =>
+          stopAndStart(context, { isForeground: link !== null }),
+        )
+      : []
     if (started.length > 0) await warnAfterRestart(context, started)
     else announce(context, `No broker is running in ${home.root}. Run "jackdaw start".`)
     if (link === null) return
@@ -36,7 +42,10 @@ export function restart(context: Context): Promise<void> {
   })
 }
 
-async function stopAndStart(context: Context): Promise<BrokerProcess[]> {
+async function stopAndStart(
+  context: Context,
+  { isForeground }: { isForeground: boolean },
+): Promise<BrokerProcess[]> {
   const { machine, host, home } = context
   const inherited = new Map<number, Overrides>()
   const warn = (text: string) => printWarning(machine, text)
@@ -46,6 +55,16 @@ async function stopAndStart(context: Context): Promise<BrokerProcess[]> {
   }
   const ids = [...inherited.keys()]
   if (ids.length === 0) return []
+  // The brokers of `start --foreground` get that process's environment.
+  for (const [id, overrides] of isForeground ? [] : inherited) {
+    await checkVariables(readSettings(host, home, id, overrides), overrides, machine.env).catch(
+      (cause) => {
+        const remedy =
+          'Set the variable, or run "jackdaw stop" and "jackdaw start" to end the override.'
+        throw new ClusterError(`no broker was restarted: ${cause.message}\n${remedy}`, { cause })
+      },
+    )
+  }
   const supervised = ids.filter((id) => isSupervised(host, home, id))
   await stopBrokers(host, home, ids)
   try {

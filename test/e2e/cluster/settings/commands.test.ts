@@ -164,7 +164,7 @@ test('add succeeds beside a broker that is cut off, and start finishes the quoru
   expect(await run('jackdaw fail --end; jackdaw start')).toContain('now has 3 voters')
 })
 
-test('a broker that fails to start is not added', async () => {
+test('a broker that would lack a variable is neither added nor stopped for a restart', async () => {
   const { run, sh, status } = openHome()
   const fromVariable = asOverrides([
     'config.providers=env',
@@ -176,6 +176,8 @@ test('a broker that fails to start is not added', async () => {
     code: 1,
     stderr: expect.stringContaining('no broker was added'),
   })
+  expect((await sh('jackdaw restart')).stderr).toContain('no broker was restarted')
+  await run('topics --list --no-start; COUNT=2 jackdaw restart')
   expect((await status()).brokers).toHaveLength(1)
   const hint = 'jackdaw: the local cluster has 1 broker; run "jackdaw broker add"'
   const create = 'topics --create --topic wide --replication-factor 3'
