@@ -470,8 +470,8 @@ export const bugs: readonly Bug[] = [
     name: 'a consumer repeats a commit with the offsets of its first attempt',
     sim: 'outages',
     file: 'src/client/consumer/commit.ts',
-    from: 'const offsets = wanted()',
-    to: 'const offsets = ((wanted as { first?: readonly OffsetCommit[] }).first ??= wanted())',
+    from: 'const offsets = listOffsets()',
+    to: 'const offsets = ((wanted as { first?: readonly OffsetCommit[] }).first ??= listOffsets())',
   },
   {
     name: 'a compaction continues with the keys of truncated records',
