@@ -71,6 +71,25 @@ test('a group that is faster than its producers has an estimated time without la
   ])
 })
 
+test.each([
+  ['topic', []],
+  ['partition', [1]],
+])('a group has its lag in a %s that is newer than the metadata', async (_, leaders) => {
+  const scripted = await scriptedView(1)
+  if (leaders.length > 0) scripted.cluster.addTopic('orders', leaders)
+  scripted.ends.set('orders', [9n, 9n])
+  scripted.committed.set('billing', new Map([['orders', [2n, 3n]]]))
+  const broker = scripted.cluster.brokers.get(1)!
+  const list = broker.scriptOf(listGroups)!
+  broker.on(listGroups, (request, call) => {
+    scripted.cluster.addTopic('orders', [1, 1])
+    return list(request, call) as never
+  })
+  const watched = watch(scripted)
+  await pass(scripted.cluster.clock, 500)
+  expect(groupOf(watched, 'billing')).toMatchObject({ lag: 13n, notes: [] })
+})
+
 test('a broker that does not answer is reported, and the others are still measured', async () => {
   const scripted = await scriptedView(2)
   scripted.cluster.addTopic('orders', [1, 2])
