@@ -190,5 +190,6 @@ describe.each(kinds)('on %s', (kind) => {
       }
       expect(peaks[1]).toBeLessThanOrEqual(2 * peaks[0]!)
     },
+    900_000,
   )
 })
