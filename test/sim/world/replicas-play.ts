@@ -117,6 +117,10 @@ async function restartBeforeProposal(world: LedgerWorld): Promise<void> {
     await world.until(soonMs, 'it is back', () => image()!.epoch > before && !image()!.fenced)
     net.cuts.delete(toController)
     await world.run(500)
+    const hasJoined = partitionsOf(controller).some(
+      (each) => each.leader === leader.id && each.isr.includes(follower.id),
+    )
+    ensure(!hasJoined, `broker ${follower.id} is in sync without a fetch since its restart`)
     for (const way of between) net.cuts.delete(way)
     await world.until(soonMs, 'all are in sync again', () => world.inSync())
   }

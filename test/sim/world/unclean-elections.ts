@@ -96,7 +96,8 @@ export async function uncleanElections(world: UncleanWorld): Promise<void> {
     epochBefore = epoch
   }
   for (const until = world.time.now + troubleMs; world.time.now < until; ) {
-    await world.run(checkEveryMs)
+    // A follower fetches truncated records again within milliseconds.
+    await world.run(checkEveryMs, () => common.update(logsOf(brokers)))
     check()
   }
   await trouble.outlast()

@@ -180,9 +180,12 @@ export class ClusterWorld {
     this.operator.end()
   }
 
-  async run(ms: number): Promise<void> {
+  async run(ms: number, afterStep?: () => void): Promise<void> {
     const until = this.time.now + ms
-    while (await this.#step(until)) this.#check()
+    while (await this.#step(until)) {
+      this.#check()
+      afterStep?.()
+    }
   }
 
   async until(
