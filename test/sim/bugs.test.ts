@@ -36,5 +36,5 @@ test.each(hunted)(
   async (bug) => {
     expect(await hunt(bug, bug.sim === 'raft' ? raftSeeds : seeds)).not.toBeNull()
   },
-  300_000,
+  900_000,
 )

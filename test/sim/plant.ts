@@ -22,12 +22,16 @@ export interface Found {
   readonly what: string
 }
 
-/** Returns the first seed that finds the bug, or null if none does. */
+let unplanted: typeof Plays | undefined
+
+/** Returns the first seed that fails with the bug and passes without it, or null if none does. */
 export async function hunt(bug: Bug, seeds: number): Promise<Found | null> {
   const play = (await loadPlays([plantBug(bug)]))[bug.sim]
   for (let seed = 1; seed <= seeds; seed++) {
     const what = await play(seed)
-    if (what !== null) return { seed, what: what.split('\n', 1)[0]! }
+    if (what === null) continue
+    unplanted ??= await loadPlays()
+    if ((await unplanted[bug.sim](seed)) === null) return { seed, what: what.split('\n', 1)[0]! }
   }
   return null
 }
