@@ -5,17 +5,24 @@ export type Holds<Check extends true> = Check
 /** Assignability alone would allow an optional field to disappear. */
 type KeepsFields<Then, Now> = keyof Then extends keyof Now ? true : false
 
-/** TypeScript lets a method narrow its parameters, unless it's compared as a function. */
-type Strict<Type> = {
-  [Name in keyof Type]: Type[Name] extends (...given: infer Given) => infer Result
-    ? (...given: Given) => Result
-    : Type[Name]
-}
+/** It would also allow a function to drop parameters, and a method to narrow them. */
+type KeepsParameters<Then, Now> = [Then, Now] extends [
+  (...given: infer Given) => unknown,
+  (...taken: infer Taken) => unknown,
+]
+  ? [Given] extends [Taken]
+    ? true
+    : false
+  : true
+
+type KeepsMethods<Then, Now> = {
+  [Name in keyof Then & keyof Now]: KeepsParameters<Then[Name], Now[Name]>
+}[keyof Then & keyof Now]
 
 /** For what a program passes to the library. */
 export type Accepts<Then, Now> = [Then] extends [Now] ? KeepsFields<Then, Now> : false
 
 /** For what the library returns. */
-export type Provides<Then, Now> = [Now] extends [Then & Strict<Then>]
-  ? KeepsFields<Then, Now>
+export type Provides<Then, Now> = [Now] extends [Then]
+  ? KeepsFields<Then, Now> | KeepsParameters<Then, Now> | KeepsMethods<Then, Now>
   : false

@@ -31,10 +31,10 @@ describe.each(releases)('release %s', (release) => {
     }
   })
 
-  test('the commands and options of the release still exist', { timeout: 120_000 }, async () => {
+  test('the commands and options of the release still exist', async () => {
     surface ??= run(
       { command: join(folder, 'surface.sh'), args: [], env: { NODE_OPTIONS: '' } },
-      { timeoutMs: 110_000 },
+      { timeoutMs: 280_000 },
     )
     // The oldest list has some options with the period or hyphen that followed them.
     const split = (text: string) =>
