@@ -5,9 +5,11 @@ import { tmpdir } from 'node:os'
 import { expect } from 'vitest'
 import { plainWord } from '../../../src/base/shell-word.ts'
 import { listPartitionReassignments } from '../../../src/client/admin/cluster.ts'
+import { describeGroups } from '../../../src/client/admin/describe-groups.ts'
 import { electLeaders } from '../../../src/client/admin/elect-leaders.ts'
 import { alterGroupOffsets } from '../../../src/client/admin/group-offsets.ts'
 import { describeQuorum } from '../../../src/client/admin/quorum.ts'
+import { removeMembers } from '../../../src/client/admin/remove-members.ts'
 import { createTopics, deleteTopics } from '../../../src/client/admin/topics.ts'
 import { parseBootstrap } from '../../../src/client/bootstrap.ts'
 import { Cluster } from '../../../src/client/cluster.ts'
@@ -57,7 +59,7 @@ export class Stage {
       await act(scene)
       if (row.needsSmallDisk || row.losesRecords) return
       await scene.mend()
-      await withAdmin(site.addresses, (admin) => deleteTopics(admin, [scene.topic]))
+      await withAdmin(site.addresses, (admin) => clearScene(admin, scene))
       isReusable = true
     } finally {
       if (!isReusable) await this.close()
@@ -159,6 +161,16 @@ async function prepareScene(
       await awaitHealth(addresses)
     },
   }
+}
+
+/** A killed client stays in its group, so a later row would be warned of its deleted topic. */
+async function clearScene(admin: Cluster, { group, topic }: Scene): Promise<void> {
+  // Its session may end between these requests.
+  await until(async () => {
+    const { members } = orThrow((await describeGroups(admin, [group])).get(group)!)
+    if (members.length > 0) await removeMembers(admin, group, members)
+  })
+  await deleteTopics(admin, [topic])
 }
 
 async function mendCluster(session: Session, { reaction }: Breakage): Promise<void> {
