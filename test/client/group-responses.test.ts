@@ -312,6 +312,78 @@ describe('a member of the consumer protocol', () => {
     expect(events).toEqual(['assigned 6'])
   })
 
+  test.each<[ErrorName, change: 'topic' | 'subscription']>([
+    ['GROUP_ID_NOT_FOUND', 'topic'],
+    ['GROUP_ID_NOT_FOUND', 'subscription'],
+    ['UNKNOWN_MEMBER_ID', 'topic'],
+  ])(
+    'joins again once after %s, if its %s changes during that heartbeat',
+    async (error, change) => {
+      const member = await createMember(modern)
+      const { cluster, clock, consumer } = member
+      await member.join()
+      await pass(clock, 10)
+      const { generation } = consumer.member
+      const epochs: number[] = []
+      member.broker.edit(consumerGroupHeartbeat, async (response, { request, count }) => {
+        epochs.push(request.memberEpoch)
+        if (!epochs.includes(0)) response.errorCode = code(error)
+        if (count === 0) await pause(clock, 1000)
+      })
+      await member.pollUntil(() => epochs.length > 0)
+      if (change === 'topic') cluster.recreateTopic('t', [1])
+      else member.subscribe('t', 'missing')
+      consumer.cluster.markStale()
+      await member.pollUntil(() => member.events.length > 2 && consumer.isReadable(at))
+      expect(epochs.slice(0, 2)).toEqual([generation, 0])
+      const assigned = `assigned ${change === 'topic' ? 1 : 6}`
+      expect(member.events).toEqual(['assigned 6', 'revoked 6', assigned])
+    },
+  )
+
+  test('sends a subscription that changes during a heartbeat right after it', async () => {
+    const { clock, broker, join, subscribe, watch, pollUntil } = await createMember(modern)
+    await join()
+    await pass(clock, 10)
+    const sent = watch(consumerGroupHeartbeat)
+    broker.edit(consumerGroupHeartbeat, async (response, { count }) => {
+      response.heartbeatIntervalMs = 60_000
+      if (count === 0) subscribe('t', 'u')
+      await pause(clock, 100)
+    })
+    await pollUntil(() => sent.length > 1)
+    await pass(clock, 1000)
+    expect(sent.map((request) => request.subscribedTopicNames)).toEqual([null, ['t', 'u']])
+  })
+
+  test("doesn't join again until it has given up the partitions that it lost", async () => {
+    const { clock, events, join, subscribe, watch, failOnce, pollUntil } =
+      await createMember(modern)
+    await join()
+    await pass(clock, 10)
+    const sent = watch(consumerGroupHeartbeat)
+    failOnce(consumerGroupHeartbeat, 'FENCED_MEMBER_EPOCH')
+    await pass(clock, 1000)
+    subscribe('t', 'missing')
+    await pass(clock, 1000)
+    expect(sent).toHaveLength(1)
+    await pollUntil(() => events.length > 2)
+    expect(events).toEqual(['assigned 6', 'revoked 6', 'assigned 6'])
+  })
+
+  test('joins with epoch 0 if it polls while it is leaving for a late poll', async () => {
+    const member = await createMember({ ...modern, maxPollIntervalMs: 1000 })
+    await member.join()
+    const epochs: number[] = []
+    member.broker.edit(consumerGroupHeartbeat, async (_, { request }) => {
+      epochs.push(request.memberEpoch)
+      if (request.memberEpoch < 0) await pause(member.clock, 2000)
+    })
+    await pass(member.clock, 2000)
+    await member.pollUntil(() => member.events.length > 2)
+    expect(epochs.slice(epochs.indexOf(-1)).slice(0, 2)).toEqual([-1, 0])
+  })
+
   test('throws the error of a heartbeat that no retry can solve', async () => {
     const { join, failOnce } = await createMember(modern)
     failOnce(consumerGroupHeartbeat, 'UNRELEASED_INSTANCE_ID')

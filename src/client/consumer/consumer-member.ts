@@ -110,10 +110,9 @@ export class ConsumerMember implements Membership {
       .topics()
       .map((topic) => cache.idOf(topic))
       .join()
-    const isStable = this.#epoch > joinEpoch && this.#target === null && !this.#isLeaving
+    const isStable = this.#epoch > joinEpoch && this.#target === null
     const hasNewIds = isStable && before !== this.#listedIds
-    if (hasNewIds || (this.#hasStarted && this.#topicsText() !== this.#sentTopics))
-      this.#heartbeats.start(0)
+    if (hasNewIds || this.#topicsText() !== this.#sentTopics) this.#heartbeats.skipPause()
   }
 
   ownsTopic(topic: string, topicId: string | null): boolean {
@@ -137,7 +136,7 @@ export class ConsumerMember implements Membership {
       this.#target = null
       const owned = this.#callbacks.owned()
       if (owned.length > 0) await this.#callbacks.lose(owned)
-      this.#heartbeats.start(0)
+      if (!this.#isLeaving) this.#heartbeats.start(0)
     }
     if (!this.#hasStarted) {
       this.#hasStarted = true
@@ -167,8 +166,7 @@ export class ConsumerMember implements Membership {
     this.#topicIds = new Map(assigned.map(({ topic, topicId }) => [topic, topicId]))
     if (added.length > 0) await this.#callbacks.assign(added)
     if (this.#target === target) this.#target = null
-    const hasChanged = hasNewIds || added.length + removed.length > 0
-    if (hasChanged && !this.#isLeaving) this.#heartbeats.start(0)
+    if (hasNewIds || added.length + removed.length > 0) this.#heartbeats.skipPause()
   }
 
   /** The assignment names topics by id. Null if the metadata does not have all of them. */
@@ -268,8 +266,8 @@ export class ConsumerMember implements Membership {
   async #leaveAfterTimeout(): Promise<number> {
     this.#heartbeats.stop()
     this.#isPollTimedOut = true
-    await this.#sendLeave()
     this.#epoch = joinEpoch
+    await this.#sendLeave()
     return this.#intervalMs
   }
 

@@ -7,6 +7,8 @@ export class Heartbeats {
   #cancel: Cancel = () => {}
   /** Grows with each `stop`, so that a heartbeat from before it schedules no other one. */
   #stopCount = 0
+  /** `overdue`: one is being sent, and the next one follows it without a pause. */
+  #state: 'stopped' | 'waiting' | 'sending' | 'overdue' = 'stopped'
 
   /** `send` returns the milliseconds until the next heartbeat. */
   constructor(clock: Clock, send: () => Promise<number>) {
@@ -19,17 +21,31 @@ export class Heartbeats {
     this.#schedule(delayMs)
   }
 
+  /**
+   * Skips the pause, unless the heartbeats are stopped. It never overtakes a running heartbeat,
+   * whose response may change the epoch that the next one has to carry.
+   */
+  skipPause(): void {
+    if (this.#state === 'waiting') this.start(0)
+    else if (this.#state === 'sending') this.#state = 'overdue'
+  }
+
   stop(): void {
+    this.#state = 'stopped'
     this.#stopCount++
     this.#cancel()
   }
 
   #schedule(delayMs: number): void {
     const stopCount = this.#stopCount
-    const run = async () => {
-      const nextMs = await this.#send()
-      if (stopCount === this.#stopCount) this.#schedule(nextMs)
+    const scheduleNext = (pauseMs: number) => {
+      if (stopCount === this.#stopCount) this.#schedule(this.#state === 'overdue' ? 0 : pauseMs)
     }
+    const run = async () => {
+      this.#state = 'sending'
+      scheduleNext(await this.#send())
+    }
+    this.#state = 'waiting'
     this.#cancel = this.#clock.schedule(delayMs, run, { keepAlive: true })
   }
 }

@@ -65,7 +65,7 @@ export class ShareMember {
   subscribe(topics: readonly string[]): void {
     this.#topics = [...topics]
     this.#earlyHeartbeats = 0
-    if (this.#isActive) this.#heartbeats.start(0)
+    this.#heartbeats.skipPause()
   }
 
   /** Joins the group if this is no member, and restarts the time of `max.poll.interval.ms`. */
