@@ -16,6 +16,7 @@ import { code, type ErrorName } from '../../src/protocol/errors.ts'
 import { readSubscription } from '../../src/protocol/records/member-bytes.ts'
 import type { AnyApi, RequestOf } from '../../src/protocol/schema.ts'
 import { begin, partitionCount } from './support/group-of-readers.ts'
+import { append } from './support/lone-consumer.ts'
 import { pass, play } from './support/time.ts'
 
 const modern = { groupProtocol: 'consumer' } as const
@@ -230,6 +231,27 @@ describe('a member of the classic protocol', () => {
     const end = clock.monotonic() + 300
     await pollUntil(() => clock.monotonic() > end)
     expect(events).toEqual(['assigned 6', 'assigned 0'])
+  })
+
+  test.each([
+    { why: "doesn't know it", isKnown: false, expected: ['revoked 6', 'assigned 6', 'read'] },
+    { why: 'still knows it', isKnown: true, expected: ['read'] },
+  ])('reads a record once from a new cluster that $why', async ({ isKnown, expected }) => {
+    const { cluster, clock, broker, consumer, groups, events, join } = await createMember()
+    await join()
+    await play(clock, consumer.idle(100))
+    events.length = 0
+    const loadedAt = clock.monotonic() + 2000
+    broker.edit(heartbeat, (response) => {
+      if (clock.monotonic() < loadedAt) response.errorCode = code('COORDINATOR_LOAD_IN_PROGRESS')
+    })
+    for (const any of cluster.brokers.values())
+      any.edit(metadata, (response) => Object.assign(response, { clusterId: 'new' }))
+    if (!isKnown) groups.groups.clear()
+    append(cluster.recreateTopic('t', Array(partitionCount).fill(1))[0]!, ['new'])
+    while (clock.monotonic() < loadedAt + 5000)
+      if ((await play(clock, consumer.poll(100)))?.next()) events.push('read')
+    expect(events).toEqual(expected)
   })
 
   test('refuses an unknown assignor', async () => {

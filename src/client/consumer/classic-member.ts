@@ -48,6 +48,8 @@ export class ClassicMember implements Membership {
   #polledAt: number
   /** When the last successful heartbeat was sent, or the last join ended. */
   #confirmedAt = Number.NEGATIVE_INFINITY
+  /** The cluster whose coordinator has last confirmed this member. */
+  #clusterId: string | null = null
   #joinFailures = 0
   /** Grows with each join. Errors of heartbeats from before the last join are ignored. */
   #joinCount = 0
@@ -91,6 +93,8 @@ export class ClassicMember implements Membership {
   }
 
   topicsChanged(): void {
+    this.#clusterId ??= this.#cluster.cache.clusterId
+    if (!this.ownsTopic()) this.#heartbeats.skipPause()
     const topics = this.#callbacks.topics()
     if (!areSame(topics, this.#topics)) this.#rejoin('the subscription has changed')
     const joined = this.#joined
@@ -106,9 +110,9 @@ export class ClassicMember implements Membership {
     }
   }
 
-  /** This protocol assigns by name. */
+  /** This protocol assigns by name, which says nothing about the topics of another cluster. */
   ownsTopic(): boolean {
-    return true
+    return this.#clusterId === null || this.#clusterId === this.#cluster.cache.clusterId
   }
 
   identity(): CommitIdentity {
@@ -188,6 +192,7 @@ export class ClassicMember implements Membership {
     this.#joined = joined
     this.#generation = joined.generation
     this.#confirmedAt = this.#now()
+    this.#clusterId = this.#cluster.cache.clusterId
     this.#polledAt = this.#now()
     this.#heartbeats.start(this.#settings.heartbeatIntervalMs)
     const { added, removed } = assignmentChange(this.#callbacks.owned(), joined.assignment)
@@ -240,6 +245,7 @@ export class ClassicMember implements Membership {
     try {
       const connection = await this.#coordinator.connection()
       const sentAt = this.#now()
+      const { clusterId } = this.#cluster.cache
       const response = await connection.call(
         heartbeat,
         {
@@ -251,7 +257,8 @@ export class ClassicMember implements Membership {
         { timeoutMs: Math.min(requestTimeoutMs, sessionTimeoutMs) },
       )
       ensureNone(response.errorCode)
-      if (this.mayHaveExpired) this.#callbacks.wake()
+      if (this.mayHaveExpired || !this.ownsTopic()) this.#callbacks.wake()
+      this.#clusterId = clusterId ?? this.#clusterId
       this.#confirmedAt = Math.max(this.#confirmedAt, sentAt)
       return heartbeatIntervalMs
     } catch (error) {

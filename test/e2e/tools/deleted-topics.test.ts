@@ -59,7 +59,8 @@ function start(line: string) {
     running,
     finish,
     type: (text: string) => running.child.stdin!.write(text),
-    prints: (text: string) => until(() => expect(running.stdout().toString()).toBe(text)),
+    prints: (text: string) =>
+      until(() => expect(running.stdout().toString(), `${line}\n${running.stderr()}`).toBe(text)),
     says: (text: string) => until(() => expect(running.stderr().toString()).toContain(text)),
     async suspendFor(work: () => Promise<unknown>) {
       running.child.kill('SIGSTOP')
