@@ -91,7 +91,7 @@ describe('a reader', () => {
 
   test('with a pattern finds the recreated topic before its metadata expires', async () => {
     const topic = await fill('old\n')
-    const reader = start(`console-consumer --include ${topic} --group pattern --from-beginning`)
+    const reader = follow(`--include ${topic} -g pattern`)
     await reader.prints('old\n')
     await remove(topic)
     await reader.says('waiting for it to be recreated')
