@@ -72,8 +72,17 @@ const identify = (directory: string): string => `${fs.statSync(directory, { bigi
 
 /** Whether this directory, or one above it, does without Unix sockets. */
 export function isExempt(directory: string): boolean {
-  if (!fs.existsSync(directory)) return false
-  for (let path = fs.realpathSync(directory); ; path = dirname(path)) {
+  try {
+    return fs.existsSync(directory) && hasMarker(fs.realpathSync(directory))
+  } catch (error) {
+    // A reset can remove the directory between any two of these calls.
+    if ((error as Outcome).code === 'ENOENT') return false
+    throw error
+  }
+}
+
+function hasMarker(directory: string): boolean {
+  for (let path = directory; ; path = dirname(path)) {
     const marker = join(path, markerName)
     const isOwn = fs.existsSync(marker) && fs.lstatSync(marker).uid === userId()
     if (isOwn && readText(marker) === identify(path)) return true

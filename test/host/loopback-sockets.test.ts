@@ -4,8 +4,9 @@ import fs from 'node:fs'
 import net from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { connectOverLoopback, listenOnLoopback } from '../../src/host/loopback-sockets.ts'
+import { connectToStandIn } from '../../src/host/net.ts'
 import { exemptIfDenied, isExempt } from '../../src/host/unix-sockets.ts'
 
 function makeDirectory(): string {
@@ -84,3 +85,21 @@ test('a new directory keeps Unix sockets where the system permits them', async (
   await exemptIfDenied(directory)
   expect([isExempt(directory), fs.readdirSync(directory)]).toEqual([false, []])
 })
+
+test.each(['realpathSync', 'lstatSync', 'statSync'] as const)(
+  "a client finds no stand-in if a reset removes the socket's directory just before %s",
+  (name) => {
+    const run = join(makeDirectory(), 'run')
+    fs.mkdirSync(run)
+    fs.writeFileSync(join(run, 'no-unix-sockets'), `${fs.statSync(run, { bigint: true }).ino}\n`)
+    expect(isExempt(run)).toBe(true)
+    const spy = vi.spyOn(fs, name).mockImplementation(((path: string) => {
+      spy.mockRestore()
+      fs.rmSync(run, { recursive: true })
+      return fs[name](path)
+    }) as never)
+    onTestFinished(() => spy.mockRestore())
+    expect(connectToStandIn({ path: join(run, '1.sock') })).toBeNull()
+    expect(fs.existsSync(run)).toBe(false)
+  },
+)
