@@ -59,8 +59,7 @@ export async function checkExistence(cluster: Cluster, wanted: TopicIdentity): P
 export function isDeleted(cluster: Cluster, { topic, topicId }: TopicIdentity): Promise<boolean> {
   return cluster.atAny({ callName: 'metadata' }, async (on) => {
     await cluster.metadata([topic], { on })
-    const isDenied = cluster.cache.topics.get(topic)?.error === 'TOPIC_AUTHORIZATION_FAILED'
-    if (isDenied || cluster.cache.lists(topic, topicId)) return false
+    if (cluster.cache.isDenied(topic) || cluster.cache.lists(topic, topicId)) return false
     if ((await checkExistence(cluster, { topic, topicId })) === 'deleted') return true
     throw new NotYet(`the brokers disagree about whether ${topic} exists`)
   })

@@ -71,8 +71,9 @@ export async function commitOffsets(
       attempt.begin()
       const offsets = listOffsets()
       const usesIds = takesIds && offsets.every(hasTopicId)
+      // A denial hides the topic's ID, so only the coordinator can decide on that commit.
       const isSafe = ({ topic, topicId }: OffsetCommit) =>
-        usesIds || !topicId || cache.lists(topic, topicId)
+        usesIds || !topicId || cache.lists(topic, topicId) || cache.isDenied(topic)
       const withheld = offsets.filter((at) => !isSafe(at))
       refusals = await send(connection, offsets.filter(isSafe), identity(), { usesIds })
       for (const { topic } of withheld)
