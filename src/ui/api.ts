@@ -163,7 +163,7 @@ export interface MessageUpdate {
   /** So many more matches came in the same moment. */
   readonly skipped?: number
   readonly progress?: SearchProgress
-  /** With `recreated`, all earlier records are obsolete. */
+  /** With `recreated` or `returned`, the search starts again, so all earlier records are obsolete. */
   readonly topicChange?: TopicChange
   /** At the end, without records. */
   readonly result?: SearchResult
@@ -278,7 +278,7 @@ export interface SchemaView {
     readonly version: number
   }[]
   readonly text: string
-  /** With `other`: what has changed, and which version can read records of which. */
+  /** The changes from the version `other`, and their compatibility. Null without `other`. */
   readonly comparison: Comparison | null
 }
 

@@ -1,7 +1,9 @@
 /** Deleted topics on older and stale brokers. `sim/world/deletions.test.ts` has random histories. */
 import { expect, test } from 'vitest'
+import { Ledger } from '../../src/cli/tools/console-consumer/ledger.ts'
 import { Producer } from '../../src/client/producer.ts'
 import { readRange } from '../../src/client/read-committed.ts'
+import { followName } from '../../src/inspect/messages/follow-name.ts'
 import { readTopic } from '../../src/library/read.ts'
 import { describeTopicPartitions } from '../../src/protocol/apis/describe-topic-partitions.ts'
 import { fetch } from '../../src/protocol/apis/fetch.ts'
@@ -87,6 +89,86 @@ test.each([
   },
 )
 
+test.each(['NONE', 'TOPIC_AUTHORIZATION_FAILED'] as const)(
+  'a commit by name for a denied topic is sent once, and ends with the answer %s',
+  async (answer) => {
+    const { cluster, partitions, consumer, assign, read } = await begin([1], {
+      groupId: 'g',
+      enableAutoCommit: false,
+    })
+    new Place(cluster)
+    const results = [{ name: 't', partitions: [{ partitionIndex: 0, errorCode: code(answer) }] }]
+    const broker = cluster.brokers.get(1)!.limit(offsetCommit, 9)
+    broker.on(offsetCommit, () => ({ topics: results }) as never)
+    append(partitions[0]!, ['a'])
+    assign()
+    await read(1)
+    consumer.pause([at()])
+    await pass(cluster.clock, 2000)
+    changeMetadata(cluster, {
+      topics: [{ name: 't', errorCode: code('TOPIC_AUTHORIZATION_FAILED'), partitions: [] }],
+    })
+    const outcome = consumer.commit().then(
+      () => 'NONE',
+      ({ error }) => error,
+    )
+    expect(await play(cluster.clock, outcome)).toBe(answer)
+    expect(broker.requests.filter((name) => name === 'OffsetCommit')).toHaveLength(1)
+  },
+)
+
+test.each([
+  { hasIds: true, said: /^the topic t is back$/ },
+  { hasIds: false, said: /^the topic t is back, .* old offsets, which may skip records$/ },
+])('a reader says that a deleted topic is back (topic IDs: $hasIds)', async ({ hasIds, said }) => {
+  const { cluster, partitions, consumer, read } = await begin([1])
+  if (!hasIds) cluster.brokers.get(1)!.limit(metadata, 9)
+  const lines: string[] = []
+  consumer.observe(new Ledger((line) => lines.push(line)))
+  consumer.follow({ topics: ['t'] })
+  append(partitions[0]!, ['a'])
+  expect(await read(1)).toEqual(['a'])
+  const topic = cluster.topics.get('t')!
+  cluster.topics.delete('t')
+  await read(1, 3000)
+  cluster.topics.set('t', topic)
+  append(partitions[0]!, ['b'])
+  expect(await read(2, 7000)).toEqual(['b'])
+  expect(lines).toEqual([expect.stringContaining('t was deleted'), expect.stringMatching(said)])
+})
+
+test.each([true, false])(
+  "a deleted topic's unread records stop counting as skipped if it's known to be back: %s",
+  (isSameTopic) => {
+    const ledger = new Ledger(() => {})
+    ledger.deleted({ topic: 't', unread: [{ ...at(), start: 1n, end: 5n }], isAwaited: true })
+    expect(ledger.hasSkipped).toBe(true)
+    ledger.returned({ topic: 't', isSameTopic })
+    expect(ledger.hasSkipped).toBe(!isSameTopic)
+  },
+)
+
+test.each(['returned', 'recreated'])('a live view tells a %s topic by its ID', async (change) => {
+  const { cluster, consumer } = await begin([1])
+  const changes: string[] = []
+  const stop = new AbortController()
+  const following = followName(
+    consumer.cluster,
+    { topic: 't', from: 'live' },
+    { signal: stop.signal, onFound() {}, onTopicChange: (seen) => changes.push(seen) },
+  )
+  await pass(cluster.clock, 1000)
+  const topic = cluster.topics.get('t')!
+  cluster.topics.delete('t')
+  await pass(cluster.clock, 3000)
+  if (change === 'returned') cluster.topics.set('t', topic)
+  else recreate(cluster, ['x'])
+  await pass(cluster.clock, 1000)
+  stop.abort()
+  await play(cluster.clock, following)
+  expect(changes).toEqual(['deleted', change])
+})
+
 test("a range isn't read from a recreated topic", async () => {
   const { cluster, partitions, consumer } = await begin([1])
   append(partitions[0]!, ['a', 'b'])
@@ -128,7 +210,7 @@ test('a test that reads to the end fails if the topic is recreated', async () =>
 test('a producer takes a new ID in a new cluster, which may have given its old one away', async () => {
   const { cluster, partitions } = await begin([1])
   const producer = new Producer(cluster.options())
-  producer.followTopics({ onMissing() {}, onRecreated() {}, onNewCluster() {} })
+  producer.followTopics({ onMissing() {}, onReturned() {}, onRecreated() {}, onNewCluster() {} })
   const topic = await play(cluster.clock, producer.topic('t'))
   const send = () => {
     topic.append(1, null, Buffer.from('v'))
@@ -145,7 +227,7 @@ test('records without a key move to the partitions that the recreated topic has'
   // Only partition 1 has a leader, which makes it the sticky one.
   const { cluster } = await begin([-1, 1])
   const producer = new Producer(cluster.options(), { batchSize: 0 })
-  producer.followTopics({ onMissing() {}, onRecreated() {}, onNewCluster() {} })
+  producer.followTopics({ onMissing() {}, onReturned() {}, onRecreated() {}, onNewCluster() {} })
   const topic = await play(cluster.clock, producer.topic('t'))
   const [successor] = cluster.recreateTopic('t', [1])
   for (const value of 'abcdefgh') topic.append(1, null, Buffer.from(value))

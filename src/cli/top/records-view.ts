@@ -174,8 +174,8 @@ export class RecordsView implements View {
       signal,
       onTopicChange: (change) => {
         if (signal.aborted) return
-        if (change === 'recreated') this.#clear()
-        this.#isAtEnd ||= change === 'recreated'
+        if (change !== 'deleted') this.#clear()
+        this.#isAtEnd ||= change !== 'deleted'
         this.#topicChange = change
         this.#console.redraw()
       },

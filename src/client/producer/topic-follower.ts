@@ -8,6 +8,8 @@ import type { TopicPartitions } from './partitioner.ts'
 export interface TopicEvents {
   /** Records are waiting for a topic that the metadata lacks. It's repeated with each refresh. */
   onMissing(topic: TopicIdentity): void
+  /** Follows `onMissing` if the metadata lists the same topic again. */
+  onReturned(topic: string): void
   onRecreated(topic: string, partitionCount: number): void
   /** The brokers now belong to another cluster. It's called before anything is sent there. */
   onNewCluster(): void
@@ -15,6 +17,8 @@ export interface TopicEvents {
 
 interface Followed {
   topicId: string
+  /** Whether `onMissing` has been called since the metadata last listed a topic of this name. */
+  isMissed: boolean
   /** The most partitions that each topic of this name has had. A stale broker can list fewer. */
   readonly counts: Map<string, number>
   /** The queues of the partitions that only an earlier topic had, in order. */
@@ -51,14 +55,16 @@ export class TopicFollower {
     const topicId = cache.idOf(topic)
     const followed: Followed = this.#followed.get(partitions) ?? {
       topicId: topicId!,
+      isMissed: false,
       counts: new Map(),
       spare: [],
     }
     this.#followed.set(partitions, followed)
     const { counts, spare } = followed
     if (topicId === null) {
-      if (queues.some(({ waiting }) => waiting.length > 0))
-        this.#events.onMissing({ topic, topicId: followed.topicId })
+      if (!queues.some(({ waiting }) => waiting.length > 0)) return
+      followed.isMissed = true
+      this.#events.onMissing({ topic, topicId: followed.topicId })
       return
     }
     const count = Math.max(counts.get(topicId) ?? 0, cache.topics.get(topic)!.partitions.length)
@@ -66,7 +72,8 @@ export class TopicFollower {
       for (const queue of queues) queue.expectEmptyLog()
       partitions.stickyQueue = null
       if (!counts.has(topicId)) this.#events.onRecreated(topic, count)
-    }
+    } else if (followed.isMissed) this.#events.onReturned(topic)
+    followed.isMissed = false
     followed.topicId = topicId
     counts.set(topicId, count)
     queues.push(...spare.splice(0))

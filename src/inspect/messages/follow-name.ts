@@ -16,15 +16,20 @@ export async function followName(
   first: MessageQuery,
   { onTopicChange, ...events }: Events,
 ): Promise<SearchResult> {
+  let followedId = first.topicId
+  const onProgress: SearchEvents['onProgress'] = (progress) => {
+    followedId = progress.topicId
+    events.onProgress?.(progress)
+  }
   for (let query = first; ; ) {
     try {
-      return await searchMessages(cluster, query, events)
+      return await searchMessages(cluster, query, { ...events, onProgress })
     } catch (error) {
       if (!(error instanceof TopicDeleted) || !(query.follows || query.from === 'live')) throw error
       onTopicChange('deleted')
       const topicId = await awaitTopic(cluster, query.topic, events.signal)
       if (topicId === null) throw error
-      onTopicChange('recreated')
+      onTopicChange(topicId === followedId ? 'returned' : 'recreated')
       query = { ...query, topicId, from: 'oldest', follows: true }
     }
   }

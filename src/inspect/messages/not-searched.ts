@@ -29,4 +29,5 @@ export function notSearched({
 export const topicChangeTexts: Readonly<Record<TopicChange, string>> = {
   deleted: 'the topic was deleted; waiting for it to be recreated',
   recreated: 'the topic was recreated',
+  returned: 'the topic is back',
 }

@@ -130,8 +130,8 @@ export interface SearchProgress {
   readonly outages?: readonly SearchOutage[]
 }
 
-/** What has happened to the topic that a search follows. */
-export type TopicChange = 'deleted' | 'recreated'
+/** What has happened to the topic that a search follows. One that has `returned` has its old ID. */
+export type TopicChange = 'deleted' | 'recreated' | 'returned'
 
 export interface SearchOutage {
   readonly partition: number

@@ -139,7 +139,7 @@ export class Search {
             topicChange,
           }) => {
             if (this.#running !== controller) return
-            if (topicChange === 'recreated') {
+            if (topicChange === 'recreated' || topicChange === 'returned') {
               tail = this.#tail = new Tail()
               this.rows.value = tail.view({ isReversed: true })
               this.onRecreated()

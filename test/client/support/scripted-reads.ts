@@ -21,10 +21,11 @@ export function serveReaders(cluster: ScriptedCluster, id: number, broker: Scrip
   broker
     .on(fetch, async ({ topics, maxWaitMs, isolationLevel }) => {
       const fault = cluster.fetchFault(id)
-      const answers = topics.map(({ topicId, partitions }) => ({
+      const answers = topics.map(({ topic, topicId, partitions }) => ({
+        topic,
         topicId,
         partitions: partitions.map((wanted) => {
-          const found = find(names().get(topicId) ?? '', wanted.partition)
+          const found = find(names().get(topicId) ?? topic, wanted.partition)
           const partition = fault ?? found
           return typeof partition === 'string'
             ? refused(wanted, partition)

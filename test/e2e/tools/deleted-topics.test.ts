@@ -179,7 +179,7 @@ describe('a reader', () => {
 
 describe('a writer', () => {
   test.each([
-    ['jackdaw produce', /was deleted, and was created again with 1 partition\n/],
+    ['jackdaw produce', /was deleted, and was created again with 1 partition\nThis command asked/],
     ['console-producer --bootstrap-server ADDRESS --topic', /^$/],
   ])('%s creates its topic again', async (command, said) => {
     const topic = await fill('old\n')

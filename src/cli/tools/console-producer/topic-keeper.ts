@@ -14,16 +14,25 @@ interface Setup {
   /** Whether the records have schema IDs. */
   readonly hasSchema: boolean
   /** Null for a script for Kafka's tool. */
-  readonly warn: ((text: string) => void) | null
+  readonly warn: ((text: string, ...hints: string[]) => void) | null
   readonly abort: (reason: string) => void
+}
+
+/** A time in which the metadata lacks the topic. */
+interface Absence {
+  readonly since: number
+  /** Whether the producer has asked the brokers to create the topic. */
+  hasAsked: boolean
+  /** Whether the user has been told that the topic is gone. */
+  isReported: boolean
 }
 
 export class TopicKeeper implements TopicEvents {
   readonly #setup: Setup
   #isBusy = false
   #isAborted = false
-  /** When each topic was first missed, by its ID. Infinite once the user knows that it's gone. */
-  readonly #missedAt = new Map<string, number>()
+  /** Null while the metadata lists the topic. */
+  #absence: Absence | null = null
 
   constructor(setup: Setup) {
     this.#setup = setup
@@ -32,15 +41,31 @@ export class TopicKeeper implements TopicEvents {
   onMissing(missing: TopicIdentity): void {
     if (this.#isBusy || this.#isAborted) return
     this.#isBusy = true
-    void Promise.all([this.#create(missing.topic), this.#reportIfGone(missing)]).then(() => {
+    this.#absence ??= { since: this.#now(), hasAsked: false, isReported: false }
+    const absence = this.#absence
+    const steps = [this.#create(missing.topic, absence), this.#reportIfGone(missing, absence)]
+    void Promise.all(steps).then(() => {
       this.#isBusy = false
     })
   }
 
+  onReturned(topic: string): void {
+    const isReported = this.#absence?.isReported
+    this.#absence = null
+    if (isReported && !this.#isAborted) this.#setup.warn?.(`the topic ${topic} is back`)
+  }
+
   onRecreated(topic: string, partitionCount: number): void {
+    // A topic that stayed away despite the request was created by someone else.
+    const isRequested = this.#absence?.hasAsked && !this.#absence.isReported
+    this.#absence = null
     if (this.#isAborted) return
-    const partitions = plural(partitionCount, 'partition')
-    this.#setup.warn?.(`the topic ${topic} was deleted, and was created again with ${partitions}`)
+    this.#setup.warn?.(
+      `the topic ${topic} was deleted, and was created again with ${plural(partitionCount, 'partition')}`,
+      ...(isRequested
+        ? ['This command asked the cluster to create it, because it had records to write.']
+        : []),
+    )
   }
 
   onNewCluster(): void {
@@ -52,28 +77,31 @@ export class TopicKeeper implements TopicEvents {
   }
 
   /** Does what the command would do at its start. The next refresh shows whether it has worked. */
-  async #create(topic: string): Promise<void> {
+  async #create(topic: string, absence: Absence): Promise<void> {
     const { producer, planCreation } = this.#setup
     const { cluster } = producer
     try {
       const create = await planCreation(() => {})
+      absence.hasAsked = true
       await (create?.() ?? cluster.metadata([topic], { create: true, on: await cluster.any() }))
     } catch (error) {
       if (!(error instanceof KafkaError || error instanceof ToolError)) throw error
     }
   }
 
-  async #reportIfGone(missing: TopicIdentity): Promise<void> {
+  async #reportIfGone(missing: TopicIdentity, absence: Absence): Promise<void> {
     const { producer, warn } = this.#setup
     const { cluster } = producer
-    const { topic, topicId } = missing
-    const now = cluster.settings.host.clock.monotonic()
-    if (!this.#missedAt.has(topicId)) this.#missedAt.set(topicId, now)
-    if (warn === null || now - this.#missedAt.get(topicId)! < creationMs) return
+    const { topic } = missing
+    if (warn === null || absence.isReported || this.#now() - absence.since < creationMs) return
     const { checkExistence } = await import('../../../client/deleted-topic.ts')
     const isDeleted = (await checkExistence(cluster, missing)) === 'deleted'
-    if (!isDeleted || cluster.cache.idOf(topic) !== null) return
-    this.#missedAt.set(topicId, Number.POSITIVE_INFINITY)
+    if (!isDeleted || cluster.cache.idOf(topic) !== null || this.#absence !== absence) return
+    absence.isReported = true
     warn(`the topic ${topic} was deleted, so nothing can be written until it's created again`)
+  }
+
+  #now(): number {
+    return this.#setup.producer.cluster.settings.host.clock.monotonic()
   }
 }
