@@ -360,6 +360,17 @@ export class Cluster {
     })
   }
 
+  /**
+   * Fails the requests that still await a response. A broker answers in order, so one that a call
+   * has given up would hold up all later ones. Don't call this while a write is under way.
+   */
+  dropPendingRequests(): void {
+    for (const address of this.#connections.listAddresses()) {
+      const connection = this.#connections.ifOpen(address, 'general')
+      if (connection?.isIdle === false) connection.close()
+    }
+  }
+
   close(): void {
     this.#connections.close()
   }

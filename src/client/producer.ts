@@ -28,6 +28,9 @@ import type { ClientOptions } from './settings.ts'
 import type { TopicPartition } from './topic-partition.ts'
 import { within } from './within.ts'
 
+/** How long before the end of `max.block.ms` a missing topic is looked up for the last time. */
+const lastLookMs = 100
+
 export class Producer {
   readonly cluster: Cluster
   readonly settings: ProducerSettings
@@ -99,13 +102,13 @@ export class Producer {
   }
 
   /**
-   * Waits for the topic's partitions, `max.block.ms` at most. A broker with
-   * `auto.create.topics.enable` creates a missing topic.
+   * Waits for the topic's partitions, for what the caller has left of `max.block.ms`. A broker
+   * with `auto.create.topics.enable` creates a missing topic.
    */
-  async topic(name: string): Promise<ProducerTopic> {
+  async topic(name: string, leftMs = this.settings.maxBlockMs): Promise<ProducerTopic> {
     this.#sender.prepare()
     if (this.#invalidTopics.has(name)) throw new KafkaError('INVALID_TOPIC_EXCEPTION', name)
-    if (!this.#topics.has(name)) await this.#findTopic(name)
+    if (!this.#topics.has(name)) await this.#findTopic(name, leftMs)
     return new ProducerTopic(this, this.#partitioner, this.#sender, this.#topics.get(name)!)
   }
 
@@ -178,16 +181,20 @@ export class Producer {
       .map(({ partition }) => partition)
   }
 
-  async #findTopic(name: string): Promise<void> {
+  async #findTopic(name: string, leftMs: number): Promise<void> {
     const { clock } = this.cluster.settings.host
     const { maxBlockMs } = this.settings
-    const deadline = clock.monotonic() + maxBlockMs
+    const deadline = clock.monotonic() + leftMs
     this.cluster.watch([name])
     for (let attempt = 0; ; attempt++) {
       const cause = await this.#refreshTopic(name, deadline)
       const found = this.cluster.cache.topics.get(name)
       if (found !== undefined && found.partitions.length > 0) break
-      const waitMs = retryWaitMs(this.cluster.settings, attempt)
+      const backoffMs = retryWaitMs(this.cluster.settings, attempt)
+      // A topic may appear during the last back-off, so that one is cut short.
+      const untilLastLookMs = deadline - lastLookMs - clock.monotonic()
+      const mayCut = !this.cluster.settings.imitatesKafka && untilLastLookMs > lastLookMs
+      const waitMs = mayCut ? Math.min(backoffMs, untilLastLookMs) : backoffMs
       if (clock.monotonic() + waitMs >= deadline) {
         this.cluster.unwatch([name])
         const text = `Topic ${name} not present in metadata after ${maxBlockMs} ms.`

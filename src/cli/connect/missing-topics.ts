@@ -31,22 +31,32 @@ export interface TopicUser {
   readonly machine: Machine
 }
 
-/** Opens a topic for a producer. `isConfirmed` says that `confirmNewNames` has been called. */
+/** Opens a topic for a producer. */
 export async function openTopic<T>(
   topic: string,
   user: TopicUser,
   open: () => Promise<T>,
-  { isConfirmed = false } = {},
 ): Promise<T> {
   const missing = await findMissingTopic(topic, user)
-  if (missing !== null && !isConfirmed) await confirmNewNames('topic', [topic], user)
-  const cancelNotice = missing === null ? () => {} : announceWait(topic, user, missing)
+  if (missing === null) return open()
+  await confirmNewNames('topic', [topic], user)
+  return openMissingTopic(topic, user, missing, open)
+}
+
+/** Opens a topic that doesn't exist yet, and says whether the cluster has created it. */
+export async function openMissingTopic<T>(
+  topic: string,
+  user: TopicUser,
+  missing: { meant: string | null },
+  open: () => Promise<T>,
+): Promise<T> {
+  const cancelNotice = announceWait(topic, user, missing)
   try {
     const opened = await open()
-    if (missing !== null) reportMissingTopic(topic, user, { ...missing, became: created })
+    reportMissingTopic(topic, user, { ...missing, became: created })
     return opened
   } catch (error) {
-    if (missing !== null) reportMissingTopic(topic, user, { ...missing, became: 'does not exist' })
+    reportMissingTopic(topic, user, { ...missing, became: 'does not exist' })
     throw error
   } finally {
     cancelNotice()
@@ -102,7 +112,7 @@ export async function refuseMissing(topic: string, cluster: Cluster): Promise<vo
   if (await isMissing(topic, cluster)) throw new ToolError(await noSuchTopic(cluster, topic))
 }
 
-export async function isMissing(topic: string, cluster: Cluster): Promise<boolean> {
+async function isMissing(topic: string, cluster: Cluster): Promise<boolean> {
   const [found] = (await cluster.metadata([topic])).topics
   return found !== undefined && isUnknown(found.errorCode)
 }

@@ -15,10 +15,11 @@ export async function confirmNewNames(
   kind: Kind,
   names: readonly string[],
   { cluster, machine }: { readonly cluster: Cluster; readonly machine: Machine },
+  listExisting = (): Promise<string[]> => listNames(kind, cluster),
 ): Promise<void> {
   if (!applies('confirmNewName', machine) || machine.readAnswer === undefined || names.length === 0)
     return
-  const existing = await listNames(kind, cluster)
+  const existing = await listExisting()
   for (const name of names) {
     const meant = findNearMiss(name, existing)
     if (meant === null) continue

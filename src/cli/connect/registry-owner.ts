@@ -5,6 +5,7 @@
 import { terminalText } from '../../base/terminal-text.ts'
 import { proveDifference, readFingerprint } from '../../client/admin/fingerprint.ts'
 import type { Cluster } from '../../client/cluster.ts'
+import type { MetadataResponse } from '../../client/metadata-cache.ts'
 import { isHomeOf } from '../../cluster/brokers.ts'
 import { findHome } from '../../cluster/home.ts'
 import { runningRegistry } from '../../cluster/registry.ts'
@@ -29,30 +30,39 @@ import { namesLocalCluster, shareAddress } from './other-cluster.ts'
 import { clusterNamed, readClusters } from './settings/named-clusters.ts'
 import type { TargetOptions } from './target.ts'
 
+interface PairingCheck {
+  /** The option that would name the registry. */
+  readonly option?: string
+  /** Requests the list of brokers, for a caller with a time limit of its own. */
+  readonly readBrokers?: () => Promise<MetadataResponse>
+}
+
 /** Like `findRegistryOfRecords`, for a command that writes records or schemas. */
 export async function findRegistryForWrites(
   cluster: Cluster,
   options: TargetOptions,
   machine: Machine,
+  check: PairingCheck = {},
 ): Promise<SchemaRegistry | null> {
-  await ensurePaired(cluster, options, machine)
+  await ensurePaired(cluster, options, machine, check)
   return findRegistryOfRecords(options, machine)
 }
 
 /**
  * Throws if the registry is known to belong to another cluster, unless the command line, the
- * profile or the settings file names it. `option` is the one that would name it.
+ * profile or the settings file names it.
  */
 export async function ensurePaired(
   cluster: Cluster,
   options: TargetOptions,
   machine: Machine,
-  option = '--registry',
+  { option = '--registry', readBrokers = () => cluster.metadata([]) }: PairingCheck = {},
 ): Promise<void> {
   const quiet = silent(machine)
   if (findNamed(options, quiet) !== null) return
   const servers = await findServersOfRecords(options, quiet)
-  const owner = servers && (await findOtherOwner(servers, { cluster, options, machine: quiet }))
+  const owner =
+    servers && (await findOtherOwner(servers, { cluster, options, machine: quiet, readBrokers }))
   if (owner === null) return
   const origin = machine.env.SCHEMA_REGISTRY_URL ? ' from SCHEMA_REGISTRY_URL' : ''
   // Scripts get no hints, so the message itself contains the fix.
@@ -67,19 +77,20 @@ interface Pairing {
   readonly cluster: Cluster
   readonly options: TargetOptions
   readonly machine: Machine
+  readonly readBrokers: () => Promise<MetadataResponse>
 }
 
 /** Null if the registry is this cluster's, or if nothing shows that it's another's. */
 async function findOtherOwner(
   servers: readonly RegistryServer[],
-  { cluster, options, machine }: Pairing,
+  { cluster, options, machine, readBrokers }: Pairing,
 ): Promise<string | null> {
   const urls = servers.map(({ url }) => normalizeUrl(url))
   const isLocal = isLocalCluster(options)
   const home = findHome(options.home, machine.env)
   const isOfHome = urls.includes(runningRegistry(clusterHost, home)?.url ?? '')
   if (isOfHome && isLocal) return null
-  const { clusterId, brokers: nodes } = await cluster.metadata([])
+  const { clusterId, brokers: nodes } = await readBrokers()
   if (isOfHome) {
     const isSame = isHomeOf(clusterHost, home, { clusterId, nodes: [...nodes] })
     return isSame ? null : `the local cluster in ${home.root}`

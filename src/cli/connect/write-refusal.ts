@@ -14,6 +14,9 @@ const refusals: readonly ErrorName[] = [
   'TOPIC_AUTHORIZATION_FAILED',
 ]
 
+export const isWriteDenial = (error: unknown): boolean =>
+  error instanceof KafkaError && refusals.includes(error.error)
+
 /** Under AWS IAM, Kafka's ACLs have no effect. */
 const awsIdentity = Symbol('AWS identity')
 
@@ -26,7 +29,7 @@ export function writeRefusal(
   { topic, user }: { topic: string; user: Writer },
   suggest: Suggest,
 ): { reason: string; remedy: string } | null {
-  if (!(error instanceof KafkaError) || !refusals.includes(error.error)) return null
+  if (!isWriteDenial(error)) return null
   if (user === awsIdentity) {
     return {
       reason: `this AWS identity is not authorized to write to ${topic}`,

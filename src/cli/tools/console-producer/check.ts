@@ -22,17 +22,15 @@ export interface Checked {
 }
 
 export async function check(job: Job): Promise<Checked> {
-  const { plan, invocation, producer, doubts } = job
-  const { topic, partition } = plan
-  const { cluster } = producer
+  const { plan, invocation, wait, doubts } = job
+  const { partition } = plan
   const { source, highestPartition } =
     plan.checksInput && !plan.isTyped
       ? await checkSource(job)
       : { source: job.source, highestPartition: -1 }
   const planCreation: Checked['planCreation'] = (warn) =>
     planPartitions({
-      cluster,
-      topic,
+      wait,
       warn,
       suggest: (words) => suggest(words, invocation),
       partition: partition ?? highestPartition,
@@ -40,8 +38,7 @@ export async function check(job: Job): Promise<Checked> {
       mayCreate: plan.mayCreatePartitions,
     })
   const createTopic = await planCreation(invocation.presentation.warn)
-  const isEmpty =
-    partition === undefined && highestPartition >= 0 && (await isEmptyTopic(cluster, topic))
+  const isEmpty = partition === undefined && highestPartition >= 0 && (await isEmptyTopic(wait))
   doubts.settle()
   source.review?.()
   return { source, isEmpty, createTopic, planCreation }

@@ -89,7 +89,7 @@ export const consoleProducerDeclaration = {
     },
     {
       name: 'max-block-ms',
-      description: 'How long to wait for metadata or for free buffer memory, in milliseconds.',
+      description: 'How long to wait for the brokers and the topic at first, in milliseconds.',
       argument: { type: 'Long', name: 'max block on send' },
       default: '60000',
     },

@@ -3,7 +3,8 @@ import { javaText } from '../../../compat/exceptions.ts'
 import { ToolError } from '../../../compat/tool-error.ts'
 import type { Cancel } from '../../../host/clock.ts'
 import type { Suggest } from '../../../inspect/connect-options.ts'
-import { isErrorIn, KafkaError } from '../../../protocol/errors.ts'
+import { describeError } from '../../../protocol/describe-error.ts'
+import { KafkaError } from '../../../protocol/errors.ts'
 import { kafkaException } from '../../../record-input/reader.ts'
 import { type Writer, writeRefusal } from '../../connect/write-refusal.ts'
 import { clientTopicsRefusedEvent, logEvent } from '../../output/log.ts'
@@ -21,6 +22,10 @@ export class Aborted extends KafkaError {
     super('INVALID_RECORD', reason)
   }
 }
+
+/** The error of a write that ends before its topic is open. */
+export const explainUnsent = (cause: Failure): ToolError =>
+  new ToolError(`${describeError(cause).replace(/\.$/, '')}. Nothing was sent.`, { cause })
 
 /** The lines that have failed for one reason, and haven't been reported yet. */
 interface Cause {
@@ -70,8 +75,8 @@ export class Failures {
   linesBefore = 0
   /** The first error, for `--sync`. */
   first: Failure | null = null
-  /** Called for each batch that was given up for lack of a response. */
-  onTimeout = (): void => {}
+  /** Called for each batch that has failed. */
+  onFailure = (_error: KafkaError): void => {}
   readonly #machine: Machine
   readonly #style: FailureStyle
   readonly #setting: Setting
@@ -93,7 +98,7 @@ export class Failures {
   }
 
   take({ topic, records, count, fate, error: cause }: DeliveryFailure): void {
-    if (isErrorIn(cause.error, 'noResponse')) this.onTimeout()
+    this.onFailure(cause)
     this.#setting.ledger.noteFailure({ fate, count })
     for (const { number, keySize, valueSize, isBystander, ...failed } of records()) {
       const error = isBystander ? kafkaException(failed.error.message) : failed.error
@@ -155,13 +160,10 @@ export class Failures {
     })
   }
 
-  /**
-   * With --sync, the error for a person without the permission to write. Null for other errors and
-   * for scripts.
-   */
-  refusal(topic: string): ToolError | null {
+  /** The error for a person without the permission to write. Null for other errors and scripts. */
+  refusal(topic: string, error = this.first): ToolError | null {
     const { user = null } = this.#style
-    const refusal = writeRefusal(this.first, { topic, user }, this.#style.suggest)
+    const refusal = writeRefusal(error, { topic, user }, this.#style.suggest)
     if (refusal === null || !explainsFailures(this.#machine)) return null
     return new ToolError(refusal.reason, { hint: refusal.remedy })
   }

@@ -3,9 +3,8 @@ import { crc32 } from '../../../base/checksum.ts'
 import { plural } from '../../../base/format.ts'
 import { partitionForKey } from '../../../base/murmur2.ts'
 import { listOffsets } from '../../../client/admin/offsets.ts'
-import type { Cluster } from '../../../client/cluster.ts'
 import { type Slices, spanWidth } from '../../../protocol/batch/spans.ts'
-import { KafkaError } from '../../../protocol/errors.ts'
+import type { FirstWait } from './first-wait.ts'
 
 const shownKeyBytes = 40
 
@@ -47,15 +46,11 @@ export class KeyLayoutWarning {
 }
 
 /** True for a missing topic, and false if the user may not find out. */
-export async function isEmptyTopic(cluster: Cluster, topic: string): Promise<boolean> {
-  try {
-    const { partitions = [] } = (await cluster.metadata([topic])).topics[0] ?? {}
-    if (partitions.some(({ leaderId }) => leaderId < 0)) return false
-    const asked = partitions.map((_, partition) => ({ topic, partition, spec: 'latest' as const }))
-    const ends = await listOffsets(cluster, asked)
-    return [...ends.values()].every((end) => end.ok && end.value.offset === 0n)
-  } catch (error) {
-    if (error instanceof KafkaError) return false
-    throw error
-  }
+export async function isEmptyTopic(wait: FirstWait): Promise<boolean> {
+  const { cluster, topic } = wait
+  const { partitions = [] } = (await wait.findTopic()) ?? {}
+  if (partitions.some(({ leaderId }) => leaderId < 0)) return false
+  const asked = partitions.map((_, partition) => ({ topic, partition, spec: 'latest' as const }))
+  const ends = await wait.tryCall((limit) => listOffsets(cluster, asked, limit))
+  return ends !== null && [...ends.values()].every((end) => end.ok && end.value.offset === 0n)
 }

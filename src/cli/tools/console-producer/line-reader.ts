@@ -1,5 +1,4 @@
 /** Kafka's `--line-reader`, and the readers of Confluent's tools. */
-import type { Cluster } from '../../../client/cluster.ts'
 import { illegalArgument, noSuchClass } from '../../../compat/exceptions.ts'
 import { escapeHints, settingFaults } from '../../../compat/setting-faults.ts'
 import { refused } from '../../../compat/tool-error.ts'
@@ -14,6 +13,7 @@ import type { Machine } from '../../run/machine.ts'
 import { applies } from '../../run/terminal-rules.ts'
 import type { ConsoleProducerOption } from './declaration.ts'
 import { lineReader } from './declaration.ts'
+import type { FirstWait } from './first-wait.ts'
 import { readerOptions, wrappingOptions } from './plan.ts'
 import { readerProperties } from './settings.ts'
 
@@ -21,7 +21,7 @@ export interface LineReader {
   /** Absent if the options leave each line as a bare value. */
   readonly lineParts?: Parts | LateParts
   /** Throws if the reader's schema registry belongs to another cluster. */
-  ensurePaired?(cluster: Cluster): Promise<void>
+  ensurePaired?(wait: FirstWait): Promise<void>
 }
 
 /** Checks the options of Kafka's line reader. */
@@ -80,7 +80,8 @@ async function prepareSchemaReader(
   })
   return {
     lineParts: parts,
-    ensurePaired: (cluster) => ensurePaired(cluster, chosen, machine),
+    ensurePaired: (wait) =>
+      ensurePaired(wait.cluster, chosen, machine, { readBrokers: () => wait.readMetadata([]) }),
   }
 }
 

@@ -14,6 +14,7 @@ import { type Invocation, suggest } from '../../run/invocation.ts'
 import type { ConsoleProducerOption } from './declaration.ts'
 import { Doubts } from './doubts.ts'
 import { Failures } from './failures.ts'
+import { FirstWait } from './first-wait.ts'
 import { listGivenValues } from './given-values.ts'
 import { warnOfBursts, warnOfIdleOptions } from './idle-options.ts'
 import { InputReader, type OpenInput } from './input.ts'
@@ -28,6 +29,7 @@ export interface Job {
   readonly plan: ProducePlan
   readonly invocation: Invocation<ConsoleProducerOption>
   readonly producer: Producer
+  readonly wait: FirstWait
   readonly ledger: WriteLedger
   readonly failures: Failures
   /** A message erases the progress line first, once there is one. */
@@ -75,9 +77,11 @@ export async function open(
     { sized: sizedBy(options), hasDefaultRetries: !setsRetries(options, server) },
   )
   ensureNoTransactions(configs)
-  const { cluster } = producer
-  await lineReader.ensurePaired?.(cluster)
-  await confirmNewNames('topic', [topic], { cluster, machine })
+  const wait = new FirstWait(producer, topic, invocation)
+  await lineReader.ensurePaired?.(wait)
+  await confirmNewNames('topic', [topic], { cluster: producer.cluster, machine }, async () =>
+    (await wait.findTopic())?.partitions.length ? [] : wait.listTopicNames(),
+  )
   if (lineReader.ensurePaired === undefined) warnOfIdleOptions(plan, readProperties(), invocation)
   warnOfBursts(plan, producer.settings, invocation)
   explainTyping(plan, invocation)
@@ -88,9 +92,9 @@ export async function open(
   const { lineParts } = lineReader
   const setup = { reading, options: request, topic, onDoubt: doubts.raise, lineParts }
   const hasSchema = request.hasSchema === true || lineReader.ensurePaired !== undefined
-  const job = { plan, invocation, recordBytesMax, hasSchema }
+  const job = { plan, invocation, wait, recordBytesMax, hasSchema }
   const { source, register } = request.hasSchema
-    ? await (await import('./schema-source.ts')).encodeSource(input, setup, { ...job, cluster })
+    ? await (await import('./schema-source.ts')).encodeSource(input, setup, job)
     : { source: { ...(await createParser(setup)), input }, register: undefined }
 
   const countsLines = isValuePerLine(reading) && !wrappingOptions.some((name) => options.has(name))
@@ -104,7 +108,7 @@ export async function open(
     },
     { isQuiet: plan.isSync, isTyped: plan.isTyped, ledger, clearProgress },
   )
-  const readRules = once(() => readTopicRules(cluster, topic))
+  const readRules = once(() => readTopicRules(wait))
   const accounts = { ledger, failures, display }
   return { ...job, ...accounts, producer, readRules, doubts, reading, source, readAt, register }
 }

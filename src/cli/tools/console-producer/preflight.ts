@@ -1,7 +1,6 @@
 /** Checks the beginning of the input, so that a mistake leaves no topic and no records behind. */
 import { plural } from '../../../base/format.ts'
 import { createTopics } from '../../../client/admin/topics.ts'
-import type { Cluster } from '../../../client/cluster.ts'
 import {
   singleBatchSize,
   sizeError,
@@ -16,7 +15,7 @@ import { type Slices, spanWidth } from '../../../protocol/batch/spans.ts'
 import { BatchWriter } from '../../../protocol/batch/writer.ts'
 import type { Taken } from '../../../record-input/parts.ts'
 import { ownJsonHint } from '../../../record-input/reading.ts'
-import { isMissing } from '../../connect/missing-topics.ts'
+import type { FirstWait } from './first-wait.ts'
 import type { TopicRules } from './topic-rules.ts'
 
 /** The most partitions to create for an input. A higher number is probably a mistake. */
@@ -133,8 +132,7 @@ function rejectTimestamp(number: number, timestamp: number, { topic, now }: Rule
 }
 
 type Need = {
-  readonly cluster: Cluster
-  readonly topic: string
+  readonly wait: FirstWait
   readonly partition: number
   /** Whether `--partition` names it, rather than the input. */
   readonly isOption: boolean
@@ -149,8 +147,7 @@ type Need = {
  * that creates the topic if it needs more partitions than usual.
  */
 export async function planPartitions({
-  cluster,
-  topic,
+  wait,
   partition,
   isOption,
   mayCreate,
@@ -158,6 +155,7 @@ export async function planPartitions({
   suggest,
 }: Need): Promise<(() => Promise<void>) | undefined> {
   if (partition <= 0) return
+  const { cluster, topic } = wait
   const needed = partition + 1
   const reject = (problem: string, action: string) => {
     const wish = isOption
@@ -176,16 +174,20 @@ export async function planPartitions({
       hint: `Run "${command}"${other}.`,
     })
   }
-  if (!(await isMissing(topic, cluster))) {
-    const count = (await cluster.metadata([topic])).topics[0]?.partitions.length ?? 0
+  const found = await wait.findTopic()
+  if (found !== null) {
+    const count = found.partitions.length
     // Without partitions, the topic has an error that the producer will report.
     if (count === 0 || count >= needed) return
     throw reject(`${topic} has only ${plural(count, 'partition')}`, 'alter')
   }
-  const usual = (await createTopics(cluster, [{ name: topic }], { validateOnly: true })).get(topic)!
+  const trial = { validateOnly: true, timeoutMs: wait.timeoutMs }
+  const usual = (await createTopics(cluster, [{ name: topic }], trial)).get(topic)!
   if (usual.ok && (usual.value.partitions ?? 1) >= needed) return
   if (isOption || !mayCreate || needed > createdPartitionsMax)
     throw reject(`there is no topic ${topic}`, 'create')
+  // The creation would wait for the same controller.
+  if (!usual.ok && usual.error.error === 'REQUEST_TIMED_OUT') throw usual.error
   return async () => {
     orThrow((await createTopics(cluster, [{ name: topic, partitions: needed }])).get(topic)!)
     warn(`the topic ${topic} did not exist and was created with ${needed} partitions`)

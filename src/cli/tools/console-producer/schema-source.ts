@@ -3,7 +3,6 @@
 import { assert } from '../../../base/assert.ts'
 import { int32At } from '../../../base/bytes.ts'
 import { Slabs } from '../../../base/slabs.ts'
-import type { Cluster } from '../../../client/cluster.ts'
 import { refused, ToolError } from '../../../compat/tool-error.ts'
 import { LookAhead, replayChunks } from '../../../host/look-ahead.ts'
 import type { Input } from '../../../host/stdio.ts'
@@ -15,6 +14,7 @@ import { planTargets, type Targets } from '../../../registry/client/targets.ts'
 import { findRegistryForWrites } from '../../connect/registry-owner.ts'
 import type { Invocation } from '../../run/invocation.ts'
 import type { ConsoleProducerOption } from './declaration.ts'
+import type { FirstWait } from './first-wait.ts'
 import { pacedHeadBytes } from './head.ts'
 import { checkRecords, holdRecords } from './held-records.ts'
 import type { ProducePlan } from './plan.ts'
@@ -38,16 +38,18 @@ export async function encodeSource(
   job: {
     plan: ProducePlan
     invocation: Invocation<ConsoleProducerOption>
-    cluster: Cluster
+    wait: FirstWait
     recordBytesMax: number
   },
 ): Promise<Encoding> {
   const { options, machine, target, presentation } = job.invocation
-  const { cluster, recordBytesMax } = job
+  const { wait, recordBytesMax } = job
   const { topic, input: request, isTyped, isSync, rate } = job.plan
   const value = { schema: options.text('schema'), message: options.text('message') }
   const key = { schema: options.text('key-schema'), message: options.text('key-message') }
-  const registry = await findRegistryForWrites(cluster, target.options, machine)
+  const registry = await findRegistryForWrites(wait.cluster, target.options, machine, {
+    readBrokers: () => wait.readMetadata([]),
+  })
   if (registry === null) {
     const option = options.has('schema') ? '--schema' : '--key-schema'
     throw refused(`${option} requires a schema registry: add --registry URL`)

@@ -11,12 +11,11 @@ import type { Invocation } from '../../run/invocation.ts'
 import { exitCodeOf } from '../../run/machine.ts'
 import { applies } from '../../run/terminal-rules.ts'
 import type { ConsoleProducerOption } from './declaration.ts'
-import type { Feed } from './feed.ts'
+import { type Feed, nothingSent } from './feed.ts'
 import type { ProducePlan } from './plan.ts'
 
 /** Longer than a pipe is drained, and shorter than the ten seconds that `docker stop` waits. */
 const silenceMsMax = 6000
-const nothingSent = 'Stopped before the first record. Nothing was sent.'
 
 /** Unwinds the steps before the first record. */
 class Abandoned extends Error {}

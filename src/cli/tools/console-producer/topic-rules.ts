@@ -2,8 +2,7 @@
 import { describeConfigs } from '../../../client/admin/configs.ts'
 import { createTopics } from '../../../client/admin/topics.ts'
 import type { Cluster } from '../../../client/cluster.ts'
-import { KafkaError } from '../../../protocol/errors.ts'
-import { isMissing } from '../../connect/missing-topics.ts'
+import type { FirstWait } from './first-wait.ts'
 
 /** Limits that are unknown or don't apply are infinite. */
 export type TopicRules = {
@@ -19,6 +18,8 @@ export type TopicRules = {
   readonly retentionMs: number
 }
 
+type Configs = ReadonlyMap<string, string | null>
+
 const names = [
   'max.message.bytes',
   'cleanup.policy',
@@ -28,17 +29,13 @@ const names = [
   'message.timestamp.after.max.ms',
 ]
 
-/** A user who may write to the topic but not describe its configs gets no rules. */
-export async function readTopicRules(cluster: Cluster, topic: string): Promise<TopicRules> {
-  let exists = true
-  let configs: ReadonlyMap<string, string | null> = new Map()
-  try {
-    exists = !(await isMissing(topic, cluster))
-    configs = await (exists ? readConfigs : readDefaults)(cluster, topic)
-  } catch (error) {
-    // The producer will report its own error, but shouldn't wait for a broker a second time.
-    if (!(error instanceof KafkaError) || error.error === 'BROKER_NOT_AVAILABLE') throw error
-  }
+/** There are no rules if the configs are late, or if the user may write but not describe them. */
+export async function readTopicRules(wait: FirstWait): Promise<TopicRules> {
+  const { cluster, topic } = wait
+  const exists = (await wait.findTopic()) !== null
+  const read = exists ? readConfigs : readDefaults
+  const configs: Configs =
+    (await wait.tryCall(({ timeoutMs }) => read(cluster, topic, timeoutMs))) ?? new Map()
   const readLimit = (name: string, applies = true) => {
     const limit = Number(configs.get(name) || -1)
     return applies && limit >= 0 ? limit : Number.POSITIVE_INFINITY
@@ -56,16 +53,14 @@ export async function readTopicRules(cluster: Cluster, topic: string): Promise<T
   }
 }
 
-async function readConfigs(cluster: Cluster, name: string): Promise<Map<string, string | null>> {
+async function readConfigs(cluster: Cluster, name: string, timeoutMs: number): Promise<Configs> {
   const resource = { type: 'topic', name } as const
-  const result = (await describeConfigs(cluster, [resource], { names })).get(resource)
+  const result = (await describeConfigs(cluster, [resource], { names, timeoutMs })).get(resource)
   return new Map(result?.ok ? result.value.map((entry) => [entry.name, entry.value]) : [])
 }
 
-async function readDefaults(
-  cluster: Cluster,
-  name: string,
-): Promise<ReadonlyMap<string, string | null>> {
-  const result = (await createTopics(cluster, [{ name }], { validateOnly: true })).get(name)!
+async function readDefaults(cluster: Cluster, name: string, timeoutMs: number): Promise<Configs> {
+  const results = await createTopics(cluster, [{ name }], { validateOnly: true, timeoutMs })
+  const result = results.get(name)!
   return result.ok ? result.value.configs : new Map()
 }

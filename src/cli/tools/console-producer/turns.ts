@@ -6,8 +6,6 @@ import { Pace } from '../../time/pace.ts'
 /** Without a response for this long, beyond the usual waits, the brokers count as stalled. */
 const stallMs = 500
 const stallCheckMs = 10
-/** How long other records get to arrive after a batch has timed out. */
-const lastChanceMs = 2000
 
 type Interruption = Pick<InterruptibleInput, 'signal' | 'signalled'>
 
@@ -22,8 +20,6 @@ export class Turns {
   readonly #interruption: Interruption
   #endWait = () => {}
   #isOver = false
-  /** Since when no record has got through. Null if the last ones have. */
-  #blockedSince: number | null = null
 
   constructor(rate: number, producer: Producer, clock: Clock, interruption: Interruption) {
     this.#pace = new Pace(clock, rate)
@@ -38,10 +34,7 @@ export class Turns {
   async next(countMax: number): Promise<number> {
     while (this.#interruption.signal === null && !this.#isOver) {
       const waitMs = this.#pace.waitMs || (this.#isStalled ? stallCheckMs : 0)
-      if (waitMs === 0) {
-        this.#blockedSince ??= this.#clock.monotonic()
-        return this.#pace.admit(countMax)
-      }
+      if (waitMs === 0) return this.#pace.admit(countMax)
       await this.#wait(waitMs)
     }
     return 0
@@ -50,22 +43,6 @@ export class Turns {
   end(): void {
     this.#isOver = true
     this.#endWait()
-  }
-
-  noteAcknowledgement(): void {
-    this.#blockedSince = this.#producer.bufferedBytes > 0 ? this.#clock.monotonic() : null
-  }
-
-  /**
-   * Call this when a batch has timed out. Its partition no longer holds the others back, so they
-   * get a chance. If none takes it, the rest of the input would only expire too.
-   */
-  giveUpIfBlocked(giveUp: () => void): void {
-    const { deliveryTimeoutMs, lingerMs } = this.#producer.settings
-    this.#clock.schedule(lingerMs + lastChanceMs, () => {
-      const since = this.#blockedSince
-      if (since !== null && this.#clock.monotonic() - since >= deliveryTimeoutMs) giveUp()
-    })
   }
 
   get #isStalled(): boolean {

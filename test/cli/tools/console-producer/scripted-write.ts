@@ -3,6 +3,7 @@ import { InterruptibleInput } from '../../../../src/cli/run/interruptible-input.
 import { resolvePresentation } from '../../../../src/cli/run/invocation.ts'
 import { Failures } from '../../../../src/cli/tools/console-producer/failures.ts'
 import { Feed, type FeedOptions } from '../../../../src/cli/tools/console-producer/feed.ts'
+import { FirstWait } from '../../../../src/cli/tools/console-producer/first-wait.ts'
 import { WriteLedger } from '../../../../src/cli/tools/console-producer/ledger.ts'
 import type { ProducerOptions } from '../../../../src/client/producer/settings.ts'
 import { Producer } from '../../../../src/client/producer.ts'
@@ -66,7 +67,8 @@ export function write(cluster: ScriptedCluster, given: Write) {
     progress: null,
     keyLayout: null,
   }
-  const parts = { ...options, input, producer, ledger, failures }
+  const wait = new FirstWait(producer, 't', options.invocation)
+  const parts = { ...options, input, producer, wait, ledger, failures }
   const feed = new Feed(parts as unknown as FeedOptions, input)
   return { feed, input, ledger, err: machine.err, code: feed.run() }
 }

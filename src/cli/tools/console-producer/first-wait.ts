@@ -1,0 +1,122 @@
+/** How long a write waits for the brokers until its topic is open. */
+import { durationText } from '../../../base/duration.ts'
+import { findNearMiss } from '../../../base/near-miss.ts'
+import { listTopics } from '../../../client/admin/topics.ts'
+import type { Cluster } from '../../../client/cluster.ts'
+import { describeLastAttempt } from '../../../client/last-attempt.ts'
+import type { MetadataResponse } from '../../../client/metadata-cache.ts'
+import { MetadataCall } from '../../../client/metadata-call.ts'
+import type { Producer, ProducerTopic } from '../../../client/producer.ts'
+import { within } from '../../../client/within.ts'
+import { code, KafkaError } from '../../../protocol/errors.ts'
+import { openMissingTopic, type TopicUser } from '../../connect/missing-topics.ts'
+import { isForPerson, isKafkaScript } from '../../run/audience.ts'
+
+/**
+ * What a step gets however little time is left, so that a broker that appears at the last moment
+ * is still used. The round trips allow for a distant broker's TLS and SASL handshakes.
+ */
+const grace = { ms: 1000, roundTrips: 8 }
+/** Requests carry their timeout as an INT32, while `max.block.ms` is a long. */
+const timeoutMsMax = 2 ** 31 - 1
+
+/**
+ * Shares one `max.block.ms` among the lookups that precede the first record. Only the time in which
+ * no broker was available uses it up: stdin, a prompt, the registry and slow responses don't.
+ */
+export class FirstWait {
+  readonly cluster: Cluster
+  readonly topic: string
+  readonly #producer: Producer
+  readonly #user: TopicUser
+  #spentMs = 0
+  /** False in a script for Kafka, and once the topic is open. The client's own timeouts apply. */
+  #isLimited: boolean
+
+  constructor(producer: Producer, topic: string, { tool, machine }: Omit<TopicUser, 'cluster'>) {
+    this.cluster = producer.cluster
+    this.topic = topic
+    this.#producer = producer
+    this.#user = { tool, machine, cluster: producer.cluster }
+    this.#isLimited = !isKafkaScript(machine)
+  }
+
+  /** The timeout for a call that the write needs. */
+  get timeoutMs(): number {
+    if (!this.#isLimited) return this.cluster.settings.defaultApiTimeoutMs
+    const leftMs = this.#producer.settings.maxBlockMs - this.#spentMs
+    return Math.ceil(Math.min(Math.max(leftMs, this.#graceMs), timeoutMsMax))
+  }
+
+  get #graceMs(): number {
+    return grace.ms + this.#distanceMs
+  }
+
+  get #distanceMs(): number {
+    return grace.roundTrips * this.cluster.longestRoundTripMs
+  }
+
+  /** Starts the limit again, for a line that gets a wait of its own. */
+  renew(): void {
+    this.#spentMs = 0
+  }
+
+  /** Creates no topic. Throws if no broker responds in time. */
+  async readMetadata(topics: readonly string[]): Promise<MetadataResponse> {
+    const { cluster, timeoutMs } = this
+    if (!this.#isLimited) return cluster.metadata(topics)
+    const { clock } = cluster.settings.host
+    const call = new MetadataCall(cluster, topics, timeoutMs)
+    let outcome = await within(clock, timeoutMs, call.response)
+    // The distance is only known once a handshake has begun.
+    if (!outcome.ended) outcome = await within(clock, this.#distanceMs, call.response)
+    this.#spentMs += call.unavailableMs
+    if (outcome.ended) return outcome.value
+    const lastAttempt = call.lastError === null ? '' : `; ${describeLastAttempt(call.lastError)}`
+    const limit = `${durationText(this.#producer.settings.maxBlockMs)} (max.block.ms)`
+    throw new KafkaError('REQUEST_TIMED_OUT', `no broker responded within ${limit}${lastAttempt}`)
+  }
+
+  /** The topic's metadata, which may be an error such as a denial. Null if it doesn't exist. */
+  async findTopic(): Promise<Pick<MetadataResponse['topics'][number], 'partitions'> | null> {
+    const [found] = (await this.readMetadata([this.topic])).topics
+    return found?.errorCode === code('UNKNOWN_TOPIC_OR_PARTITION')
+      ? null
+      : (found ?? { partitions: [] })
+  }
+
+  /** Makes a call that the write can do without. Null if it throws one of Kafka's errors. */
+  async tryCall<T>(call: (limit: { timeoutMs: number }) => Promise<T>): Promise<T | null> {
+    const shareMs = Math.ceil(Math.max(this.timeoutMs / 2, this.#graceMs))
+    try {
+      return await call({ timeoutMs: Math.min(shareMs, this.cluster.settings.defaultApiTimeoutMs) })
+    } catch (error) {
+      if (error instanceof KafkaError) return null
+      throw error
+    } finally {
+      if (this.#isLimited) this.cluster.dropPendingRequests()
+    }
+  }
+
+  /** The names that a mistyped topic is compared with. Empty if they are late. */
+  async listTopicNames(): Promise<string[]> {
+    const topics = await this.tryCall((limit) => listTopics(this.cluster, limit))
+    return topics?.map(({ name }) => name) ?? []
+  }
+
+  /** Ends the first wait if it succeeds. The brokers may create a missing topic. */
+  async openTopic(): Promise<ProducerTopic> {
+    const { topic } = this
+    const { maxBlockMs } = this.#producer.settings
+    const open = () =>
+      this.#producer.topic(
+        topic,
+        this.#isLimited ? Math.min(maxBlockMs, this.timeoutMs) : maxBlockMs,
+      )
+    const isMissing = isForPerson(this.#user.machine) && (await this.findTopic()) === null
+    const meant = isMissing ? findNearMiss(topic, await this.listTopicNames()) : null
+    const opened = await (isMissing ? openMissingTopic(topic, this.#user, { meant }, open) : open())
+    this.#isLimited = false
+    return opened
+  }
+}

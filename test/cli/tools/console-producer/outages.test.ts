@@ -1,0 +1,459 @@
+/** How long a write waits for a cluster that fails it, and what it says of its lines. */
+import { describe, expect, test } from 'vitest'
+import { pause } from '../../../../src/host/clock.ts'
+import { createTopics } from '../../../../src/protocol/apis/create-topics.ts'
+import { describeConfigs } from '../../../../src/protocol/apis/describe-configs.ts'
+import { metadata } from '../../../../src/protocol/apis/metadata.ts'
+import { code, type ErrorName } from '../../../../src/protocol/errors.ts'
+import {
+  type Command,
+  deliveryTimeoutMs,
+  type InputKind,
+  lineGapMs,
+  maxBlockMs,
+  Stage,
+} from './simulated-command.ts'
+
+/** Breaks the cluster, and returns the function that repairs it. */
+type Break = (stage: Stage) => () => void
+
+const kill: Break = (stage) => stage.kill()
+const silence: Break = (stage) => {
+  stage.isSilent = true
+  return () => {
+    stage.isSilent = false
+    stage.broker.dropAll()
+  }
+}
+const removeTopic: Break = ({ cluster }) => {
+  cluster.topics.delete('t')
+  return () => cluster.addTopic('t', [1])
+}
+const denyTopic: Break = ({ broker }) => {
+  let isDenied = true
+  const denial = { errorCode: code('TOPIC_AUTHORIZATION_FAILED'), partitions: [] }
+  broker.edit(metadata, ({ topics }) => {
+    if (isDenied) for (const topic of topics) Object.assign(topic, denial)
+  })
+  return () => {
+    isDenied = false
+  }
+}
+const refuseWith =
+  (error: ErrorName): Break =>
+  ({ cluster }) => {
+    cluster.produceFault = () => ({ kind: 'error', error })
+    return () => {
+      cluster.produceFault = () => null
+    }
+  }
+
+const inputs: InputKind[] = ['file', 'pipe', 'slow stream', 'typed']
+const commands = inputs.flatMap((input) =>
+  ['', '--rate 50', '--sync', '--schema latest'].map((options) => ({ input, options })),
+)
+const isSlow = (input: InputKind) => input === 'slow stream' || input === 'typed'
+const countTo = (count: number) => Array.from({ length: count }, (_, index) => index + 1)
+
+/** `--schema` reads a stream to its end before it sends anything. Others hold it for half a second. */
+function measureInputMs({ input, count, options }: Command): number {
+  if (input !== 'slow stream') return 0
+  return options === '--schema latest' ? count * lineGapMs : 500
+}
+
+interface Outage {
+  readonly fail: Break
+  /** The cluster breaks at the second Produce request, which it stores and doesn't answer. */
+  readonly isMidway?: boolean
+  readonly repairMs?: number
+}
+
+async function write(command: Command, { fail, isMidway = false, repairMs }: Outage) {
+  const stage = await Stage.start()
+  let brokeAtMs = Number.NaN
+  const begin = () => {
+    brokeAtMs = stage.cluster.clock.monotonic()
+    const repair = fail(stage)
+    if (repairMs !== undefined) stage.after(repairMs, repair)
+  }
+  let requestCount = 0
+  stage.cluster.produceFault = () => {
+    if (!isMidway || ++requestCount !== 2) return null
+    begin()
+    return { kind: 'lose-response' }
+  }
+  if (!isMidway) begin()
+  const result = await stage.run(command)
+  expect(brokeAtMs, `the write reaches the fault\n${result.stderr}`).not.toBeNaN()
+  const { stored, broker } = stage
+  return { ...result, stored, waitedMs: result.endMs - brokeAtMs, requests: broker.requests }
+}
+
+/** Compares the closing line and the named lines with what the broker has stored. */
+function expectAccounted({ stderr, stored }: { stderr: string; stored: number[] }, count: number) {
+  const read = (pattern: RegExp) => Number(pattern.exec(stderr)?.[1]?.replaceAll(',', '') ?? 0)
+  const written = read(/^Wrote (?:at least )?([\d,]+) of/m)
+  const unknown = read(/([\d,]+) more may have been stored/)
+  const taken = read(/^Wrote .* of ([\d,]+) records/m)
+  expect(written, stderr).toBeGreaterThan(0)
+  expect(new Set(stored).size).toBe(stored.length)
+  expect(stored.length).toBeGreaterThanOrEqual(written)
+  expect(stored.length).toBeLessThanOrEqual(written + unknown)
+  expect(Math.max(...stored)).toBeLessThanOrEqual(taken)
+  if (taken < count) expect(stderr).toContain("Any later input wasn't sent.")
+  const listNamed = (outcome: string) =>
+    [...stderr.matchAll(new RegExp(`^(?:line|record)s? (.*?) (?:was|were) not ${outcome}`, 'gm'))]
+      .flatMap(([, ranges]) => [...ranges!.matchAll(/(\d+)(?: to (\d+))?/g)])
+      .flatMap(([, first, last = first]) => countTo(Number(last)).slice(Number(first) - 1))
+  const [lost, doubtful] = [listNamed('delivered'), listNamed('acknowledged')]
+  expect(lost.filter((line) => stored.includes(line))).toEqual([])
+  return {
+    unnamed: countTo(taken).filter((line) => ![...stored, ...lost, ...doubtful].includes(line)),
+  }
+}
+
+describe.each([
+  {
+    name: 'the broker is down',
+    fail: kill,
+    limitMs: maxBlockMs,
+    said: /no broker responded within 4s/,
+  },
+  {
+    name: 'the broker is silent',
+    fail: silence,
+    limitMs: maxBlockMs,
+    said: /no broker responded within 4s/,
+  },
+  {
+    name: 'the topic is missing',
+    fail: removeTopic,
+    limitMs: maxBlockMs,
+    said: /t does not exist/,
+  },
+  {
+    name: 'the topic is denied',
+    fail: denyTopic,
+    limitMs: 0,
+    said: /not authorized to write to t/,
+  },
+])('if $name', ({ fail, limitMs, said }) => {
+  // The check of a schema's registry needs a broker before any line is read.
+  const endsUnread = ({ options }: { options: string }) =>
+    options === '--schema latest' && (fail === kill || fail === silence)
+  const isRetyped = (row: (typeof commands)[number]) =>
+    row.input === 'typed' && row.options !== '--sync' && !endsUnread(row)
+
+  test.each(commands.filter((row) => !isRetyped(row)))(
+    '$input input with $options waits once, however long it is',
+    async (row) => {
+      for (const count of isSlow(row.input) ? [2, 20] : [100, 1000]) {
+        const command = { ...row, count }
+        const { code, stderr, stored, waitedMs, requests } = await write(command, { fail })
+        expect({ code, stored }).toEqual({ code: 1, stored: [] })
+        expect(stderr).toMatch(said)
+        expect(stderr).toContain('Nothing was sent.')
+        expect(waitedMs).toBeGreaterThanOrEqual(limitMs - 200)
+        expect(waitedMs).toBeLessThanOrEqual(measureInputMs(command) + limitMs + 200)
+        expect(requests.length).toBeLessThan(20)
+      }
+    },
+  )
+
+  test.each(commands.filter(isRetyped))(
+    'each typed line with $options gets a new limit, and a later one arrives',
+    async (row) => {
+      const repairMs = limitMs === 0 ? 1.5 * lineGapMs : 2.5 * limitMs
+      const result = await write({ ...row, count: 4 }, { fail, repairMs })
+      expect(result).toMatchObject({ code: 1, stored: [3, 4] })
+      expect(expectAccounted(result, 4).unnamed).toEqual([])
+    },
+  )
+
+  if (limitMs === 0) return
+  test.each(commands)(
+    '$input input with $options arrives once if that ends in time',
+    async (row) => {
+      const count = isSlow(row.input) ? 2 : 100
+      const result = await write({ ...row, count }, { fail, repairMs: limitMs - 1300 })
+      expect(result).toMatchObject({ code: 0, stored: countTo(count) })
+    },
+  )
+})
+
+describe.each([
+  { name: 'is killed', fail: kill, repairMs: deliveryTimeoutMs - 3000 },
+  { name: 'falls silent', fail: silence, repairMs: deliveryTimeoutMs - 3000 },
+])('if the broker $name midway', ({ fail, repairMs }) => {
+  const outlasts = ({ input, options }: (typeof commands)[number]) =>
+    (isSlow(input) && options === '') || (input === 'typed' && options === '--schema latest')
+
+  test.each(commands.filter((row) => !outlasts(row)))(
+    '$input input with $options waits once, however long it is',
+    async (row) => {
+      const isHeld = row.input === 'slow stream' && row.options === '--schema latest'
+      // Of 80 lines, the rest fits into the buffer once the first ones have expired.
+      for (const count of isHeld ? [20, 200] : [80, 800]) {
+        const result = await write({ ...row, count }, { fail, isMidway: true })
+        expect(result.code).toBe(1)
+        expect(result.waitedMs).toBeGreaterThan(deliveryTimeoutMs - 1500)
+        expect(result.waitedMs).toBeLessThan(deliveryTimeoutMs + 3500)
+        expect(expectAccounted(result, count).unnamed).toEqual([])
+      }
+    },
+  )
+
+  test.each(commands.filter(outlasts))('$input input with $options outlasts it', async (row) => {
+    const outage = { fail, isMidway: true, repairMs: 3 * deliveryTimeoutMs }
+    const result = await write({ ...row, count: 40 }, outage)
+    expect(result.code).toBe(1)
+    expect(result.stored.slice(-10)).toEqual(countTo(40).slice(-10))
+    expect(expectAccounted(result, 40).unnamed).toEqual([])
+  })
+
+  test.each(commands)(
+    '$input input with $options arrives once if it returns in time',
+    async (row) => {
+      const count = isSlow(row.input) ? 20 : 200
+      const result = await write({ ...row, count }, { fail, isMidway: true, repairMs })
+      expect(result).toMatchObject({ code: 0, stored: countTo(count) })
+    },
+  )
+})
+
+describe('a write that has begun', () => {
+  const file = { input: 'file', count: 1000 } as const
+
+  test('goes on if the broker returns during its last chance', async () => {
+    const result = await write(file, {
+      fail: kill,
+      isMidway: true,
+      repairMs: deliveryTimeoutMs + 500,
+    })
+    expect([result.code, result.stored.at(-1)]).toEqual([1, 1000])
+    expect(expectAccounted(result, 1000).unnamed).toEqual([])
+  })
+
+  test.each(['', '--rate 50'])(
+    'with %j ends if all retries run out for too long',
+    async (options) => {
+      const outage = { fail: refuseWith('NOT_ENOUGH_REPLICAS'), isMidway: true }
+      const result = await write({ ...file, options }, outage)
+      expect(result.stderr).toContain('no record has got through for 10s')
+      expect(result.waitedMs).toBeLessThan(deliveryTimeoutMs + 3500)
+      expect(expectAccounted(result, 1000).unnamed).toEqual([])
+    },
+  )
+
+  test('goes on however long its records are refused as invalid', async () => {
+    const outage = { fail: refuseWith('INVALID_RECORD'), isMidway: true, repairMs: 20_000 }
+    const result = await write({ ...file, count: 50, options: '--rate 2' }, outage)
+    expect(result.stored.at(-1)).toBe(50)
+  })
+
+  test('outlasts an outage if its buffer is full, but no more input is waiting', async () => {
+    const command = {
+      input: 'slow stream',
+      count: 12,
+      linesPerChunk: 3,
+      gapMs: 20_000,
+      bufferBytes: 200,
+    } as const
+    const result = await write(command, { fail: kill, isMidway: true, repairMs: 35_000 })
+    expect(result.stored.at(-1)).toBe(12)
+  })
+
+  test('goes on if only one partition is dead', async () => {
+    const stage = await Stage.start()
+    stage.cluster.addTopic('t', [1, -1])
+    const result = await stage.run({ ...file, count: 300, options: '--key-field text' })
+    expect(result.endMs).toBeGreaterThan(3 * deliveryTimeoutMs)
+    expect(result.stderr).toMatch(/^Wrote 1\d\d of 300 records/m)
+    expect(expectAccounted({ ...result, stored: stage.stored }, 300).unnamed).toEqual([])
+  })
+
+  test('ends at a denial of its first batch', async () => {
+    const fail = refuseWith('TOPIC_AUTHORIZATION_FAILED')
+    const result = await write({ ...file, options: '--rate 1' }, { fail })
+    expect(result).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining('writing to t was denied'),
+    })
+    expect(result.waitedMs).toBeLessThan(1000)
+  })
+
+  test('outlasts a later denial of a slow stream', async () => {
+    const outage = {
+      fail: refuseWith('TOPIC_AUTHORIZATION_FAILED'),
+      isMidway: true,
+      repairMs: 20_000,
+    }
+    expect((await write({ input: 'slow stream', count: 30 }, outage)).stored.at(-1)).toBe(30)
+  })
+
+  test("prints its result in a script that runs console-producer with Jackdaw's options", async () => {
+    const command = { ...file, isKafkaTool: true, options: '--input plain' }
+    const result = await write(command, { fail: kill, isMidway: true })
+    expect(result.stderr).toContain('no record has got through')
+    expect(expectAccounted(result, 1000).unnamed).toEqual([])
+  })
+})
+
+describe('the first wait', () => {
+  const pipe = { input: 'pipe', count: 3 } as const
+  const createOnDemand = (stage: Stage) => {
+    const create = removeTopic(stage)
+    stage.broker.edit(metadata, (_, { request }) => {
+      if (request.allowAutoTopicCreation && !stage.cluster.topics.has('t')) create()
+    })
+  }
+  const hold = (api: typeof describeConfigs | typeof createTopics) => (stage: Stage) =>
+    stage.broker.on(api, () => new Promise(() => {}))
+  const beDistant = (stage: Stage) => {
+    stage.delayMs = 700
+  }
+  const answerSlowly = ({ broker, cluster }: Stage) =>
+    broker.edit(metadata, () => pause(cluster.clock, 1200))
+  const startLate = (ms: number) => (stage: Stage) => stage.after(ms, stage.kill())
+  const patient = '--max-block-ms 1000 --request-timeout-ms 8000'
+
+  test.each([
+    { why: 'the broker creates the topic', steps: [createOnDemand] },
+    { why: 'a late broker creates the topic', steps: [createOnDemand, startLate(2700)] },
+    { why: 'a distant broker creates the topic', steps: [createOnDemand, beDistant] },
+    { why: 'a slow broker creates the topic', steps: [createOnDemand, answerSlowly] },
+    {
+      why: 'the topic appears at the last moment',
+      steps: [(stage: Stage) => stage.after(3700, removeTopic(stage))],
+    },
+    {
+      why: 'a distant handshake outlasts the limit',
+      steps: [beDistant],
+      options: '--max-block-ms 1500',
+    },
+    { why: 'the limit is 0', steps: [], options: '--max-block-ms 0' },
+    {
+      why: 'the limit is the largest long',
+      steps: [createOnDemand],
+      options: '--max-block-ms 9223372036854775807',
+    },
+    { why: 'the configs are late', steps: [hold(describeConfigs)], options: patient },
+    {
+      why: "a new topic's configs are late",
+      steps: [createOnDemand, hold(createTopics)],
+      options: patient,
+    },
+    { why: 'the input is later than the limit', steps: [startLate(12_000)], firstLineMs: 10_000 },
+  ])("doesn't fail a write if $why", async ({ steps, ...command }) => {
+    const stage = await Stage.start()
+    for (const step of steps) step(stage)
+    const result = await stage.run({ ...pipe, ...command })
+    expect({ ...result, stored: stage.stored }).toMatchObject({ code: 0, stored: [1, 2, 3] })
+    expect(result.endMs).toBeLessThan(15_000)
+  })
+
+  test("doesn't count the time at a prompt", async () => {
+    const stage = await Stage.start()
+    stage.cluster.addTopic('orders', [1])
+    stage.after(12_500, () => stage.cluster.addTopic('ordres', [1]))
+    const readAnswer = () => pause(stage.cluster.clock, 10_000).then(() => 'y')
+    const result = await stage.run({ ...pipe, topic: 'ordres', machine: { readAnswer } })
+    expect(result).toMatchObject({ code: 0, stderr: expect.stringContaining('Create ordres?') })
+  })
+
+  test('is shared by a late broker and a missing topic', async () => {
+    const stage = await Stage.start()
+    removeTopic(stage)
+    startLate(2000)(stage)
+    const { stderr, endMs } = await stage.run(pipe)
+    expect(stderr).toContain('t does not exist')
+    expect(endMs).toBeLessThan(maxBlockMs + 500)
+  })
+
+  test('lets a broker that appears after more than a minute check the records', async () => {
+    const stage = await Stage.start()
+    stage.configs = { 'cleanup.policy': 'compact' }
+    startLate(65_000)(stage)
+    const { stderr } = await stage.run({ ...pipe, options: '--max-block-ms 70000' })
+    expect(stderr).toContain('record 1 has no key, but t is compacted. Nothing was sent.')
+  })
+
+  test.each([
+    { input: 'file', fail: kill, endMs: 2000 },
+    { input: 'file', fail: removeTopic, endMs: 2000 },
+    { input: 'typed', fail: kill, endMs: 2000 },
+    { input: 'pipe', fail: kill, endMs: 12_000 },
+    { input: 'pipe', fail: removeTopic, endMs: 12_000 },
+  ] as const)('ends at $endMs ms after a signal, with $input input and $fail', async (row) => {
+    const stage = await Stage.start()
+    row.fail(stage)
+    stage.after(2000, () => stage.signal('SIGTERM'))
+    expect(await stage.run({ ...pipe, input: row.input, options: '--max-block-ms 60000' })).toEqual(
+      {
+        code: 143,
+        endMs: row.endMs,
+        stderr: expect.stringContaining('Stopped before the first record. Nothing was sent.'),
+      },
+    )
+  })
+
+  test('still sends a drained pipe if its topic appears soon after a signal', async () => {
+    const stage = await Stage.start()
+    stage.after(2500, removeTopic(stage))
+    stage.after(1000, () => stage.signal('SIGINT'))
+    expect([(await stage.run(pipe)).code, stage.stored]).toEqual([130, [1, 2, 3]])
+  })
+})
+
+describe('a script for Kafka', () => {
+  const countErrors = (stderr: string) => stderr.match(/Error when sending message/g)?.length
+
+  test.each([kill, removeTopic])('waits for each line after %o, and exits with 0', async (fail) => {
+    const result = await write({ input: 'pipe', count: 3, isKafkaTool: true }, { fail })
+    expect([result.code, countErrors(result.stderr)]).toEqual([0, 3])
+    expect(result.waitedMs).toBeGreaterThan(2 * maxBlockMs)
+  })
+
+  test('goes on to the end of its input after the broker is killed', async () => {
+    const command = { input: 'file', count: 150, isKafkaTool: true } as const
+    const result = await write(command, { fail: kill, isMidway: true })
+    expect(result.code).toBe(0)
+    expect(countErrors(result.stderr)).toBeGreaterThanOrEqual(150 - result.stored.length)
+  })
+})
+
+describe('a producer whose topic disappears', () => {
+  const stream = { input: 'slow stream', count: 12 } as const
+  const asked = 'This command asked the cluster to create it'
+
+  test('says each time that it is back, if it returns with the same ID', async () => {
+    const stage = await Stage.start()
+    const { topics } = stage.cluster
+    const topic = topics.get('t')!
+    for (const ms of [2000, 12_000]) {
+      stage.after(ms, () => topics.delete('t'))
+      stage.after(ms + 6000, () => topics.set('t', topic))
+    }
+    const { stderr } = await stage.run({ ...stream, count: 22 })
+    const lines = ['t was deleted', 't is back']
+    expect(stderr.match(/t was deleted|t is back/g)).toEqual([...lines, ...lines])
+    expect(stage.stored).toEqual(countTo(22))
+  })
+
+  test.each([
+    { creator: 'the broker, on request', recreateMs: undefined, isNamed: true },
+    { creator: 'a user, before the producer notices', recreateMs: 0, isNamed: false },
+    { creator: 'a user, after the broker has ignored it', recreateMs: 6000, isNamed: false },
+  ])('names its own request if the creator is $creator: $isNamed', async (row) => {
+    const stage = await Stage.start()
+    const { cluster } = stage
+    const recreate = () => cluster.topics.has('t') || cluster.recreateTopic('t', [1])
+    stage.after(2000, () => cluster.topics.delete('t'))
+    if (row.recreateMs !== undefined) stage.after(2000 + row.recreateMs, recreate)
+    else
+      stage.broker.edit(metadata, (_, { request }) => request.allowAutoTopicCreation && recreate())
+    const { stderr } = await stage.run(stream)
+    expect(stderr).toContain('was created again with 1 partition\n')
+    expect(stderr.includes(asked)).toBe(row.isNamed)
+  })
+})

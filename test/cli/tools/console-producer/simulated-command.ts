@@ -1,0 +1,234 @@
+/** Runs the whole producer, from its command line, on a scripted cluster and a simulated clock. */
+import { setImmediate as nextTurn } from 'node:timers/promises'
+import { onTestFinished, vi } from 'vitest'
+import type { Machine, Signal } from '../../../../src/cli/run/machine.ts'
+import { reportError } from '../../../../src/cli/run/report-error.ts'
+import { tool } from '../../../../src/cli/tools/console-producer/console-producer.ts'
+import { systemHost } from '../../../../src/client/settings.ts'
+import { pause } from '../../../../src/host/clock.ts'
+import type { Net } from '../../../../src/host/net.ts'
+import type { Input } from '../../../../src/host/stdio.ts'
+import { createTopics } from '../../../../src/protocol/apis/create-topics.ts'
+import { describeConfigs } from '../../../../src/protocol/apis/describe-configs.ts'
+import { SchemaRegistry } from '../../../../src/registry/client/schema-registry.ts'
+import { ScriptedCluster } from '../../../client/support/scripted-cluster.ts'
+import { SeededRandom } from '../../../sim/random.ts'
+import { scriptedMachine } from '../../machine.ts'
+
+export const maxBlockMs = 4000
+export const deliveryTimeoutMs = 10_000
+/** The time between the lines of a slow stream, and between typed lines. */
+export const lineGapMs = 1000
+
+const realHost = { ...systemHost }
+const stepMs = 100
+/** More turns of the event loop than any step needs. */
+const turnsMax = 10_000
+const hasImmediate = () => process.getActiveResourcesInfo().includes('Immediate')
+const runMsMax = 300_000
+const limits = `--batch-size 1000 --command-property max.block.ms=${maxBlockMs} --command-property delivery.timeout.ms=${deliveryTimeoutMs}`
+
+export type InputKind = 'file' | 'pipe' | 'slow stream' | 'typed'
+
+export interface Command {
+  readonly input: InputKind
+  readonly count: number
+  readonly options?: string
+  readonly topic?: string
+  /** By default, the buffer holds about 40 lines. */
+  readonly bufferBytes?: number
+  readonly linesPerChunk?: number
+  /** The time between two chunks. */
+  readonly gapMs?: number
+  /** When the first line arrives. */
+  readonly firstLineMs?: number
+  /** Runs `console-producer` instead of `jackdaw produce`. */
+  readonly isKafkaTool?: boolean
+  readonly machine?: Partial<Machine>
+}
+
+const formatLine = (number: number): string =>
+  `{"text":"line-${number}-${'x'.repeat(80 - `${number}`.length)}"}\n`
+
+/** One broker with the topic `t`. */
+export class Stage {
+  readonly cluster: ScriptedCluster
+  /** How long each response travels. */
+  delayMs = 0
+  /** While it's set, the broker accepts connections and reads nothing. */
+  isSilent = false
+  configs: Record<string, string> = {}
+  signal = (_: Signal): void => {}
+
+  static async start(): Promise<Stage> {
+    return new Stage(await ScriptedCluster.start(1))
+  }
+
+  private constructor(cluster: ScriptedCluster) {
+    this.cluster = cluster
+    cluster.addTopic('t', [1])
+    this.broker
+      .on(describeConfigs, ({ resources }) => ({
+        results: resources.map((resource) => ({
+          ...resource,
+          errorCode: 0,
+          errorMessage: null,
+          configs: Object.entries(this.configs).map(([name, value]) => ({
+            name,
+            value,
+            readOnly: false,
+            isSensitive: false,
+            synonyms: [],
+          })),
+        })),
+      }))
+      .on(createTopics, ({ topics }) => ({
+        topics: topics.map(({ name }) => ({ name, errorCode: 0, errorMessage: null })),
+      }))
+  }
+
+  get broker() {
+    return this.cluster.brokers.get(1)!
+  }
+
+  /** The numbers of the stored lines, partition by partition. */
+  get stored(): number[] {
+    const values = this.cluster.topics.get('t')?.partitions.flatMap(({ values }) => values) ?? []
+    return values.map((value) => Number(/line-(\d+)/.exec(value)![1]))
+  }
+
+  after(ms: number, run: () => void): void {
+    this.cluster.clock.schedule(ms, run)
+  }
+
+  /** Returns the function that starts the broker again. */
+  kill(): () => void {
+    this.cluster.net.unreachable.add('b1:9092')
+    this.broker.dropAll()
+    return () => this.cluster.net.unreachable.clear()
+  }
+
+  async run(command: Command): Promise<{ code: number; stderr: string; endMs: number }> {
+    const { clock } = this.cluster
+    this.#replaceHost()
+    const { topic = 't', bufferBytes = 4000, options = '' } = command
+    const words = `--bootstrap-server /scripted.sock --topic ${topic} --max-memory-bytes ${bufferBytes} ${limits} ${options}`
+    const { err, ...base } = scriptedMachine({
+      argv: words.trim().split(' '),
+      env: {
+        HOME: '/nonexistent',
+        JACKDAW_HOME: '/nonexistent',
+        SCHEMA_REGISTRY_URL: 'http://127.0.0.1:1',
+      },
+    })
+    const machine: Machine = {
+      ...base,
+      ...(!command.isKafkaTool && { verb: 'produce' }),
+      clock,
+      stdin: this.#createInput(command),
+      // Only a terminal asks questions.
+      stderr: { ...base.stderr, isTerminal: command.machine?.readAnswer !== undefined },
+      onSignal: (take) => {
+        this.signal = take
+      },
+      ...command.machine,
+    }
+    let code: number | undefined
+    void tool
+      .run(machine)
+      .catch((error) => reportError(error, { tool, machine }))
+      .then((result) => {
+        code = result
+      })
+    for (await this.#settle(); code === undefined; await this.#settle()) {
+      if (clock.monotonic() >= runMsMax) throw new Error(`the command is still running:\n${err()}`)
+      clock.advance(stepMs)
+    }
+    return { code, stderr: err(), endMs: clock.monotonic() }
+  }
+
+  /** Waits until only the clock can move things on, so that no result depends on real time. */
+  async #settle(): Promise<void> {
+    let turns = 0
+    do {
+      while (hasImmediate() && ++turns < turnsMax) await nextTurn()
+      await vi.dynamicImportSettled()
+    } while (hasImmediate() && turns < turnsMax)
+  }
+
+  #replaceHost(): void {
+    const { net, clock } = this.cluster
+    const connect: Net['connect'] = async (_, events) => {
+      const data = (bytes: Uint8Array) =>
+        this.delayMs === 0 ? events.data(bytes) : this.after(this.delayMs, () => events.data(bytes))
+      if (this.delayMs > 0) await pause(clock, this.delayMs)
+      const socket = await net.connect({ host: 'b1', port: 9092 }, { ...events, data })
+      const write = socket.write.bind(socket)
+      socket.write = (pieces) => this.isSilent || write(pieces)
+      return socket
+    }
+    Object.assign(systemHost, { net: { connect }, clock, random: new SeededRandom(1) })
+    stubRegistry()
+    onTestFinished(() => {
+      Object.assign(systemHost, realHost)
+      vi.restoreAllMocks()
+    })
+  }
+
+  #createInput({ input, count, firstLineMs = 0, ...given }: Command): Input {
+    const { clock } = this.cluster
+    const isSlow = input === 'slow stream' || input === 'typed'
+    const { gapMs = isSlow ? lineGapMs : 0, linesPerChunk = isSlow ? 1 : 10 } = given
+    let take: Parameters<Input['start']>[0] | null = null
+    let isPaused = false
+    let next = 0
+    const deliver = () => {
+      if (isPaused || take === null || next > count) return
+      const dueMs = firstLineMs + (next / linesPerChunk) * gapMs - clock.monotonic()
+      if (dueMs > 0) return this.after(dueMs, deliver)
+      const length = Math.min(linesPerChunk, count - next)
+      const lines = Array.from({ length }, (_, index) => formatLine(next + index + 1))
+      next += length || 1
+      if (length === 0) return take.end()
+      take.chunk(Buffer.from(lines.join('')))
+      setImmediate(deliver)
+    }
+    const resume = () => {
+      isPaused = false
+      setImmediate(deliver)
+    }
+    return {
+      isTerminal: input === 'typed',
+      ...(input === 'file' && { sizeBytes: count * formatLine(1).length }),
+      ...((input === 'pipe' || input === 'slow stream') && { drain: resume }),
+      start(receiver) {
+        take = receiver
+        resume()
+      },
+      pause() {
+        isPaused = true
+      },
+      resume,
+    }
+  }
+}
+
+/** Gives `--schema latest` a schema for the lines, without a server. */
+function stubRegistry(): void {
+  const fields = [{ name: 'text', type: 'string' }]
+  const schema = JSON.stringify({ type: 'record', name: 'Line', fields })
+  const version = {
+    subject: 't-value',
+    version: 1,
+    id: 1,
+    schemaType: 'AVRO',
+    references: [],
+    schema,
+  }
+  const { prototype } = SchemaRegistry
+  vi.spyOn(prototype, 'getKafkaClusterId').mockResolvedValue(null)
+  vi.spyOn(prototype, 'listVersions').mockImplementation(async (subject) =>
+    subject === version.subject ? [1] : [],
+  )
+  vi.spyOn(prototype, 'getVersion').mockResolvedValue(version)
+}
