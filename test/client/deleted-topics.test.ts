@@ -117,6 +117,29 @@ test.each(['NONE', 'TOPIC_AUTHORIZATION_FAILED'] as const)(
   },
 )
 
+test('a commit that is denied for one topic still counts for the others', async () => {
+  const { cluster, partitions, consumer, read } = await begin([1], {
+    groupId: 'g',
+    enableAutoCommit: false,
+  })
+  new Place(cluster)
+  const topics = Object.entries({ t: code('TOPIC_AUTHORIZATION_FAILED'), u: 0 }).map(
+    ([name, errorCode]) => ({ name, partitions: [{ partitionIndex: 0, errorCode }] }),
+  )
+  cluster.brokers
+    .get(1)!
+    .limit(offsetCommit, 9)
+    .on(offsetCommit, () => ({ topics }) as never)
+  for (const partition of [...partitions, ...cluster.addTopic('u', [1])]) append(partition, ['a'])
+  const ledger = new Ledger(() => {})
+  consumer.observe(ledger)
+  const assigned = [at(), { topic: 'u', partition: 0 }]
+  consumer.assign(assigned)
+  await read(2)
+  await expect(play(cluster.clock, consumer.commit())).rejects.toThrow('Topic authorization failed')
+  expect(assigned.map((partition) => ledger.hasCommit(partition))).toEqual([false, true])
+})
+
 test.each([
   { hasIds: true, said: /^the topic t is back$/ },
   { hasIds: false, said: /^the topic t is back, .* old offsets, which may skip records$/ },

@@ -1,6 +1,7 @@
 /** Commits offsets for a group, as one of its members or from outside. */
 import { offsetCommit } from '../../protocol/apis/offset-commit.ts'
 import { errorName, isErrorIn, KafkaError } from '../../protocol/errors.ts'
+import type { ResponseOf } from '../../protocol/schema.ts'
 import type { Connection } from '../../wire/connection.ts'
 import type { Cluster } from '../cluster.ts'
 import {
@@ -11,6 +12,7 @@ import {
   topicsToCommit,
 } from '../committed.ts'
 import { errorOf } from '../result.ts'
+import { partitionKey } from '../topic-partition.ts'
 import type { GroupCoordinator } from './group-coordinator.ts'
 import type { ConsumerSettings } from './settings.ts'
 import type { TopicBindings } from './topic-bindings.ts'
@@ -40,6 +42,8 @@ interface Committing {
   readonly identity: () => CommitIdentity
   readonly bindings: Pick<TopicBindings, 'isDeleted' | 'confirmDeletion'>
   readonly timeoutMs: number
+  /** Called for each offset that the coordinator has stored in a commit that partly failed. */
+  readonly onStored?: (offset: OffsetCommit) => void
 }
 
 /**
@@ -51,7 +55,7 @@ export async function commitOffsets(
   cluster: Cluster,
   coordinator: GroupCoordinator,
   wanted: () => readonly OffsetCommit[],
-  { identity, bindings, timeoutMs }: Committing,
+  { identity, bindings, timeoutMs, onStored = () => {} }: Committing,
 ): Promise<readonly OffsetCommit[]> {
   const listOffsets = () => wanted().filter(({ topic }) => !bindings.isDeleted(topic))
   if (listOffsets().length === 0) return []
@@ -75,7 +79,7 @@ export async function commitOffsets(
       const isSafe = ({ topic, topicId }: OffsetCommit) =>
         usesIds || !topicId || cache.lists(topic, topicId) || cache.isDenied(topic)
       const withheld = offsets.filter((at) => !isSafe(at))
-      refusals = await send(connection, offsets.filter(isSafe), identity(), { usesIds })
+      refusals = await send(connection, offsets.filter(isSafe), identity(), { usesIds, onStored })
       for (const { topic } of withheld)
         refusals.set(topic, new KafkaError('UNKNOWN_TOPIC_OR_PARTITION'))
       // The coordinator may only be behind, and then the commit is retried.
@@ -107,7 +111,7 @@ async function send(
   connection: Connection,
   offsets: readonly OffsetCommit[],
   { generation, ...member }: CommitIdentity,
-  { usesIds }: { usesIds: boolean },
+  { usesIds, onStored }: { usesIds: boolean; onStored: (offset: OffsetCommit) => void },
 ): Promise<Map<string, KafkaError>> {
   const refusals = new Map<string, KafkaError>()
   if (offsets.length === 0) return refusals
@@ -123,9 +127,24 @@ async function send(
   for (const { partitions, ...names } of response.topics) {
     for (const { errorCode } of partitions) {
       if (errorCode === 0) continue
-      if (!isErrorIn(errorName(errorCode), 'unknownTopic')) throw errorOf(errorCode)
+      if (!isErrorIn(errorName(errorCode), 'unknownTopic')) {
+        for (const offset of listStored(offsets, response)) onStored(offset)
+        throw errorOf(errorCode)
+      }
       refusals.set(findTopicName(offsets, names), errorOf(errorCode))
     }
   }
   return refusals
+}
+
+function listStored(
+  offsets: readonly OffsetCommit[],
+  { topics }: ResponseOf<typeof offsetCommit>,
+): OffsetCommit[] {
+  const stored = new Set<string>()
+  for (const { partitions, ...names } of topics) {
+    for (const { partitionIndex, errorCode } of partitions)
+      if (errorCode === 0) stored.add(partitionKey(findTopicName(offsets, names), partitionIndex))
+  }
+  return offsets.filter(({ topic, partition }) => stored.has(partitionKey(topic, partition)))
 }
