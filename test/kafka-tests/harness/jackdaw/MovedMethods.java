@@ -1,5 +1,6 @@
 package jackdaw;
 
+import java.io.File;
 import java.nio.charset.StandardCharsets;
 import java.util.Properties;
 import kafka.utils.TestUtils;
@@ -14,6 +15,8 @@ import org.apache.kafka.server.util.ServerTestUtils;
 import org.apache.kafka.storage.internals.log.LogManager;
 import org.apache.kafka.storage.internals.log.UnifiedLog;
 import scala.Option;
+import scala.collection.Seq;
+import scala.jdk.javaapi.CollectionConverters;
 import scala.jdk.javaapi.OptionConverters;
 
 /**
@@ -24,6 +27,10 @@ public final class MovedMethods {
     public static Option<UnifiedLog> getLog(
             LogManager logs, TopicPartition partition, boolean isFuture) {
         return OptionConverters.toScala(logs.getLog(partition, isFuture));
+    }
+
+    public static Seq<File> liveLogDirs(LogManager logs) {
+        return CollectionConverters.asScala(logs.liveLogDirs()).toSeq();
     }
 
     public static Properties groupMetadataTopicConfigs(GroupCoordinator coordinator) {
