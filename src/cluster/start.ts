@@ -90,6 +90,8 @@ export interface Start extends Omit<Preparation, 'all'> {
    * called if all brokers run already.
    */
   readonly onStarting?: (addresses: readonly string[], registryUrl: string | null) => void
+  /** Called once a broker's process exists, which is before it answers. */
+  readonly onLaunched?: ((id: number) => void) | undefined
   /**
    * Called for each configuration that a started broker does not know, and for each one that seems
    * to restrict clients but has no effect. `message` is `warning` after the broker's ID.
@@ -207,6 +209,7 @@ export function startLocked(host: ClusterHost, home: Home, start: Start): Promis
         waiting,
         newQuorum,
         onWarning,
+        onLaunched: start.onLaunched,
         abandoned: abandoned.signal,
       }
       const startOne = (id: number) =>
@@ -433,6 +436,7 @@ async function startBroker(
     waiting,
     newQuorum,
     onWarning,
+    onLaunched,
     abandoned,
   }: {
     id: number
@@ -443,6 +447,7 @@ async function startBroker(
     waiting: WaitingProcesses
     newQuorum: NewQuorum | undefined
     onWarning: NonNullable<Start['onWarning']>
+    onLaunched: Start['onLaunched']
     abandoned: AbortSignal
   },
 ): Promise<BrokerProcess> {
@@ -493,6 +498,7 @@ async function startBroker(
     const order: AttachedStart = { args, format: newQuorum && node && { node, quorum: newQuorum } }
     child.send(`${JSON.stringify(order)}\n`)
   }
+  onLaunched?.(id)
   const broker = await waitUntilRunning(host, home, {
     id,
     child,

@@ -85,7 +85,8 @@ export async function start(
 /** The caller has locked the home. `needed`: how many brokers a new cluster's topics need. */
 export async function startAndAnnounce(
   context: Context,
-  options: StartOptions & Pick<Start, 'inherited'> & { readonly needed?: number | undefined },
+  options: StartOptions &
+    Pick<Start, 'inherited' | 'onLaunched'> & { readonly needed?: number | undefined },
   named: readonly string[],
 ): Promise<{ brokerProcesses: BrokerProcess[]; isNewCluster: boolean }> {
   const {
@@ -120,6 +121,7 @@ export async function startAndAnnounce(
     overrides: override,
     forcesQuorum: options.forceQuorum,
     isForeground: options.foreground,
+    onLaunched: options.onLaunched,
     onChanged: warn,
     onWarning: warn,
   })

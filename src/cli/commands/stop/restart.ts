@@ -12,11 +12,13 @@ import {
   checkVariables,
   loginFileOverride,
   type Overrides,
+  type OverridesByBroker,
   parseOverrides,
   readKeptOverrides,
   readSettings,
 } from '../../../cluster/settings/overrides.ts'
 import { withStartLock } from '../../../cluster/start.ts'
+import { noticeSignals } from '../../../host/postponed-signals.ts'
 import { recoverOverrides } from '../../../operations/broker-settings.ts'
 import { warnAfterRestart } from '../../local/recovery-notes.ts'
 import { startAndAnnounce } from '../../local/start.ts'
@@ -66,19 +68,33 @@ async function stopAndStart(
     )
   }
   const supervised = ids.filter((id) => isSupervised(host, home, id))
-  await stopBrokers(host, home, ids)
-  try {
-    const options = { restart: supervised, inherited }
+  // A broker that has been launched has its overrides, and comes up without this process.
+  const unlaunched = new Map(inherited)
+  const replaceBrokers = async () => {
+    await stopBrokers(host, home, ids)
+    const onLaunched = (id: number) => unlaunched.delete(id)
+    const options = { restart: supervised, inherited, onLaunched }
     return (await startAndAnnounce(context, options, ids.map(String))).brokerProcesses
-  } catch (error) {
-    const ended = ids.flatMap((id) => (readKeptOverrides(home, id) ? [] : inherited.get(id)!))
-    const names = [...parseOverrides(ended).keys()]
-      .filter((name) => name !== loginFileOverride)
-      .join(', ')
-    if (names === '' || !(error instanceof ClusterError)) throw error
-    throw new ClusterError(
-      `${error.message}\nAt the next start, repeat your --override for ${names}.`,
-      { cause: error },
-    )
   }
+  try {
+    return await noticeSignals(replaceBrokers, () => {
+      const advice = describeEndedOverrides(context, unlaunched)
+      if (advice !== null) warn(`the restart was interrupted\n${advice}`)
+    })
+  } catch (error) {
+    const advice = describeEndedOverrides(context, inherited)
+    if (advice === null || !(error instanceof ClusterError)) throw error
+    throw new ClusterError(`${error.message}\n${advice}`, { cause: error })
+  }
+}
+
+/** Null if these brokers lose no override by stopping. It omits the values, which may be secret. */
+function describeEndedOverrides({ home }: Context, stopped: OverridesByBroker): string | null {
+  const ended = [...stopped].flatMap(([id, overrides]) =>
+    readKeptOverrides(home, id) ? [] : overrides,
+  )
+  const names = [...parseOverrides(ended).keys()].filter((name) => name !== loginFileOverride)
+  return names.length === 0
+    ? null
+    : `At the next start, repeat your --override for ${names.join(', ')}.`
 }
