@@ -120,6 +120,10 @@ export const securityPath = (home: Pick<Home, 'root'>, name: string): string =>
 export const checkpointPath = (home: Home, id: number): string =>
   join(home.root, 'checkpoints', String(id))
 
+/** The offsets that reverts have removed on a broker. They outlast the checkpoint. */
+export const revertedPath = (home: Home, id: number): string =>
+  `${checkpointPath(home, id)}.reverted`
+
 export const madeTopicsPath = (home: Pick<Home, 'root'>): string => join(home.root, 'applied.json')
 
 export const graduationPath = (home: Pick<Home, 'root'>, name = ''): string =>

@@ -109,9 +109,15 @@ function check(step: Step, topic: SavedTopic, request: Request): void {
     const hasLeader = present === undefined || present.partitions[partition]!.leader !== noLeader
     if (hasLeader && usable(step, inSync, request).length > 0) continue
     const ids = replicas.join(', ')
+    const lacksCopy = (id: number) =>
+      !step.image.brokers.has(id) ||
+      (request.connectedIds.includes(id) && !request.brokerIds.includes(id))
+    const problem = replicas.every(lacksCopy)
+      ? 'no saved copy of it is left: take a new checkpoint'
+      : 'none of its replicas can lead now: start the broker first'
     refuse(
       'LEADER_NOT_AVAILABLE',
-      `${topic.name}-${partition} was on broker ${ids} at the checkpoint, and none of its replicas can lead now: start the broker first`,
+      `${topic.name}-${partition} was on broker ${ids} at the checkpoint, and ${problem}`,
     )
   }
 }

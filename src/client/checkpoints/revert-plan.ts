@@ -73,11 +73,6 @@ export function planLogs(brokers: readonly BrokerState[]): LogsPlan {
     const { logStartOffset, logEndOffset: to, lastEpoch } = leaders[0]!
     const wasSaved = partition < (savedCounts.get(topicId) ?? 0)
     const log = wasSaved ? saved.get(keyOf(at)) : undefined
-    if (wasSaved && log === undefined) {
-      throw refuse(
-        `no running broker has the checkpoint of ${keyOf(at)}; start all brokers, or take a new one`,
-      )
-    }
     const from = log?.logEndOffset ?? 0n
     const hasSeeds = log !== undefined && log.logStartOffset < from
     // The partition may have moved to brokers that have no checkpoint to compare it with.
@@ -86,6 +81,17 @@ export function planLogs(brokers: readonly BrokerState[]): LogsPlan {
     const start = hasSeeds ? logStartOffset : to
     return { topic, topicId, partition, from, to, lastEpoch, hasSeeds, start }
   })
+  // A partition without a saved log may have had seed records, even if its topic is gone by now.
+  const unsaved = checkpoint.metadata.topics
+    .flatMap(({ name, partitions }) =>
+      partitions.map((_, partition) => ({ topic: name, partition })),
+    )
+    .find((at) => isReverted(at) && !saved.has(keyOf(at)))
+  if (unsaved !== undefined) {
+    throw refuse(
+      `no running broker has the checkpoint of ${keyOf(unsaved)}; start all brokers, or take a new one`,
+    )
+  }
   return { checkpoint, partitions }
 }
 

@@ -1,12 +1,9 @@
 import { durationText } from '../../../base/duration.ts'
-import {
-  deleteCheckpoint,
-  rollBack,
-  takeCheckpoint,
-} from '../../../client/checkpoints/checkpoints.ts'
+import { rollBack, takeCheckpoint } from '../../../client/checkpoints/checkpoints.ts'
 import { answeringBrokers, brokerIds, ClusterError } from '../../../cluster/brokers.ts'
-import { findCheckpointTime, removeCheckpointFiles } from '../../../cluster/checkpoint-time.ts'
+import { findCheckpointTime } from '../../../cluster/checkpoint-time.ts'
 import { withBrokers, withHome } from '../../../cluster/start.ts'
+import { deleteAllCopies } from '../../../operations/saved-copies.ts'
 import { confirm } from '../../output/confirm.ts'
 import { warnAboutData } from '../../output/data-warning.ts'
 import type { Context } from '../../run/context.ts'
@@ -32,10 +29,7 @@ export async function checkpoint(
 
 async function removeCheckpoint({ machine, host, home }: Context): Promise<void> {
   if (findCheckpointTime({ host, home }) === null) throw new ClusterError('there is no checkpoint')
-  await withHome(host, home, async () => {
-    await deleteCheckpoint(answeringBrokers(host, home))
-    for (const id of brokerIds(host, home)) removeCheckpointFiles({ host, home }, id)
-  })
+  await withHome(host, home, () => deleteAllCopies({ host, home }))
   machine.stdout.write('Deleted the checkpoint.\n')
 }
 
