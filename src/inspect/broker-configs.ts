@@ -30,10 +30,14 @@ export async function askBroker<T>(
 export function readRunningConfigs(
   broker: BrokerProcess,
   timeoutMs = 10_000,
+  names?: readonly string[],
 ): Promise<RunningConfigs | null> {
   return askBroker(broker, timeoutMs, async (cluster) => {
     const resource = { type: 'broker', name: String(broker.id) } as const
-    const described = await describeConfigs(cluster, [resource], { includeSynonyms: true })
+    const described = await describeConfigs(cluster, [resource], {
+      includeSynonyms: true,
+      ...(names && { names }),
+    })
     // The authorizer's configs are hidden like secrets, but the status file has them.
     const { superUsers, allowsWithoutAcl } = broker.authorizer ?? {}
     const known = new Map([

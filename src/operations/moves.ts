@@ -26,6 +26,8 @@ const obstacleCheckMs = 2000
 const choosePollMs = (waitedMs: number): number => Math.min(20 + waitedMs / 20, 500)
 
 export interface MoveEvents {
+  /** Awaited before the first move starts. It isn't called if nothing has to move. */
+  readonly beforeMoves: () => Promise<void>
   /** From `true` to `false`, the controller may have moves that go on without this process. */
   readonly onMoving: (isMoving: boolean) => void
   /** Called with the number of earlier reassignments that the plan waits for, if there are any. */
@@ -44,6 +46,7 @@ export async function executeMoves(
 ): Promise<void> {
   const keys = new Set([...moves, ...continued].map(keyOf))
   if (keys.size === 0) return
+  await events?.beforeMoves()
   events?.onMoving(true)
   await startMoves(cluster, placements, moves)
   if (continued.length > 0) events?.onContinued(continued.length)

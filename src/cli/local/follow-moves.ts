@@ -1,5 +1,6 @@
 /** What a command that moves replicas prints while it waits, and when it's interrupted. */
 import { plural } from '../../base/format.ts'
+import type { Cluster } from '../../client/cluster.ts'
 import {
   type ConnectOptions,
   formatCommand,
@@ -9,14 +10,26 @@ import type { MoveObstacle } from '../../operations/move-obstacles.ts'
 import type { MoveEvents } from '../../operations/moves.ts'
 import { printWarning } from '../output/messages.ts'
 import { StatusLine } from '../output/status-line.ts'
+import { context } from '../run/context.ts'
 import { exitCodeOf, type Machine, type Signal } from '../run/machine.ts'
 import { describeRemedies } from './absent-brokers.ts'
+
+/** With an address as the target, only its `client` can tell whether that's the local cluster. */
+export async function warnBeforeMoves(
+  machine: Machine,
+  target: ConnectOptions,
+  client?: Cluster,
+): Promise<void> {
+  if (isLocalCluster(target) || (await client?.settings.findLocalCluster?.()))
+    await (await import('./drifted-settings.ts')).warnOfDrifts(context(machine, target))
+}
 
 /** Resolves with the result of `work`, or with the exit code after a signal. */
 export async function followMoves<T extends object | undefined>(
   machine: Machine,
   target: ConnectOptions,
   work: (events: MoveEvents) => Promise<T>,
+  client?: Cluster,
 ): Promise<T | number> {
   const status = new StatusLine(machine)
   const warn = (...lines: string[]) => {
@@ -33,6 +46,7 @@ export async function followMoves<T extends object | undefined>(
     return exitCodeOf[signal]
   })
   const working = work({
+    beforeMoves: () => warnBeforeMoves(machine, target, client),
     onMoving(value) {
       isMoving = value
       status.clear()

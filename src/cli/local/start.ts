@@ -1,6 +1,7 @@
 import { replacesListeners } from '../../cluster/addresses.ts'
 import {
   type BrokerProcess,
+  brokerIds,
   brokersMax,
   ClusterError,
   settledStatusOf,
@@ -73,6 +74,7 @@ export async function start(
   const { brokerProcesses, isNewCluster } = await withStartLock(host, home, () =>
     startAndAnnounce(context, { ...options, needed }, named),
   )
+  if (!isNewCluster) await settleCluster(context)
   if (topics !== null && brokers === undefined)
     await offerMoreBrokers(context, topics.brokersNeeded)
   for (const line of (await topics?.apply(home, brokerProcesses)) ?? [])
@@ -80,6 +82,13 @@ export async function start(
   if (!isNewCluster) {
     await (await import('./recovery-notes.ts')).warnAfterRestart(context, brokerProcesses)
   }
+}
+
+/** What follows the start of an existing cluster, once its home is no longer locked. */
+export async function settleCluster(context: Context): Promise<void> {
+  const { host, home } = context
+  if (brokerIds(host, home).length > 1)
+    await (await import('./drifted-settings.ts')).warnOfDrifts(context)
 }
 
 /** The caller has locked the home. `needed`: how many brokers a new cluster's topics need. */

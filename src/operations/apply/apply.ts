@@ -103,6 +103,7 @@ interface Prepared {
   readonly kept: readonly string[]
   readonly notes: readonly string[]
   readonly changesSchemas: boolean
+  readonly movesReplicas: boolean
   /** A warning for each topic whose new records are older than its retention time. */
   readonly expired: readonly string[]
   execute(onPartial: SeedOptions['onPartial']): Promise<void>
@@ -198,6 +199,7 @@ export async function planApply(
       terminalText,
     ),
     changesSchemas: (schemaPlan?.lines.length ?? 0) > 0,
+    movesReplicas: changes.some((change) => change.kind === 'change' && change.replicas !== null),
     expired: listExpiredSeeds(changes, { created, existing: now, now: host.clock.now() }),
     async execute(onPartial) {
       // Only a change to the list of our topics needs all IDs, to forget those that are gone.

@@ -13,6 +13,7 @@ import type { SchemaRegistry } from '../../../registry/client/schema-registry.ts
 import { withNamedCluster } from '../../connect/cluster.ts'
 import { withRegistryOf } from '../../connect/cluster-registry.ts'
 import { findNamed, listRegistryUrls } from '../../connect/find-registry.ts'
+import { warnBeforeMoves } from '../../local/follow-moves.ts'
 import { offerMoreBrokers } from '../../local/needed-brokers.ts'
 import { formatConfigValue } from '../../output/config-value.ts'
 import { warnAboutData } from '../../output/data-warning.ts'
@@ -63,6 +64,7 @@ export async function apply(
         )
       }
       if (plan) return lines.length === 0 ? exitCodes.done : exitCodes.wouldChange
+      if (prepared.movesReplicas) await warnBeforeMoves(machine, options, cluster)
       await prepared.execute((...lines) =>
         warnAboutData(machine, commandName('jackdaw', machine), ...lines),
       )

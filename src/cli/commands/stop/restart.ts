@@ -21,7 +21,7 @@ import { withStartLock } from '../../../cluster/start.ts'
 import { noticeSignals } from '../../../host/postponed-signals.ts'
 import { recoverOverrides } from '../../../operations/broker-settings.ts'
 import { warnAfterRestart } from '../../local/recovery-notes.ts'
-import { startAndAnnounce } from '../../local/start.ts'
+import { settleCluster, startAndAnnounce } from '../../local/start.ts'
 import { announce, printWarning } from '../../output/messages.ts'
 import type { Context } from '../../run/context.ts'
 
@@ -37,8 +37,10 @@ export function restart(context: Context): Promise<void> {
           stopAndStart(context, { isForeground: link !== null }),
         )
       : []
-    if (started.length > 0) await warnAfterRestart(context, started)
-    else announce(context, `No broker is running in ${home.root}. Run "jackdaw start".`)
+    if (started.length > 0) {
+      await settleCluster(context)
+      await warnAfterRestart(context, started)
+    } else announce(context, `No broker is running in ${home.root}. Run "jackdaw start".`)
     if (link === null) return
     for (const advice of listRestartAdvice(host, home)) machine.stderr.write(`jackdaw: ${advice}\n`)
   })

@@ -40,8 +40,11 @@ export async function prepareReplicaChange(
       brokers,
       ({ partitions }) => partitions.length >= (request.partitions ?? 0),
     )
-    const code = await followMoves(machine, readTargetOptions(options), (events) =>
-      setReplicationFactors(cluster, counts, brokers, events).then(() => undefined),
+    const code = await followMoves(
+      machine,
+      readTargetOptions(options),
+      (events) => setReplicationFactors(cluster, counts, brokers, events).then(() => undefined),
+      cluster,
     )
     if (code !== undefined) return code
     for (const name of names) {
