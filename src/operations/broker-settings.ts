@@ -10,6 +10,7 @@ import { readWritten, type Settings } from '../cluster/settings/file.ts'
 import {
   formatOverrides,
   type Overrides,
+  type OverridesByBroker,
   parseOverrides,
   readRecord,
   readRunningOverrides,
@@ -134,7 +135,10 @@ export async function copyDynamicConfigs(
   return [...missing]
 }
 
-export async function findDisagreements(local: LocalCluster): Promise<string[]> {
+export async function findDisagreements(
+  local: LocalCluster,
+  recovered?: OverridesByBroker,
+): Promise<string[]> {
   const ids = listDataBrokers(local)
   const running = answeringBrokers(local.host, local.home).filter(({ id }) => ids.includes(id))
   const described = await Promise.all(
@@ -152,5 +156,5 @@ export async function findDisagreements(local: LocalCluster): Promise<string[]> 
       ]
     }),
   )
-  return listDifferences(local, ids, new Map(described.flat()))
+  return listDifferences(local, ids, new Map(described.flat()), recovered)
 }

@@ -1,11 +1,17 @@
 /** Compares the settings of a home's brokers with each other, and with their files. */
 import { withDefaults } from '../../broker/configs/jackdaw-configs.ts'
 import { findWrittenSize } from '../../broker/configs/sized-configs.ts'
+import { runningProcess } from '../brokers.ts'
 import type { LocalCluster } from '../local-cluster.ts'
 import { certificatePath } from '../secure.ts'
 import type { Settings } from './file.ts'
 import { isIdentifying } from './new-broker.ts'
-import { findOverrides, readSettings } from './overrides.ts'
+import {
+  findOverrides,
+  type OverridesByBroker,
+  readRunningOverrides,
+  readSettings,
+} from './overrides.ts'
 import { isSizedTimeout } from './template.ts'
 
 type Values = ReadonlyMap<string, string | null>
@@ -48,13 +54,23 @@ export function omitWritten(
 
 /**
  * Compares the files and overrides of all brokers, which include secrets, and what the running ones
- * have `described`, which includes dynamic configs. Returns only names.
+ * have `described`, which includes dynamic configs. Returns only names. `recovered` has the
+ * overrides that were worked out for brokers without a record of them.
  */
 export function listDifferences(
   { host, home }: LocalCluster,
   ids: readonly number[],
   described: ReadonlyMap<number, Values>,
+  recovered: OverridesByBroker = new Map(),
 ): string[] {
+  // A file says nothing about a broker whose overrides are unknown, such as a container's.
+  const configured = ids.flatMap((id) => {
+    const broker = runningProcess(host, home, id)
+    const overrides =
+      recovered.get(id) ??
+      (broker ? readRunningOverrides(home, broker) : findOverrides(host, home, id))
+    return overrides === null ? [] : [[id, readSettings(host, home, id, overrides)] as const]
+  })
   const compare = (brokers: (readonly [number, Values])[]) =>
     [...new Set(brokers.flatMap(([, values]) => [...values.keys()]))].filter((name) => {
       const values = brokers.map(([id, settings]) => {
@@ -65,7 +81,7 @@ export function listDifferences(
       return new Set(values).size > 1
     })
   const names = [
-    ...compare(ids.map((id) => [id, readSettings(host, home, id, findOverrides(host, home, id))])),
+    ...compare(configured),
     ...compare([...described]).filter((name) => !followsSize(name) && !name.startsWith('jackdaw.')),
   ]
   return [...new Set(names)].filter((name) => isConfigName(name) && !isIdentifying(name)).sort()
