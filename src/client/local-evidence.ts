@@ -9,6 +9,8 @@ export interface LocalEvidence {
   /** What has happened to the brokers' data. */
   readonly reports: readonly DataReport[]
   readonly faults: readonly InjectedFault[]
+  /** What is left of an interrupted addition of brokers, as a clause. */
+  readonly unfinishedAddition?: string | null
 }
 
 export interface LocalProcess {

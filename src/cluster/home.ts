@@ -7,6 +7,7 @@
  *   <root>/data/1/                 its log directory
  *   <root>/logs/broker-1.log       its log messages; the older ones are in broker-1.log.1
  *   <root>/history/1.jsonl         the timeline of the groups that it coordinated
+ *   <root>/history/2.addition      what is left of adding broker 2, until that has finished
  *   <root>/security/               certificates and passwords, which only the owner can read
  *   <root>/checkpoints/1/          what `jackdaw rollback` brings back
  *   <root>/applied.json            which topics `jackdaw apply` made
@@ -112,6 +113,9 @@ export const historyPath = (home: Home, id: number): string =>
 /** Exists while the quorum lacks voters, because brokers were absent when the size changed. */
 export const missingVotersPath = (home: Home): string =>
   join(home.root, 'history', 'missing-voters')
+
+export const additionPath = (home: Home, id: number): string =>
+  join(home.root, 'history', `${id}.addition`)
 
 export const securityPath = (home: Pick<Home, 'root'>, name: string): string =>
   join(home.root, 'security', name)

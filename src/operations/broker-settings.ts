@@ -111,27 +111,41 @@ export async function readDynamicConfigs(broker: BrokerProcess): Promise<Dynamic
   return configs && selectSource(configs, 'DYNAMIC_BROKER_CONFIG')
 }
 
+/** Returns whether the broker has accepted the changes. */
+async function alter(
+  cluster: Cluster,
+  { id }: BrokerProcess,
+  changes: readonly ConfigChange[],
+): Promise<boolean> {
+  if (changes.length === 0) return true
+  const resource = { type: 'broker', name: String(id) } as const
+  return (await incrementalAlterConfigs(cluster, new Map([[resource, changes]]))).get(resource)!.ok
+}
+
+/** For a new broker, because the metadata keeps the configs of a removed one that had the same ID. */
+export async function clearDynamicConfigs(cluster: Cluster, broker: BrokerProcess): Promise<void> {
+  const stale = [...((await readDynamicConfigs(broker))?.keys() ?? [])]
+  await alter(
+    cluster,
+    broker,
+    stale.map((name) => ({ operation: 'delete', name })),
+  )
+}
+
 /** Returns the names that the new broker didn't get. No broker reveals a secret. */
 export async function copyDynamicConfigs(
   cluster: Cluster,
   configs: DynamicConfigs,
   to: BrokerProcess,
 ): Promise<string[]> {
-  const resource = { type: 'broker', name: String(to.id) } as const
-  const alter = async (changes: readonly ConfigChange[]) =>
-    changes.length === 0 ||
-    (await incrementalAlterConfigs(cluster, new Map([[resource, changes]]))).get(resource)!.ok
-  // The metadata keeps the configs of a removed broker that had the same ID.
-  const stale = [...((await readDynamicConfigs(to))?.keys() ?? [])]
-  await alter(stale.map((name) => ({ operation: 'delete', name })))
   const changes = [...configs].flatMap(([name, value]): ConfigChange[] =>
     value !== null && isTransferable(name) ? [{ operation: 'set', name, value }] : [],
   )
   const missing = new Set(configs.keys())
   // Some configs are only valid together, but one that is refused must not hold back the others.
-  const areAllSet = await alter(changes)
+  const areAllSet = await alter(cluster, to, changes)
   for (const change of changes)
-    if (areAllSet || (await alter([change]))) missing.delete(change.name)
+    if (areAllSet || (await alter(cluster, to, [change]))) missing.delete(change.name)
   return [...missing]
 }
 

@@ -2,6 +2,7 @@
 import { joinWords, plural } from '../base/format.ts'
 import { describeCluster, listPartitionReassignments } from '../client/admin/cluster.ts'
 import { describeConfigs, incrementalAlterConfigs } from '../client/admin/configs.ts'
+import { describeTopics } from '../client/admin/describe-topics.ts'
 import type { Cluster } from '../client/cluster.ts'
 import { findCoordinators } from '../client/coordinators.ts'
 import { orThrow } from '../client/result.ts'
@@ -32,6 +33,15 @@ const roundsMax = 3
 export const countReplicas = ({ partitions }: PlacedTopic): number =>
   Math.min(...partitions.map(({ replicas }) => replicas.length))
 
+export interface Replicating {
+  /** How many replicas each topic had before a removal. */
+  readonly earlier?: ReadonlyMap<string, number> | undefined
+  /** The topics to which an interrupted command has begun to add replicas. */
+  readonly begun?: readonly string[]
+  /** Awaited before each round of moves, with all topics that get replicas. */
+  readonly beforeMoves?: (topics: readonly string[]) => Promise<void>
+}
+
 /**
  * Adds the replicas that are missing for the cluster's size, or those of `earlier` that still fit.
  * Returns the topics that it has finished, and warns about the others instead of failing.
@@ -40,17 +50,23 @@ export async function replicateOwnTopics(
   local: LocalCluster,
   cluster: Cluster,
   warn: Warn,
-  earlier?: ReadonlyMap<string, number>,
+  { earlier, begun = [], beforeMoves }: Replicating,
 ): Promise<string[]> {
   try {
-    const raised = new Set<string>()
+    const raised = new Set(begun)
     let state = await readState(local, cluster, earlier)
     let delay: string | null = null
+    if (raised.size > 0 && state.moves.length === 0) {
+      delay = await awaitMoves(cluster, raised)
+      if (delay === null) await awaitFollowers(cluster, raised)
+      state = await readState(local, cluster, earlier)
+    }
     for (let round = 0; round < roundsMax && state.moves.length > 0 && delay === null; round++) {
+      for (const { topic } of state.moves) raised.add(topic)
+      await beforeMoves?.([...raised])
       await startMoves(cluster, state.placements, state.moves).catch((error) => {
         if (round === roundsMax - 1 || !(error instanceof ClusterError)) throw error
       })
-      for (const { topic } of state.moves) raised.add(topic)
       delay = await awaitMoves(cluster, raised)
       state = await readState(local, cluster, earlier)
     }
@@ -105,6 +121,18 @@ async function awaitMoves(cluster: Cluster, topics: ReadonlySet<string>): Promis
   return (await endWithin(waitMaxMs - obstacleCheckMs))
     ? null
     : `it takes more than ${waitMaxMs / 1000} s`
+}
+
+/** After a cluster's start, the followers take a moment to rejoin the ISR. */
+async function awaitFollowers(cluster: Cluster, topics: ReadonlySet<string>): Promise<void> {
+  const haveFollowers = async () =>
+    [...(await describeTopics(cluster, [...topics])).values()]
+      .flatMap((result) => (result.ok ? result.value.partitions : []))
+      .every(({ isr, replicas }) => isr.length >= Math.min(2, replicas.length))
+  await pollUntil(cluster.settings.host.clock, haveFollowers, {
+    timeoutMs: waitMaxMs,
+    intervalMs: 50,
+  })
 }
 
 async function finish(

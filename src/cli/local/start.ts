@@ -1,3 +1,4 @@
+import { listAbandoned } from '../../cluster/addition-notes.ts'
 import { replacesListeners } from '../../cluster/addresses.ts'
 import {
   type BrokerProcess,
@@ -87,6 +88,7 @@ export async function start(
 /** What follows the start of an existing cluster, once its home is no longer locked. */
 export async function settleCluster(context: Context): Promise<void> {
   const { host, home } = context
+  if (listAbandoned(context).length > 0) await (await import('./resize.ts')).finishGrowing(context)
   if (brokerIds(host, home).length > 1)
     await (await import('./drifted-settings.ts')).warnOfDrifts(context)
 }
@@ -125,8 +127,14 @@ export async function startAndAnnounce(
     await (await import('../../cluster/pause.ts')).pauseOrResume(host, home, id, 'SIGCONT')
     warn(`resumed broker ${id}, which was paused`)
   }
+  const begun =
+    known.length > 1 && listAbandoned(context).length > 0
+      ? (await import('../../cluster/settings/first-start.ts')).prepareFirstStarts(context)
+      : null
   const brokerProcesses = await startLocked(host, home, {
-    ...{ all, ids, inherited, restart, secure, registry, ports },
+    ...{ all, ids, secure, registry, ports },
+    inherited: inherited ?? begun?.inherited,
+    restart: restart || (begun?.supervised ?? false),
     overrides: override,
     forcesQuorum: options.forceQuorum,
     isForeground: options.foreground,

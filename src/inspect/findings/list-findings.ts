@@ -25,7 +25,7 @@ export function listFindings(evidence: Evidence, wording: Wording = {}): Cluster
   if (contact !== 'answered' && !(contact instanceof Unknown) && contact.isSilent) {
     // The rest would repeat it with old numbers.
     const ofSilence = findSilence(brokers, contact.message, wording)
-    return [...ofSilence, ...cuts, ...ofData, ...findFaults(local)]
+    return [...ofSilence, ...cuts, ...ofData, ...findFaults(local), ...findAddition(local)]
   }
   return [
     ...findFailure(evidence),
@@ -36,6 +36,7 @@ export function listFindings(evidence: Evidence, wording: Wording = {}): Cluster
     ...listPartitionFindings(topics, wording),
     ...findUnanswered(evidence),
     ...findFaults(local),
+    ...findAddition(local),
   ]
 }
 
@@ -140,6 +141,11 @@ const findFaults = (local: LocalEvidence | null): ClusterFinding[] =>
     .map((fault) =>
       finding('fault', 'fault', `injected fault: ${fault.effect}`, { remedies: endFaults, fault }),
     )
+
+const findAddition = (local: LocalEvidence | null): ClusterFinding[] =>
+  local?.unfinishedAddition
+    ? [finding('unfinished-addition', 'note', local.unfinishedAddition, { remedies: [['start']] })]
+    : []
 
 function findDisks({ local, disks = [] }: Evidence): ClusterFinding[] {
   const measured = local?.fullDisks ?? []

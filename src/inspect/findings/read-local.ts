@@ -3,6 +3,7 @@ import { durationText } from '../../base/duration.ts'
 import { nameBrokers } from '../../base/format.ts'
 import { groupBy } from '../../base/group-by.ts'
 import type { InjectedFault, LocalEvidence } from '../../client/local-evidence.ts'
+import { describeAdditions, listAbandoned } from '../../cluster/addition-notes.ts'
 import type { BrokerProcess, BrokerStatus } from '../../cluster/brokers.ts'
 import { listFullDirectories, listReports } from '../../cluster/incidents.ts'
 import type { LocalCluster } from '../../cluster/local-cluster.ts'
@@ -20,6 +21,7 @@ export function readLocalEvidence(
     target,
     fullDisks: listFullDirectories(host.disk, brokers),
     reports: listReports(host.disk, home, brokers),
+    unfinishedAddition: describeAdditions(listAbandoned({ host, home })),
   }
 }
 

@@ -32,7 +32,7 @@ export function toChecks(
       const advice = steps || explain(finding, client)
       return {
         verdict: isFailure(finding) ? 'bad' : 'good',
-        isWarning: !isFailure(finding) && finding.severity !== 'note',
+        isWarning: !isFailure(finding) && (finding.severity !== 'note' || commands.length > 0),
         text: finding.kind === 'no-majority' && outage ? outage.text : finding.text,
         ...(advice !== undefined && { advice }),
       }
@@ -54,6 +54,8 @@ function explain(
 /** For a cluster that has failed no check. */
 export function describeUsability(findings: readonly ClusterFinding[], hasDrifted = false): string {
   const { isAllClear, problems, faults } = judge(findings)
+  if (isAllClear && findings.some(({ kind }) => kind === 'unfinished-addition'))
+    return 'Clients can connect to this cluster, but adding a broker is unfinished.'
   if (isAllClear && hasDrifted)
     return 'Clients can connect to this cluster, but its settings need correcting.'
   if (isAllClear) return 'Clients can use this cluster.'
