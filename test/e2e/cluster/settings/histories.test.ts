@@ -2,7 +2,14 @@
 import kafkajs from 'kafkajs'
 import { expect, test, vi } from 'vitest'
 import { splitSlow } from '../../../support/slow.ts'
-import { asOverrides, authorizer, createCoordinatorTopics, type Home, openHome } from './support.ts'
+import {
+  asOverrides,
+  authorizer,
+  createCoordinatorTopics,
+  type Home,
+  openHome,
+  type Point,
+} from './support.ts'
 
 const settings = [
   'log.retention.hours=-1',
@@ -39,10 +46,25 @@ const beginnings = {
 interface Row {
   beginning: keyof typeof beginnings
   size: number
-  /** Commands of `jackdaw`. `use` creates Jackdaw's own topics. */
+  /** Commands of `jackdaw`. `use` creates Jackdaw's own topics, and `until` kills a command. */
   history: string
   isSlow?: true
 }
+
+const additionPoints: Point[] = [
+  'its file',
+  'the launch',
+  'one other file',
+  'all files',
+  'the configs',
+  'one voter',
+  'the voters',
+  'the replicas',
+]
+/** Each `start` gets one step further than the command before it. */
+const stepByStep = additionPoints
+  .map((point, index) => `${index === 0 ? 'broker add' : 'start'} until ${point}`)
+  .join(', ')
 
 // biome-ignore format: one row per line
 const rows: Row[] = [
@@ -57,6 +79,14 @@ const rows: Row[] = [
   { beginning: 'a temporary home and SASL', size: 3, history: 'use, kill 2 --hard, start 2, stop, topics list', isSlow: true },
   { beginning: 'a temporary home and --secure', size: 2, history: 'use, restart, broker add', isSlow: true },
   { beginning: 'a temporary home and --secure', size: 3, history: 'broker remove 3, broker remove 2', isSlow: true },
+  { beginning: 'edited files and --secure', size: 2, history: `use, ${stepByStep}, start` },
+  ...additionPoints.map((point): Row => ({ beginning: 'edited files and --secure', size: 2, history: `use, broker add until ${point}, start`, isSlow: true })),
+  { beginning: 'edited files and --secure', size: 2, history: 'use, broker add until the replicas, stop, start', isSlow: true },
+  { beginning: 'overrides', size: 2, history: 'use, broker add until its overrides, start', isSlow: true },
+  { beginning: 'overrides', size: 2, history: 'use, broker add until its file, start', isSlow: true },
+  { beginning: 'overrides', size: 2, history: 'use, broker add until the launch, start', isSlow: true },
+  { beginning: 'overrides', size: 1, history: 'use, broker add until its file, broker add', isSlow: true },
+  { beginning: 'a temporary home and SASL', size: 2, history: 'use, broker add until one voter, restart', isSlow: true },
 ]
 
 const share =
@@ -75,10 +105,16 @@ for (const { rows: some, tags } of splitSlow(rows, ({ isSlow = false }) => isSlo
         jackdaw acls --add --topic salaries --allow-principal 'User:*' --operation Describe`)
       await writeOldRecords(await connect(home), 'history')
       const steps = history.split(', ')
-      for (const step of steps) await home.run(step === 'use' ? use : `jackdaw ${step}`)
+      for (const step of steps) {
+        const [command, point] = step.split(' until ') as [string, Point?]
+        if (point) await home.interrupt(command, point)
+        else await home.run(step === 'use' ? use : `jackdaw ${step}`)
+      }
+      expect(JSON.stringify(await home.status())).not.toContain('unfinished')
       if (!steps.includes('use')) await home.run(use)
       await home.run('jackdaw broker balance')
       const ids = await listIds(home)
+      if (history.includes('its overrides')) expect(ids, 'it was never begun').toHaveLength(size)
       const wanted = await describeNewCluster(beginning, ids.length)
 
       for (const id of ids) {

@@ -11,6 +11,28 @@ export const authorizer =
 export const asOverrides = (lines: readonly string[]) =>
   lines.map((line) => `--override '${line}'`).join(' ')
 
+const [alterConfigs, reassign, addVoter] = [44, 45, 80].map((apiKey) => `request:${apiKey}`)
+
+/** What a command has just done, as a pattern for `interrupt.cjs`. */
+const points = {
+  'the stop': 'sent:SIGCONT',
+  'its overrides': 'wrote:..overrides',
+  'its file': 'wrote:broker-..properties',
+  'the launch': 'launched',
+  'one other file': 'wrote:broker-1.properties',
+  'all files': alterConfigs,
+  'the configs': addVoter,
+  'one voter': `${addVoter}.*${addVoter}`,
+  'the voters': reassign,
+  'the replicas': `${reassign}.*${alterConfigs}`,
+}
+
+export type Point = keyof typeof points
+
+/** The start of a shell command that gets this signal after that point. */
+export const interruptAt = (point: Point, signal: NodeJS.Signals) =>
+  `exec env INTERRUPT='${signal} ${points[point]}' NODE_OPTIONS='--require "${join(import.meta.dirname, 'interrupt.cjs')}"'`
+
 export type Home = ReturnType<typeof openHome>
 
 /** A session that ends with its test, and whose commands must succeed. */
@@ -31,6 +53,13 @@ export function openHome() {
   }
   return {
     ...{ ...session, read, run, stop },
+    /** Fails unless the command reaches the point and ends by the signal. Returns its stderr. */
+    async interrupt(command: string, point: Point, signal: NodeJS.Signals = 'SIGKILL') {
+      const { child, finished } = session.start(`${interruptAt(point, signal)} jackdaw ${command}`)
+      const stderr = String((await finished).stderr)
+      expect(child.signalCode, `${command}, after ${point}\n${stderr}`).toBe(signal)
+      return stderr
+    },
     readStatus: (id: number): BrokerProcess => JSON.parse(read(`run/${id}.json`)),
     /** Later commands reach this cluster, as inside `jackdaw run`. */
     async startTemporary(options: string) {
