@@ -56,8 +56,12 @@ export async function judgeMutant(
   budgetMs: number,
 ): Promise<Verdict> {
   const run = (some: readonly Selection[], id: string): Promise<TestRun> =>
-    runTests(root, ['--bail=1', '--maxWorkers=1', ...some.map(({ path }) => path)], {
-      env: { JACKDAW_MUTANT: id, JACKDAW_MUTANT_TESTS: some.flatMap(({ ids }) => ids).join(' ') },
+    runTests(root, ['--bail=1', ...some.map(({ path }) => path)], {
+      env: {
+        VITEST_MAX_WORKERS: '1',
+        JACKDAW_MUTANT: id,
+        JACKDAW_MUTANT_TESTS: some.flatMap(({ ids }) => ids).join(' '),
+      },
       timeoutMs: Math.round(some.reduce((sum, { costMs }) => sum + 2 * costMs, 30_000)),
     })
   const batches = planBatches(selections, budgetMs)
