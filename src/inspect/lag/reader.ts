@@ -3,11 +3,13 @@
  * It can't help another member, so only their sum has a time to drain.
  */
 import type { OffsetPoint } from '../../client/admin/history.ts'
+import { jitterFactor } from './commit-period.ts'
 import type { Outlook } from './outlook.ts'
 import { offsetAt } from './past-lag.ts'
 import type { LagRow } from './sampler.ts'
+import { Stalls } from './stalls.ts'
 import { type Observation, Trail } from './trail.ts'
-import { sumCourses } from './trend.ts'
+import { judgeCourse, sumCourses } from './trend.ts'
 
 /** A partition with its last sample. */
 export type Part = { readonly trail: Trail; readonly row: LagRow }
@@ -26,6 +28,7 @@ export class Reader {
   readonly parts: readonly Part[]
   /** A single partition's own trail serves as the sum. */
   readonly #sum: Trail | null
+  readonly #stalls: Stalls | null
   /** The brokers and topics from which the current member has been seen to get records. */
   #reached = {
     memberId: null as string | null,
@@ -36,6 +39,12 @@ export class Reader {
   constructor(parts: readonly Part[]) {
     this.parts = parts
     this.#sum = parts.length > 1 ? new Trail() : null
+    this.#stalls =
+      this.#sum &&
+      new Stalls(
+        this.#sum,
+        parts.map(({ trail }) => trail),
+      )
   }
 
   /** Call it after the partitions' trails have got the sample. */
@@ -51,6 +60,12 @@ export class Reader {
       sum.isReset ||= trail.resetAt === at
     }
     this.#sum.add(sum)
+    this.#stalls!.judge({ isMember: this.#isMember })
+  }
+
+  get #isMember(): boolean {
+    const { consumerId, position } = this.parts[0]!.row
+    return consumerId !== null || position !== undefined
   }
 
   #addReached(at: number, coordinatorId: number | null): void {
@@ -68,6 +83,7 @@ export class Reader {
     }
   }
 
+  /** Call it after the partitions' trails have got their history. */
   addHistory(findHistory: (row: LagRow) => PartHistory | undefined, since: number): void {
     if (this.#sum === null) return
     const histories = this.parts.map(({ row, trail }) => {
@@ -82,17 +98,21 @@ export class Reader {
       sumPoints(histories.map(({ ends, end }) => [ends, end])),
       since,
     )
+    this.#stalls!.judge({ isMember: this.#isMember })
   }
 
   /** `outlooks` are those of the partitions, in their order. */
   measure(periodMs: number, outlooks: readonly (Outlook | null)[]): ReaderOutlook {
     if (this.#sum === null) return { outlook: outlooks[0] ?? null, isParallel: true }
-    const { consumerId, position } = this.parts[0]!.row
-    const isMember = consumerId !== null || position !== undefined
+    const isMember = this.#isMember
     const sum = this.#sum.measure(periodMs)
     if (this.#isParallel()) {
       if (outlooks.includes(null)) return { outlook: null, isParallel: true }
-      const course = sumCourses(outlooks.map((outlook) => outlook!.course))
+      const ofParts = sumCourses(outlooks.map((outlook) => outlook!.course))
+      // Short turns give each partition an uneven share of the commits, which can look like growth.
+      const isDoubtful =
+        isMember && judgeCourse(ofParts)?.trend === 'growing' && this.#commitsTogether()
+      const course = isDoubtful ? (sum?.course ?? ofParts) : ofParts
       const slowestMs = findLongestMs(outlooks)
       // A member spends the time that one partition no longer needs on the others.
       const drainedInMs = isMember && slowestMs ? (sum?.drainedInMs ?? slowestMs) : slowestMs
@@ -121,7 +141,13 @@ export class Reader {
       shortestMs = Math.min(shortestMs, Math.min(...gapsMs) + spreadMs)
       longestMs = Math.max(longestMs, Math.max(waitedMs, ...gapsMs) - spreadMs)
     }
-    return longestMs <= 1.25 * shortestMs
+    return longestMs <= jitterFactor * shortestMs
+  }
+
+  /** Whether a commit usually covers all partitions that have lag, so that their sum is exact. */
+  #commitsTogether(): boolean {
+    const periodMs = this.#sum!.periodMs ?? 0
+    return this.parts.every(({ trail }) => trail.last!.lag === 0 || trail.periodMs! <= periodMs)
   }
 
   /** Whether there is evidence that the member gets the records of each partition with lag. */

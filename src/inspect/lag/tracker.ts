@@ -99,11 +99,11 @@ export class GroupTracker {
       return commits && { commits, ends: ends.get(keyOf(row))?.points ?? [] }
     }
     for (const reader of this.#readers) {
-      reader.addHistory(findHistory, since)
       for (const { row, trail } of reader.parts) {
         const history = findHistory(row)
         if (history !== undefined) trail.addHistory(history.commits, history.ends, since)
       }
+      reader.addHistory(findHistory, since)
     }
   }
 

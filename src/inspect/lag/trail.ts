@@ -1,5 +1,6 @@
 /** Turns the samples of one partition, or of several as a sum, into marks for `trend.ts`. */
 import type { OffsetPoint } from '../../client/admin/history.ts'
+import { findPeriodMs, findStallMs, gapsMax, repeats } from './commit-period.ts'
 import { type Cycle, isBurst, type Outlook, predict, predictOverCycles } from './outlook.ts'
 import { manualCommitsMin, offsetAt } from './past-lag.ts'
 import { buildEvenCourse, type Course, judgeCourse, type Mark, recentMs, wholeMs } from './trend.ts'
@@ -18,8 +19,6 @@ export type Observation = {
 
 /** The longest commit period that is assumed until the group's own is known. */
 export const periodMaxMs = 60_000
-/** The shortest time without a commit that counts as a stall. */
-const stallMinMs = 10_000
 /** Marks and samples that are closer than this are thinned out, to limit memory. */
 const spacingMs = 3000
 /** A group that commits rarely keeps this many marks, even if they're older than `wholeMs`. */
@@ -28,10 +27,13 @@ const marksMin = 5
 const historyStepMs = 5000
 
 export class Trail {
+  /** Whether the last sample shows a stall, if the member's other partitions decide that. */
+  stallVerdict: boolean | null = null
   #marks: Mark[] = []
   #recent: Observation[] = []
   /** The last times between two commits. */
-  #periodsMs: number[] = []
+  #gapsMs: number[] = []
+  #periodMs: number | null = null
   #committedAt: number | null = null
   /** When the partition was last seen to commit or to have no lag, or else first seen. */
   #progressAt = 0
@@ -76,11 +78,12 @@ export class Trail {
       this.#arrival = { at, spreadMs: this.#spreadMs, offset, endMin: offset, endMax: end }
     }
     append(this.#recent, now, { keptMs: recentMs, countMin: 2 })
+    this.stallVerdict = null
   }
 
   /** Drops the past if this commit ends a pause, or may be a reset. */
   #classifyCommit(before: Observation, now: Observation): void {
-    const endsPause = before.at - this.#progressAt > this.#findStallMs(periodMaxMs)
+    const endsPause = this.#isStalled(periodMaxMs)
     if (endsPause) this.#marks = []
     if (before.hasMembers || now.hasMembers) {
       this.#manualCommits = 0
@@ -132,11 +135,24 @@ export class Trail {
     if (this.#committedAt !== null) {
       // A long gap is a period only as far as records were waiting. Otherwise the topic was idle.
       const waitedMs = mark.at - this.#progressAt
-      const periodMs = Math.min(mark.at - this.#committedAt, Math.max(waitedMs, periodMaxMs))
-      this.#periodsMs = [...this.#periodsMs, periodMs].slice(-marksMin)
+      const gapMs = Math.min(mark.at - this.#committedAt, Math.max(waitedMs, periodMaxMs))
+      this.#gapsMs = [...this.#gapsMs, gapMs].slice(-gapsMax)
+      this.#periodMs = findPeriodMs(this.#gapsMs)
     }
     this.#committedAt = mark.at
     this.#addMark(mark)
+    this.#dropBeforePause(mark)
+  }
+
+  /** A gap may only turn out to be a pause once the commits after it have shown the period. */
+  #dropBeforePause({ at, spreadMs }: Mark): void {
+    const sinceMs = this.#gapsMs.slice(-repeats)
+    const stallMs = findStallMs(Math.max(...sinceMs), spreadMs)
+    if ((this.#gapsMs.at(-repeats - 1) ?? 0) <= stallMs) return
+    const resumedAt = sinceMs.reduce((from, ms) => from - ms, at)
+    const index = this.#marks.findLastIndex((mark) => mark.at < resumedAt - spreadMs / 2)
+    // A gap without lag has marks, and was no pause.
+    if (index >= 0 && resumedAt - this.#marks[index]!.at > stallMs) this.#marks.splice(0, index + 1)
   }
 
   #addMark(mark: Mark): void {
@@ -162,7 +178,7 @@ export class Trail {
 
   /** The last times between two commits. */
   get gapsMs(): readonly number[] {
-    return this.#periodsMs
+    return this.#gapsMs.slice(-marksMin)
   }
 
   /** The time between the last two samples. */
@@ -177,7 +193,7 @@ export class Trail {
 
   /** The usual time between commits. Null before the second one. */
   get periodMs(): number | null {
-    return this.#periodsMs.length === 0 ? null : Math.max(...this.#periodsMs)
+    return this.#periodMs
   }
 
   /** Rates over the last seconds, which jump with each commit. Null before the second sample. */
@@ -196,8 +212,13 @@ export class Trail {
     return this.#writes?.measure(this.last!) ?? null
   }
 
-  #findStallMs(groupPeriodMs: number): number {
-    return Math.max(stallMinMs, 2 * ((this.periodMs ?? groupPeriodMs) + this.#spreadMs))
+  /** Whether records have waited too long for a reader that commits with this period. */
+  isOverdue(periodMs: number): boolean {
+    return this.waitedMs > findStallMs(periodMs, this.#spreadMs)
+  }
+
+  #isStalled(groupPeriodMs: number): boolean {
+    return this.stallVerdict ?? this.isOverdue(this.#periodMs ?? groupPeriodMs)
   }
 
   /** `groupPeriodMs` applies until the partition has a period of its own. */
@@ -205,7 +226,7 @@ export class Trail {
     const { last, rates } = this
     if (last === undefined || rates === null) return null
     const isAbandoned = !last.hasMembers && this.#manualCommits < manualCommitsMin
-    if (last.lag > 0 && (isAbandoned || this.waitedMs > this.#findStallMs(groupPeriodMs))) {
+    if (last.lag > 0 && (isAbandoned || this.#isStalled(groupPeriodMs))) {
       return { course: buildEvenCourse(rates.written, 0), drainedInMs: null }
     }
     const outlook = predict(this.#marks, last.at)
