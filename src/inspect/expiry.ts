@@ -10,7 +10,7 @@ import { describeExpiry } from '../protocol/apis/describe-expiry.ts'
 import { formatKeepArguments, keepBeforeConfig } from '../protocol/configs/keep-before.ts'
 import { KafkaError } from '../protocol/errors.ts'
 import type { ResponseOf } from '../protocol/schema.ts'
-import { countReverted, type Reverted, readReverted } from './lag/reverted.ts'
+import { countReverted, mergeRanges, type Reverted, readNotedRanges } from './lag/reverted.ts'
 
 type Response = ResponseOf<typeof describeExpiry>
 type Range = TopicPartition & { readonly from: number; readonly to: number }
@@ -67,7 +67,7 @@ async function requestExpiry(cluster: Cluster): Promise<Expiry> {
     )
     return mergeExpiry(
       [...responses.values()].flatMap((response) => response ?? []),
-      await readReverted(cluster),
+      mergeRanges(await readNotedRanges(cluster)),
     )
   } catch (error) {
     if (error instanceof KafkaError) return nothing

@@ -80,7 +80,8 @@ export async function removeRanges(
       const hosted = find()
       if (hosted !== undefined && !isReady(hosted, range)) return false
       if (hosted !== undefined) removeFromReplica(hosted, range, takenAt)
-      removed.push({ topicId, partition, from, to, takenAt })
+      const { leaderEpoch } = broker.image.topicsById.get(topicId)?.partitions[partition] ?? {}
+      removed.push({ topicId, partition, from, to, takenAt, leaderEpoch })
       return true
     }
     if (tryToRemove()) continue

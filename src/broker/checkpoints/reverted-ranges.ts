@@ -1,10 +1,12 @@
 /**
  * The offsets whose records a revert has removed. They only serve to report lag and to keep
  * consumers' positions valid, so the file isn't flushed, and one that can't be read counts as
- * empty.
+ * empty. Each range is a line "topicId partition from to takenAt". Its leader epoch follows on a
+ * line of its own, which earlier releases skip.
  */
 import type { Disk } from '../../host/disk.ts'
 import type { MetadataImage } from '../../metadata/image.ts'
+import { findMissedRollback } from '../recovery/rollback-epochs.ts'
 
 export type RevertedRange = {
   readonly topicId: string
@@ -13,6 +15,15 @@ export type RevertedRange = {
   readonly to: bigint
   /** The time of the checkpoint that the revert went back to. */
   readonly takenAt: bigint
+  /** The partition's epoch during the revert. Earlier releases didn't note it. */
+  readonly leaderEpoch?: number | undefined
+}
+
+/** Whether the metadata show that a later rollback has freed the range's offsets for new records. */
+export function isRolledBack(range: RevertedRange, { topicsById }: MetadataImage): boolean {
+  const assignment = topicsById.get(range.topicId)?.partitions[range.partition] ?? {}
+  const end = { lastEpoch: range.leaderEpoch ?? -1, endOffset: range.to }
+  return findMissedRollback(assignment, end) !== undefined
 }
 
 /** A place in the list of ranges, and the same place in the file. */
@@ -101,22 +112,23 @@ export class RevertedRanges {
   #read(): RevertedRange[] {
     if (this.#disk.stat(this.#path) === null) return []
     const text = Buffer.from(this.#disk.readFile(this.#path)).toString()
-    return [...text.matchAll(/^(\S+) (\d+) (\d+) (\d+) (\d+)\n/gm)].map(
-      ([, topicId, partition, from, to, takenAt]) => ({
+    return [...text.matchAll(/^(\S+) (\d+) (\d+) (\d+) (\d+)\n(?:epoch (\d+)\n)?/gm)].map(
+      ([, topicId, partition, from, to, takenAt, leaderEpoch]) => ({
         topicId: topicId!,
         partition: Number(partition),
         from: BigInt(from!),
         to: BigInt(to!),
         takenAt: BigInt(takenAt!),
+        leaderEpoch: leaderEpoch === undefined ? undefined : Number(leaderEpoch),
       }),
     )
   }
 }
 
 function formatLines(ranges: readonly RevertedRange[]): Buffer {
-  const lines = ranges.map(
-    ({ topicId, partition, from, to, takenAt }) =>
-      `${topicId} ${partition} ${from} ${to} ${takenAt}\n`,
-  )
+  const lines = ranges.map(({ topicId, partition, from, to, takenAt, leaderEpoch }) => {
+    const epoch = leaderEpoch === undefined ? '' : `epoch ${leaderEpoch}\n`
+    return `${topicId} ${partition} ${from} ${to} ${takenAt}\n${epoch}`
+  })
   return Buffer.from(lines.join(''))
 }

@@ -6,12 +6,13 @@
  */
 import { headerSize } from '../../protocol/batch/layout.ts'
 import { BatchWriter } from '../../protocol/batch/writer.ts'
+import type { Broker } from '../broker.ts'
 import type { ReadOutcome } from '../fetching/read-partition.ts'
-import type { RevertedRanges } from './reverted-ranges.ts'
+import { isRolledBack } from './reverted-ranges.ts'
 
 /** Null unless a revert has put the log start where it is, and removed the offset on its way. */
 export function findResumeOffset(
-  reverted: RevertedRanges | null,
+  { checkpoints: { reverted }, image }: Pick<Broker, 'checkpoints' | 'image'>,
   { error, hosted }: ReadOutcome,
   fetchOffset: bigint,
 ): bigint | null {
@@ -19,7 +20,9 @@ export function findResumeOffset(
   const { topicId, partition, logStartOffset } = hosted.log
   const ranges = reverted
     .list()
-    .filter((at) => at.topicId === topicId && at.partition === partition)
+    .filter(
+      (at) => at.topicId === topicId && at.partition === partition && !isRolledBack(at, image),
+    )
   const isReverted =
     fetchOffset < logStartOffset &&
     ranges.some(({ from, to }) => from <= fetchOffset && fetchOffset < to) &&

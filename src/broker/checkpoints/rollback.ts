@@ -56,6 +56,11 @@ export class Rollback {
     this.oldCommits = new OldCommits(this.oldPositions)
   }
 
+  /** Whether this broker has the checkpoint of the rollback that is under way. */
+  get isTakingPart(): boolean {
+    return this.#begun !== null
+  }
+
   /** Logs and share state go back at different times, and on different brokers. */
   get isHoldingShares(): boolean {
     return this.#client?.aborted === false

@@ -15,8 +15,10 @@ export default handler(completeRollback, async (broker, request) => {
     if (!hasMetadata())
       throw new KafkaError('REQUEST_TIMED_OUT', "it hasn't received the controller's changes")
     if (!isRevert) {
+      const { isTakingPart } = rollback
       rollback.complete()
-      checkpoints.reverted?.forget(checkpoints.folder?.latest?.takenAt ?? -1n)
+      // Any other broker may have an older checkpoint, whose reverts still hold.
+      if (isTakingPart) checkpoints.reverted?.forget(checkpoints.folder?.latest?.takenAt ?? -1n)
     }
     broker.timeline.forgetOffsets()
     await groups.restoreOffsets(request.groups, timeoutMs)

@@ -1,6 +1,7 @@
 import { describeReverts } from '../../protocol/apis/describe-reverts.ts'
 import { prepareRevert } from '../../protocol/apis/prepare-revert.ts'
 import { revertLogs } from '../../protocol/apis/revert-logs.ts'
+import { confirmRange, listNotedRanges } from '../checkpoints/describe-reverts.ts'
 import { handler } from './handler.ts'
 import { outcomeOf } from './outcome-of.ts'
 import { noCheckpoint, pauseShareGroups } from './prepare-rollback.ts'
@@ -28,12 +29,12 @@ export const revertHandlers = [
     return { throttleTimeMs: 0, ...(await outcomeOf(() => removeRanges(broker, request))) }
   }),
 
-  handler(describeReverts, ({ checkpoints, image }) => ({
+  handler(describeReverts, (broker, { candidates }) => ({
     throttleTimeMs: 0,
     errorCode: 0,
-    ranges: (checkpoints.reverted?.list() ?? []).flatMap(({ topicId, partition, from, to }) => {
-      const topic = image.topicsById.get(topicId)?.name
-      return topic === undefined ? [] : { topic, partition, from, to }
-    }),
+    ranges:
+      candidates.length === 0
+        ? listNotedRanges(broker)
+        : candidates.filter((range) => confirmRange(broker, range)),
   })),
 ]

@@ -80,7 +80,7 @@ export async function passagesOf(
   const withLetters = await Promise.all(
     ofShares.map((passage) => withDeadLetter(cluster, passage, place, timeoutMs)),
   )
-  const reverted = (await readReverted(cluster)).get(keyOf(place))
+  const reverted = (await readReverted(cluster, [place])).get(keyOf(place))
   const all = [...passages, ...withLetters]
   const transaction = all.length === 0 ? null : await findTransaction(cluster, place)
   return all.map((found) => {

@@ -51,7 +51,7 @@ export async function readLogGaps(
 ): Promise<FindGaps> {
   const [gaps, reverted] = await Promise.all([
     readTopicGaps(cluster, [...new Set(partitions.map(({ topic }) => topic))]),
-    readReverted(cluster),
+    readReverted(cluster, partitions),
   ])
   return (at) => ({
     reverted: reverted.get(keyOf(at)),

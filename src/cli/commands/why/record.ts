@@ -53,7 +53,7 @@ export async function whyRecord(
         `that record doesn't exist yet: the log end offset of ${keyOf(at)} is ${offset}`,
       )
     }
-    const reverted = (await readReverted(cluster)).get(keyOf(at))
+    const reverted = (await readReverted(cluster, [at])).get(keyOf(at))
     if (skipReverted(reverted, at.offset) > at.offset) {
       throw refused(`${topic} ${place} was removed when the cluster was reverted to its checkpoint`)
     }
