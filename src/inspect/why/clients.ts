@@ -243,6 +243,15 @@ export class Clients {
       .sort((a, b) => a.offset - b.offset || a.at - b.at)
   }
 
+  /** False if the timeline reaches back to this offset, and shows no transactional producer. */
+  mayHaveTransactions(at: TopicPartition, from: number): boolean {
+    const writes = this.list('produce', at)
+    return (
+      !writes.some(({ steps }) => steps.some((step) => step.from <= from)) ||
+      writes.some(({ connection }) => connection.transactionalId)
+    )
+  }
+
   /** The commits that changed the group's offset, oldest first. */
   traceCommits(group: string, at: TopicPartition & { readonly committed: bigint | null }): Point[] {
     // A commit that is ahead of the group's offset belongs to an open or aborted transaction.

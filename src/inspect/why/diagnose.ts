@@ -31,6 +31,7 @@ import {
 } from './refusals.ts'
 import { findRepeats } from './repeat-causes.ts'
 import { findSilence, findTopicCauses, isWrittenTo } from './topic-causes.ts'
+import { doubtLags } from './unconfirmed.ts'
 
 export interface Diagnosis {
   readonly faults: readonly Finding[]
@@ -46,6 +47,15 @@ export interface Diagnosis {
 }
 
 export function diagnose(facts: Facts): Diagnosis {
+  const clients = facts.timelines === null ? null : new Clients(facts.timelines)
+  const diagnosis = drawConclusions(facts, clients)
+  // An unconfirmed lag is an upper bound, so it can support an all-clear, but not a cause.
+  if (diagnosis.checked !== undefined && diagnosis.causes.length === 0) return diagnosis
+  const doubted = doubtLags(facts, clients)
+  return doubted === null ? diagnosis : drawConclusions(doubted, clients)
+}
+
+function drawConclusions(facts: Facts, clients: Clients | null): Diagnosis {
   const allGaps = listGaps(facts)
   const gaps = allGaps.filter(({ isDetail }) => !isDetail)
   const missing = describeGaps(gaps)
@@ -58,7 +68,6 @@ export function diagnose(facts: Facts): Diagnosis {
     const news = isComplete ? '' : headline
     return { faults, causes, notes: cluster.asides, news, gaps, limits: missing }
   }
-  const clients = facts.timelines === null ? null : new Clients(facts.timelines)
   const allRefusals = clients === null ? [] : findRefusals(facts, clients)
   const refusals = allRefusals.filter(({ refusal }) => concernsAsked(refusal, facts, clients!))
   const cases = facts.groups.map((group) => buildGroupCase(group, facts, clients))

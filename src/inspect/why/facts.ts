@@ -32,6 +32,8 @@ export interface Facts {
   readonly listeners: readonly ListenerFacts[]
   /** All topics of the cluster. */
   readonly topicNames: readonly string[]
+  /** The cluster has never had one. Only looked up for an unconfirmed lag, without a timeline. */
+  readonly hasNoTransactions?: true
   /** Also the internal topics, since groups and transactions depend on them. */
   readonly topics: readonly TopicFacts[]
   /** The topics of the whole cluster that lack a leader or an in-sync replica. */
@@ -67,6 +69,7 @@ export interface Gap extends Unanswered {
     | 'group'
     | 'topic'
     | 'offsets'
+    | 'records'
     | 'configs'
     | 'transactions'
     | 'transactional-ids'

@@ -75,6 +75,7 @@ const subjects: Record<Gap['subject'], (names: string, isOne: boolean) => string
   group: (names, isOne) => `${isOne ? 'group' : 'groups'} ${names}`,
   topic: (names, isOne) => `${isOne ? 'topic' : 'topics'} ${names}`,
   offsets: (names) => `the offsets of ${names}`,
+  records: (names) => `whether records are waiting in ${names}`,
   configs: (names) => `the configs of ${names}`,
   transactions: (names) => `the open transactions in ${names}`,
   'transactional-ids': () => 'the IDs of open transactions',

@@ -4,7 +4,6 @@ import { keyOf, type TopicPartition } from '../../client/topic-partition.ts'
 import { lastDeparture, type MemberEvent } from '../groups/churn.ts'
 import { countOffsets } from '../lag/compute.ts'
 import { countReverted } from '../lag/reverted.ts'
-import { transactionsTopic } from '../lag/topic-gaps.ts'
 import type { GroupPartitionView } from '../types.ts'
 import {
   type Clients,
@@ -56,14 +55,7 @@ export function buildGroupCase(
   const { id, type } = group.group
   const watched = new Map(group.partitions.map((partition) => [keyOf(partition), partition]))
   const manualClients = new Set<string>()
-  // A group that has read a whole transaction is one marker behind, and only a fetch shows that.
-  const mayHaveMarkers = clients === null || facts.topicNames.includes(transactionsTopic)
-  const measured = group.detail.partitions.map((view) =>
-    mayHaveMarkers && view.lag === 1n && watched.get(keyOf(view))?.isUnconfirmed
-      ? { ...view, lag: null }
-      : view,
-  )
-  const views = [...measured, ...listAbandoned(group, facts, clients)]
+  const views = [...group.detail.partitions, ...listAbandoned(group, facts, clients)]
   const evidence = views.map((view): PartitionCase => {
     const {
       commits = [],
@@ -316,9 +308,8 @@ export const mayHaveGaps = (
   from: number,
 ): boolean =>
   clients === null ||
-  (at.ends[0]?.offset ?? Number.POSITIVE_INFINITY) > from ||
   facts.topics.some(({ name, isCompacted }) => name === at.topic && isCompacted) ||
-  clients.list('produce', at).some(({ connection }) => connection.transactionalId)
+  clients.mayHaveTransactions(at, from)
 
 /** An upper bound on the partition's records before this offset. */
 export const countRecords = ({ start, reverted }: PartitionCase, end: bigint): bigint =>

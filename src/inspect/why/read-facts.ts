@@ -14,13 +14,14 @@ import type { Cluster } from '../../client/cluster.ts'
 import { toGap } from '../../client/unavailable.ts'
 import { everyAcl } from '../../protocol/acls.ts'
 import { isErrorIn } from '../../protocol/errors.ts'
-import { topicNameFault } from '../../protocol/names.ts'
+import { offsetsTopic, topicNameFault } from '../../protocol/names.ts'
 import { readExpiry } from '../expiry.ts'
 import { listUnusableDisks } from '../findings/evidence.ts'
 import { lacksReplica } from '../findings/partitions.ts'
 import { addReplication, readReplication } from '../findings/read-replication.ts'
 import { readDeadLetterTopic } from '../groups/dead-letters.ts'
 import { readCommitted } from '../lag/sampler.ts'
+import { transactionsTopic } from '../lag/topic-gaps.ts'
 import { checkBrokers, checkListeners } from './check-listeners.ts'
 import { Clients } from './clients.ts'
 import {
@@ -108,10 +109,11 @@ async function readAll(
     if (result?.ok === false && !isGone(result.error))
       gaps.add({ subject: 'topic', name }, result.error)
   }
+  const hasUnconfirmed = groups.some(({ partitions }) => partitions.some((at) => at.isUnconfirmed))
   // A broker that hangs lets each of them wait for its timeout.
   // The timeline is read after the offsets, so that it covers every commit that those include.
   const isNarrow = isTopic || isGroup
-  const [found, listeners, brokers, topics, expiry] = await Promise.all([
+  const [found, listeners, brokers, topics, expiry, hasNoTransactions] = await Promise.all([
     hasTimeline
       ? describeTimelines(cluster, {
           topics: isNarrow
@@ -131,6 +133,7 @@ async function readAll(
     ),
     readTopics(cluster, relevant, offsets, gaps),
     hasTimeline ? readExpiry(cluster) : null,
+    !hasTimeline && hasUnconfirmed && rulesOutTransactions(cluster, overview),
   ])
   gaps.addLateTimelines(found?.silent.filter((id) => cluster.outages.isResponsive(id)) ?? [])
   return {
@@ -143,6 +146,7 @@ async function readAll(
     brokers,
     listeners,
     topicNames: names,
+    ...(hasNoTransactions && { hasNoTransactions }),
     topics,
     impaired: described
       .filter(({ partitions }) => partitions.some((at) => at.leader === null || lacksReplica(at)))
@@ -200,6 +204,19 @@ async function readOverview(cluster: Cluster, { asked, hasTimeline, gaps }: Read
   const lacksGroups = errors.length > 0 && (isTopic || !isGroup)
   if (lacksGroups) for (const error of errors) gaps.add({ subject: 'groups' }, error)
   return { nodes, clusterId, names, listings, isTopic, isGroup, lacksGroups }
+}
+
+/** Whether the cluster shows its internal topics, and lacks the one that a transaction creates. */
+async function rulesOutTransactions(
+  cluster: Cluster,
+  { names, clusterId }: Overview,
+): Promise<boolean> {
+  if (!names.includes(offsetsTopic) || names.includes(transactionsTopic)) return false
+  // Redpanda keeps its transactions elsewhere.
+  if (clusterId?.startsWith('redpanda')) return false
+  // A list also leaves out a topic that the user may not describe.
+  const found = (await describeTopics(cluster, [transactionsTopic])).get(transactionsTopic)
+  return found?.ok === false && isGone(found.error)
 }
 
 async function readGroups(

@@ -1590,3 +1590,69 @@ test('a partition of another topic that has no leader is only a note', () => {
     news: expect.stringMatching(/^No problems found/),
   })
 })
+
+const writer = (from: number, to: number, transactionalId: string | null, topic = 'orders') => {
+  const times = { firstAt: now - 200_000, lastAt: now - 100_000 }
+  return {
+    ...{
+      id: 1,
+      clientId: 'shop',
+      host: '10.0.0.8',
+      memberships: [],
+      transactionalId,
+      isComplete: true,
+    },
+    activities: [
+      { kind: 'produce', topic, partition: 0, ...times, steps: [{ ...times, from, to }] },
+    ],
+  }
+}
+const withTransactions = (...writers: object[]) => ({
+  topicNames: ['orders', '__transaction_state'],
+  ...withTimeline([], writers),
+})
+const unconfirmed = {
+  ...{ topic: 'orders', partition: 0, commits: [], ends: [] },
+  ...{ nextRecord: null, oldestAt: null, isUnconfirmed: true },
+}
+
+test.each<[string, Partial<Facts>, boolean]>([
+  ['the local cluster has had no transaction', {}, true],
+  ['another cluster has had none', { timelines: null, hasNoTransactions: true }, true],
+  ['another cluster may have had one', { timelines: null }, false],
+  ['a transaction wrote the offsets', withTransactions(writer(0, 99, 'app')), false],
+  [
+    'only another topic has transactions',
+    withTransactions(writer(0, 100, null), writer(0, 9, 'app', 'pay')),
+    true,
+  ],
+  [
+    'the topic is only compacted',
+    { ...withTransactions(writer(0, 100, null)), topics: [topic({}, { isCompacted: true })] },
+    true,
+  ],
+  ['the writes are older than the timeline', withTransactions(), false],
+  ['the timeline only has earlier writes', withTransactions(writer(0, 40, null)), false],
+])('an unconfirmed lag is a cause or leaves the diagnosis open if %s', (_, given, isCause) => {
+  for (const members of [[], ['worker-1']]) {
+    const ask = (isUnconfirmed: boolean) => {
+      const more = { partitions: [{ ...unconfirmed, isUnconfirmed }] }
+      const groups = [group({ partition: { ...behind, read: 0 }, members, more })]
+      return diagnose(facts({ asked: null, groups, ...given }))
+    }
+    const [confirmed, found] = [ask(false), ask(true)]
+    expect([...confirmed.causes, ...confirmed.notes]).toMatchObject([{ group: 'billing' }])
+    const open = { causes: [], notes: [], gaps: [{ subject: 'records', name: 'orders 0' }] }
+    expect(found).toMatchObject(isCause ? confirmed : open)
+  }
+})
+
+test('a group that is seen to keep up needs no confirmation of its lag', () => {
+  const commits = [
+    { at: now - 6000, offset: 40 },
+    { at: now - 1000, offset: 90 },
+  ]
+  const partition = { committed: 90n, lag: 10n, timeLagMs: null, trend: 'steady' } as const
+  const groups = [group({ partition, more: { partitions: [{ ...unconfirmed, commits }] } })]
+  expect(diagnose(facts({ groups, timelines: null })).news).toMatch(/^No problems found/)
+})
