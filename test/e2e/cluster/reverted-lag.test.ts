@@ -45,13 +45,14 @@ test('a broker that missed a rollback, or inherits stale notes, counts every unr
     jackdaw topics create orders --replica-assignment 1:2
     seq 3 | jackdaw produce orders; jackdaw consume orders -g billing --from-beginning -e
     jackdaw checkpoint; seq 5 | jackdaw produce orders; jackdaw revert`)
-  const notesPath = `${session.env.JACKDAW_HOME}/checkpoints/3.reverted`
-  const oldNotes = readFileSync(notesPath, 'utf8').replace(/^epoch.*\n/gm, '')
+  const findNotes = (id: number) => `${session.env.JACKDAW_HOME}/checkpoints/${id}.reverted`
+  const oldNotes = readFileSync(findNotes(3), 'utf8').replace(/^epoch.*\n/gm, '')
   await run(`jackdaw stop 1; jackdaw rollback; jackdaw start
     (seq 5; echo last) | jackdaw produce orders`)
   await compareLags()
-  await run('jackdaw broker remove 3; jackdaw broker add; jackdaw stop 3')
-  writeFileSync(notesPath, oldNotes)
+  await run('jackdaw broker remove 3; jackdaw broker add; jackdaw stop')
+  // A command may ask any broker, so each gets the stale notes.
+  for (const id of [1, 2, 3]) writeFileSync(findNotes(id), oldNotes)
   await run('jackdaw start')
   await compareLags()
 })
