@@ -1,4 +1,5 @@
-import { describe, expect, test } from 'vitest'
+import { Script } from 'node:vm'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { parseJsonSchema } from '../../../src/schemas/json/json-schema.ts'
 
 const draft = (name: string) => `"$schema":"http://json-schema.org/${name}/schema#"`
@@ -63,6 +64,19 @@ describe('the validation of a record', () => {
     if (isFitting) expect(codec.decode(Buffer.from(record), 'plain')).toBe(record)
     else expect(() => codec.encode(record)).toThrow(expect.objectContaining({ name: 'DataError' }))
   })
+})
+
+test("a record isn't refused because the process was paused during a match", () => {
+  const { codec } = parseJsonSchema('{"pattern":"^(?!x)"}')
+  const { runInContext } = Script.prototype
+  const match = vi.spyOn(Script.prototype, 'runInContext')
+  onTestFinished(() => match.mockRestore())
+  match.mockImplementation(function (this: Script, context) {
+    if (match.mock.calls.length === 1) throw new Error('Script execution timed out')
+    return runInContext.call(this, context)
+  })
+  expect(() => codec.encode('"a"')).not.toThrow()
+  expect(match).toHaveBeenCalledTimes(2)
 })
 
 // The verdicts are those of everit-json-schema 1.14.6, which Confluent's serializers use.

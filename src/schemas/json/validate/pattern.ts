@@ -36,10 +36,10 @@ function matcherFor(source: string): Matcher {
 }
 
 /**
- * The time limits of the attempts to match one text. Once a text has been too slow, many more may
- * follow, so they get less time, in two attempts because a busy machine can stall one.
+ * The time limits of the attempts to match one text. There are two, because a pause of the process
+ * can use up either. Once a text has been too slow, many more may follow, so they get less time.
  */
-const timeLimitsMs = { usual: [1000], afterSlowText: [50, 50] }
+const timeLimitsMs = { usual: [50, 1000], afterSlowText: [50, 50] }
 const cachedTextsMax = 1000
 const matching = new Script('pattern.test(text)')
 
