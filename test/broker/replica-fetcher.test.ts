@@ -23,6 +23,7 @@ import {
   topicId,
   world,
 } from '../log/support.ts'
+import { until } from '../support/until.ts'
 
 type Fetched = ResponseOf<typeof fetch>
 type FetchRequest = RequestOf<typeof fetch>
@@ -456,7 +457,7 @@ test('with flush.messages=1, a follower only reports records once they are on di
   await settled()
   expect(requests).toHaveLength(1)
   resolve()
-  await expect.poll(() => requests, { interval: 1 }).toHaveLength(2)
+  await until(() => expect(requests).toHaveLength(2))
   expect(requests[1]!.request.topics[0]!.partitions).toMatchObject([{ fetchOffset: 4n }])
 })
 
@@ -470,9 +471,9 @@ test.each([
     log.config = { ...defaults, flushMessages: 1 }
     disk.faults = { refuse: ({ kind }) => (kind === failing ? 'EIO' : null) }
     requests[0]!.answer(response)
-    await expect
-      .poll(() => logger.lines.at(-1), { interval: 1 })
-      .toMatch(/cannot follow.*"t-0".*KAFKA_STORAGE_ERROR/)
+    await until(() =>
+      expect(logger.lines.at(-1)).toMatch(/cannot follow.*"t-0".*KAFKA_STORAGE_ERROR/),
+    )
     clock.advance(5000)
     await settled()
     expect([log.offline, requests.length]).toEqual([true, 1])

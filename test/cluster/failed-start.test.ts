@@ -6,6 +6,7 @@ import { findHome } from '../../src/cluster/home.ts'
 import { startBrokers } from '../../src/cluster/start.ts'
 import { clusterHost } from '../../src/cluster/system-host.ts'
 import type { Processes } from '../../src/host/processes.ts'
+import { extendTimeouts } from '../support/pauses.ts'
 
 /** Each row has what the brokers log before they exit. */
 test.each([
@@ -22,6 +23,7 @@ test.each([
     message: 'broker 1: bad\nbroker 2 exited during startup; see HOME/logs/broker-2.log',
   },
 ])('a start reports each failed broker when $why', async ({ reasons, message }) => {
+  extendTimeouts()
   const folder = mkdtempSync(join(tmpdir(), 'jackdaw-failed-start-'))
   try {
     const home = findHome(join(folder, 'home'), { XDG_STATE_HOME: join(folder, 'state') })

@@ -12,6 +12,7 @@ import { DirectoryLocked, lockDirectory } from '../../src/host/directory-lock.ts
 import { startOf } from '../../src/host/processes.ts'
 import { end, type Running, start } from '../support/processes.ts'
 import { projectRoot } from '../support/project.ts'
+import { hangTimeoutMs, until } from '../support/until.ts'
 
 let folder: string
 let file: string
@@ -48,13 +49,13 @@ async function holderElsewhere(): Promise<Running> {
     env: { NODE_OPTIONS: '' },
   })
   children.push(child)
-  await child.outputs((output) => output.includes('held'), 30_000)
+  await child.outputs((output) => output.includes('held'), hangTimeoutMs)
   return child
 }
 
 test('a directory that a process in another container uses is refused', async () => {
   const { child } = await holderElsewhere()
-  expect(() => lockDirectory(folder, quick)).toThrow(
+  expect(() => lockDirectory(folder, { ...quick, patienceMs: hangTimeoutMs })).toThrow(
     new RegExp(`in use by process ${child.pid} in another container or on another machine`),
   )
 })
@@ -69,7 +70,7 @@ test('a holder that was suspended learns that another process has the directory,
   const onLost = vi.fn()
   const lock = lockDirectory(folder, { ...quick, onLost })
   writeFileSync(file, '4711@1\nanother-container 5 ann\n000000000000\n')
-  await vi.waitFor(() => expect(onLost).toHaveBeenCalledOnce())
+  await until(() => expect(onLost).toHaveBeenCalledOnce())
   expect(onLost.mock.calls[0]![0]).toBeInstanceOf(DirectoryLocked)
   lock.release()
   expect(readFileSync(file, 'utf8')).toMatch(/^4711@1\n/)
@@ -78,7 +79,7 @@ test('a holder that was suspended learns that another process has the directory,
 test('a holder writes its lock file again if somebody removes it', async () => {
   const lock = lockDirectory(folder, quick)
   rmSync(file)
-  await vi.waitFor(() => expect(readFileSync(file, 'utf8')).toMatch(new RegExp(`^${process.pid}@`)))
+  await until(() => expect(readFileSync(file, 'utf8')).toMatch(new RegExp(`^${process.pid}@`)))
   lock.release()
   expect(() => readFileSync(file)).toThrow('ENOENT')
 })
@@ -107,9 +108,14 @@ test('a copy of a locked directory is free', () => {
   lock.release()
 })
 
-test('the start time of a process can be found without /proc', ({ skip }) => {
+test('the start time of a process can be found without /proc', async ({ skip }) => {
   skip(spawnSync('ps', ['-o', 'lstart=']).status !== 0, 'ps has no lstart, as with BusyBox')
-  const startedAt = Date.now() - process.uptime() * 1000
-  expect(Math.abs(startOf(process.pid)! - startedAt)).toBeLessThan(5000)
+  // `ps` is inexact. Each bound is measured so that a pause can only widen it.
+  const toleranceMs = 5000
+  const uptimeMs = process.uptime() * 1000
+  const now = Date.now()
+  expect(startOf(process.pid)).toBeLessThan(now - uptimeMs + toleranceMs)
+  const { child } = await holderElsewhere()
+  expect(startOf(child.pid!)).toBeGreaterThan(now - toleranceMs)
   expect(startOf(2 ** 22 + 1)).toBeNull()
 })

@@ -8,6 +8,7 @@ import { nodeInternals } from '../../src/host/node-internals.ts'
 import { ensureConnects, TlsServer, type TlsServerOptions } from '../../src/host/tls-server.ts'
 import { subjectOf } from '../../src/security/certificate.ts'
 import { issue } from '../support/certificates.ts'
+import { until } from '../support/until.ts'
 
 const root = issue('root', null, { isAuthority: true })
 const broker = issue('broker', root)
@@ -215,7 +216,7 @@ test('a connection that waits for a limit has its whole time for the handshake a
       accepted.push(socket)
     })
     const answer = exchange(port)
-    await vi.waitFor(() => expect(accepted).toHaveLength(1))
+    await until(() => expect(accepted).toHaveLength(1))
     vi.advanceTimersByTime(120_000)
     accepted[0]!.resume()
     expect(await answer).toBe('hello')

@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { parseTranscript } from './parse-transcript.ts'
 import { replay, type Tools } from './replay-transcript.ts'
 
@@ -16,6 +16,10 @@ const played = (command: string, isReadLate: boolean) =>
   replay(parseTranscript(Buffer.from(`$ ${command}\n> 3\n`)), counting, { ...nobody, isReadLate })
 
 test('a command that only reads is retried if the cluster may answer late', async () => {
+  // The retries end after five seconds, which one run can take on a busy machine.
+  let nowMs = 0
+  const now = vi.spyOn(performance, 'now').mockImplementation(() => (nowMs += 100))
+  onTestFinished(() => now.mockRestore())
   expect(await played('kafka-configs --describe --topic a', true)).toEqual([])
 })
 

@@ -1,5 +1,8 @@
 import { vi } from 'vitest'
 
-/** Repeats `check` until it doesn't throw. The time limit only ends a test that would hang. */
+/** A time limit that only ends a test that would hang. */
+export const hangTimeoutMs = 90_000
+
+/** Repeats `check` until it doesn't throw. */
 export const until = <T>(check: () => T | Promise<T>): Promise<T> =>
-  vi.waitFor(check, { timeout: 90_000, interval: 5 })
+  vi.waitFor(check, { timeout: hangTimeoutMs, interval: 5 })

@@ -1,15 +1,17 @@
 import http from 'node:http'
 import net, { type AddressInfo, type Server } from 'node:net'
 import tls from 'node:tls'
-import { afterEach, describe, expect, onTestFinished, test, vi } from 'vitest'
+import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { examine, knock } from '../../../src/cli/commands/doctor/examine.ts'
 import { examineCluster } from '../../../src/cli/commands/doctor/examine-cluster.ts'
 import { examineLogin } from '../../../src/cli/commands/doctor/examine-login.ts'
 import { Cluster } from '../../../src/client/cluster.ts'
 import { systemNet } from '../../../src/host/net.ts'
 import { issue } from '../../support/certificates.ts'
+import { extendTimeouts } from '../../support/pauses.ts'
 
 const open: Server[] = []
+beforeEach(extendTimeouts)
 afterEach(() => {
   for (const server of open.splice(0)) server.close()
 })

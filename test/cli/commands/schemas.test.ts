@@ -13,6 +13,7 @@ import { complete } from '../../../src/cli/program/complete.ts'
 import type { HttpServer } from '../../../src/host/http.ts'
 import { startRegistryServer } from '../../../src/registry/server/http-server.ts'
 import { LiveRegistry } from '../../registry/core/live-registry.ts'
+import { extendTimeouts } from '../../support/pauses.ts'
 import { scriptedMachine } from '../machine.ts'
 
 let registry: LiveRegistry
@@ -20,6 +21,7 @@ let server: HttpServer
 let folder: string
 
 beforeEach(async () => {
+  extendTimeouts()
   registry = new LiveRegistry()
   server = await startRegistryServer({
     ...{ address: '127.0.0.1', port: 0 },

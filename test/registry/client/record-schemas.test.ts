@@ -10,12 +10,14 @@ import { recordHeaders, recordKey, recordValue } from '../../../src/protocol/bat
 import type { RecordView } from '../../../src/record-json/record-view.ts'
 import { formats } from '../../../src/schemas/formats.ts'
 import { scriptedMachine } from '../../cli/machine.ts'
+import { extendTimeouts } from '../../support/pauses.ts'
 import { retryUntil } from '../../support/retry-until.ts'
 import { LiveRegistry } from '../core/live-registry.ts'
 import { type ServedRegistry, serveRegistry } from '../core/served-registry.ts'
 
 let served: ServedRegistry
 beforeEach(async () => {
+  extendTimeouts()
   served = await serveRegistry()
 })
 afterEach(() => served.close())

@@ -8,6 +8,9 @@ import { code } from '../../../../src/protocol/errors.ts'
 import { ScriptedCluster } from '../../../client/support/scripted-cluster.ts'
 import { play } from '../../../client/support/time.ts'
 import { scriptedMachine } from '../../machine.ts'
+// The command imports these lazily, and simulated time would run on while they load.
+import '../../../../src/cli/run/context.ts'
+import '../../../../src/cluster/brokers.ts'
 
 test.each([
   ['TOPIC_ALREADY_EXISTS', 'succeeds'],
