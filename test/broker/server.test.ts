@@ -40,7 +40,10 @@ import { requestHeader, responseHeader } from '../../src/protocol/headers.ts'
 import { Reader } from '../../src/protocol/reader.ts'
 import type { AnyApi, SentRequestOf } from '../../src/protocol/schema.ts'
 import { FrameReader, framePrefix } from '../../src/wire/frames.ts'
+import { SimClock } from '../sim/clock.ts'
+import { frozenClock } from '../support/pauses.ts'
 import { type LogLine, rememberingLogger } from '../support/remembering-logger.ts'
+import { until } from '../support/until.ts'
 import { limitOf } from './support/limit-of.ts'
 
 let folder: string
@@ -70,7 +73,8 @@ async function serve(
   const server = new Server({
     net: systemNet,
     broker: {
-      clock: systemClock,
+      // Otherwise a pause counts as a slow request, and ends the client's turn.
+      clock: frozenClock,
       logger,
       faults: new Faults(),
       replicas: { firstBatches: new FirstBatches(systemClock) },
@@ -97,7 +101,7 @@ async function serve(
 interface Client {
   socket: net.Socket
   frames: Buffer[]
-  /** Resolves when so many frames have arrived. */
+  /** Resolves when so many frames have arrived, and rejects if the socket closes first. */
   received(count: number): Promise<Buffer[]>
   closed: Promise<void>
 }
@@ -114,11 +118,15 @@ async function connect(path: string, { allowHalfOpen = false } = {}): Promise<Cl
     reader.push(chunk, (frame) => frames.push(Buffer.from(frame)))
     for (const look of waiting) look()
   })
+  const closed = new Promise<void>((resolve) => socket.once('close', () => resolve()))
   return {
     socket,
     frames,
     received: (count) =>
-      new Promise((resolve) => {
+      new Promise((resolve, reject) => {
+        void closed.then(() =>
+          reject(new Error(`closed after ${frames.length} of ${count} frames`)),
+        )
         const look = () => {
           if (frames.length < count) return
           waiting.delete(look)
@@ -127,7 +135,7 @@ async function connect(path: string, { allowHalfOpen = false } = {}): Promise<Cl
         waiting.add(look)
         look()
       }),
-    closed: new Promise((resolve) => socket.once('close', () => resolve())),
+    closed,
   }
 }
 
@@ -175,7 +183,7 @@ async function isServed(path: string): Promise<void> {
 
 test('a client whose pipelined requests take long lets others in between them', async () => {
   let busyMs = 0
-  const clock = { ...systemClock, monotonic: () => systemClock.monotonic() + busyMs }
+  const clock = { ...systemClock, monotonic: () => busyMs }
   const turns: string[] = []
   const slow = handler(heartbeat, () => {
     busyMs += 1000
@@ -348,7 +356,7 @@ describe('the buffer of a Produce request', () => {
       client.socket.write(
         request(produce, { acks: each, timeoutMs: 1000, topicData }, { version: 9 }),
       )
-      await vi.waitFor(() => expect(used.length).toBe(index + 1))
+      await until(() => expect(used.length).toBe(index + 1))
     }
     return { used, client }
   }
@@ -401,7 +409,7 @@ test('responses to Produce requests that arrive together are written together', 
   const write = (correlationId: number) =>
     request(produce, { acks: 1, timeoutMs: 1000, topicData: [] }, { correlationId, version: 9 })
   events.data(Buffer.concat([write(1), write(2), beat(3), write(4)]))
-  await vi.waitFor(() => expect(writes).toEqual([[1, 2], [3], [4]]))
+  await until(() => expect(writes).toEqual([[1, 2], [3], [4]]))
 })
 
 describe('Produce requests that wait for replicas', () => {
@@ -426,7 +434,7 @@ describe('Produce requests that wait for replicas', () => {
     return { began, open: (name: number) => gates.get(`${name}`)!.resolve(), handle }
   }
   const whenBegan = (began: readonly string[], count: number) =>
-    vi.waitFor(() => expect(began).toHaveLength(count), { timeout: 20_000 })
+    until(() => expect(began).toHaveLength(count))
 
   test('let the next ones append, and are answered in their order', async () => {
     const { began, open, handle } = waiting()
@@ -461,7 +469,7 @@ describe('Produce requests that wait for replicas', () => {
     open(2)
     open(1)
     await client.received(2)
-    await vi.waitFor(() => expect(beats).toEqual(['beat']), { timeout: 20_000 })
+    await until(() => expect(beats).toEqual(['beat']))
     expect(began).toEqual(['1', '2'])
     gate.resolve()
     await whenBegan(began, 3)
@@ -579,7 +587,7 @@ describe('a fault that holds requests or drops a response', () => {
     }
     change(initial)
     const counted = (id: string, counts: { hits: number; held: number }) =>
-      vi.waitFor(() => expect(faults.describe()).toContainEqual({ id, ...counts }), 10_000)
+      until(() => expect(faults.describe()).toContainEqual({ id, ...counts }))
     return { path, server, client: await connect(path), appended, change, counted }
   }
 
@@ -865,7 +873,7 @@ describe('a client that has exceeded a quota', () => {
     }
     const record = (name: string) => (name === 'producer_byte_rate' ? 0 : throttleMs)
     const quotas = { isActive: true, windows: { samples: 1, sampleMs: 60_000 }, record }
-    const clock = { ...systemClock, schedule }
+    const clock = { ...frozenClock, schedule }
     const broker = { clock, quotas } as unknown as Partial<Broker>
     const { path, server } = await serve([alive], { broker })
     const unmute = () => {
@@ -979,7 +987,7 @@ test('max.connections: a connection on any listener waits until another one ends
   await first.received(1)
   const second = await connect(other.path)
   second.socket.write(beat(2))
-  await vi.waitFor(() =>
+  await until(() =>
     expect(other.lines).toMatchObject([
       { level: 'warn', message: 'a connection is waiting: max.connections is reached' },
     ]),
@@ -996,7 +1004,7 @@ test('max.connections: a client that leaves while it waits is not counted later'
   const { path } = await serve([alive], { limit })
   const first = await connect(path)
   const second = await connect(path)
-  await vi.waitFor(() => expect(limit.waitingCount).toBe(1))
+  await until(() => expect(limit.waitingCount).toBe(1))
   second.socket.destroy()
   first.socket.end()
   await isServed(path)
@@ -1005,17 +1013,16 @@ test('max.connections: a client that leaves while it waits is not counted later'
 test('max.connections: a lower limit closes the connections that were idle longest, except those of brokers', async () => {
   let max = 10
   const limit = limitOf(() => max)
-  const { path } = await serve([alive], { limit })
-  const brokers = await serve([alive], { limit, isProtected: () => true })
+  let nowMs = 0
+  const broker = { clock: { ...systemClock, monotonic: () => nowMs } }
+  const { path } = await serve([alive], { broker, limit })
+  const brokers = await serve([alive], { broker, limit, isProtected: () => true })
   const peer = await connect(brokers.path)
   const clients = [await connect(path), await connect(path), await connect(path)]
   for (const client of [peer, clients[1]!, clients[2]!, clients[0]!]) {
     client.socket.write(beat(1))
     await client.received(1)
-    // The clock must advance between two requests.
-    const { monotonic } = systemClock
-    const now = monotonic()
-    await vi.waitFor(() => expect(monotonic()).toBeGreaterThan(now))
+    nowMs++
   }
   max = 2
   limit.limitChanged()
@@ -1028,18 +1035,31 @@ test('max.connections: a lower limit closes the connections that were idle longe
 })
 
 test('connections.max.idle.ms: an idle connection is closed, one that waits for a response is not', async () => {
+  const began = deferred<void>()
   const gate = deferred<void>()
   const waiting = handler(heartbeat, async () => {
+    began.resolve()
     await gate.promise
     return { errorCode: 0 }
   })
-  const { path, lines } = await serve([waiting], { idleMsMax: 20 })
+  const clock = new SimClock()
+  const { path, server, lines } = await serve([waiting], { broker: { clock }, idleMsMax: 20 })
   const working = await connect(path)
   working.socket.write(beat(1))
+  await began.promise
+  clock.advance(10)
   const idle = await connect(path)
-  await idle.closed
-  expect(lines).toMatchObject([{ level: 'debug', message: 'connection closed: it was idle' }])
-  gate.resolve()
+  await until(() => expect(server.connectionCount).toBe(2))
+  try {
+    clock.advance(19)
+    expect(lines).toEqual([])
+    // The server checks every 20 ms.
+    clock.advance(11)
+    expect(lines).toMatchObject([{ level: 'debug', message: 'connection closed: it was idle' }])
+    await idle.closed
+  } finally {
+    gate.resolve()
+  }
   expect(correlationIds(await working.received(1))).toEqual([1])
 })
 
