@@ -1,6 +1,6 @@
 /**
- * Three nodes of a quorum in one process. Their requests are encoded, decoded and handled as on a
- * network.
+ * Three nodes of a quorum in one process, on a simulated clock. Their requests are encoded,
+ * decoded and handled as on a network.
  */
 import { afterEach, expect, test } from 'vitest'
 import { uuidFrom } from '../../src/base/uuid.ts'
@@ -9,8 +9,7 @@ import type { Call } from '../../src/broker/handlers/handler.ts'
 import { byKey, servedOn } from '../../src/broker/handlers/index.ts'
 import { MetadataQuorum } from '../../src/broker/quorum/metadata-quorum.ts'
 import type { Peers } from '../../src/broker/quorum/peers.ts'
-import { systemClock } from '../../src/host/clock.ts'
-import { systemRandom } from '../../src/host/random.ts'
+import { pause } from '../../src/host/clock.ts'
 import { encodeRecord } from '../../src/metadata/records.ts'
 import { snapshotRecords } from '../../src/metadata/snapshot.ts'
 import { createTopics } from '../../src/protocol/apis/create-topics.ts'
@@ -19,6 +18,9 @@ import { decode, encode } from '../../src/protocol/codec.ts'
 import { BrokerConfigs } from '../../src/protocol/configs/effective.ts'
 import { KafkaError } from '../../src/protocol/errors.ts'
 import type { AnyApi, RequestOf, ResponseOf } from '../../src/protocol/schema.ts'
+import { play } from '../client/support/time.ts'
+import { SimClock } from '../sim/clock.ts'
+import { SeededRandom } from '../sim/random.ts'
 import { MemoryFiles, MemoryLog } from '../support/memory-quorum.ts'
 import { silentLogger } from '../support/silent-logger.ts'
 
@@ -33,6 +35,8 @@ const settings = {
 }
 
 class World {
+  readonly clock = new SimClock()
+  readonly random = new SeededRandom(1)
   readonly nodes = new Map<number, Node>()
 
   constructor(count: number) {
@@ -47,9 +51,13 @@ class World {
     await Promise.all([...this.nodes.values()].map((node) => node.start()))
   }
 
+  async until(condition: () => boolean): Promise<void> {
+    while (!condition()) await pause(this.clock, 5)
+  }
+
   /** The active controller. */
   async leader(): Promise<Node> {
-    await until(() => this.running.some(({ quorum }) => quorum!.isActive))
+    await this.until(() => this.running.some(({ quorum }) => quorum!.isActive))
     return this.running.find(({ quorum }) => quorum!.isActive)!
   }
 }
@@ -60,20 +68,21 @@ class Node {
   log = new MemoryLog()
   files = new MemoryFiles()
   rootFiles = new MemoryFiles()
-  readonly directoryId = uuidFrom(systemRandom)
+  readonly directoryId: string
   quorum: MetadataQuorum | null = null
 
   constructor(id: number, world: World) {
     this.id = id
     this.world = world
+    this.directoryId = uuidFrom(world.random)
   }
 
   async start(): Promise<void> {
     const fixed = new Map(Object.entries({ ...settings, 'node.id': String(this.id) }))
     const configs = new BrokerConfigs({ fixed })
     this.quorum = await MetadataQuorum.open({
-      clock: systemClock,
-      random: systemRandom,
+      clock: this.world.clock,
+      random: this.world.random,
       logger: silentLogger,
       log: this.log,
       files: this.files,
@@ -87,7 +96,7 @@ class Node {
           { name: 'PLAINTEXT', host: '127.0.0.1', port: 9000 + this.id, securityProtocol: 0 },
         ],
         rack: null,
-        incarnationId: uuidFrom(systemRandom),
+        incarnationId: uuidFrom(this.world.random),
         controllerEndpoints: [],
         logDirs: [this.directoryId],
         offlineLogDirs: () => [],
@@ -152,8 +161,12 @@ afterEach(() => {
   open.clear()
 })
 
-async function until(condition: () => boolean): Promise<void> {
-  while (!condition()) await new Promise((resolve) => systemClock.schedule(5, () => resolve(null)))
+function testQuorum(title: string, run: (world: World) => Promise<void>): void {
+  test(title, async () => {
+    const world = new World(3)
+    await play(world.clock, world.start())
+    await play(world.clock, run(world))
+  })
 }
 
 const contents = ({ quorum }: Node): string[] =>
@@ -163,79 +176,80 @@ const contents = ({ quorum }: Node): string[] =>
 async function settled(world: World): Promise<void> {
   const leader = await world.leader()
   const end = () => leader.log.logEndOffset
-  await until(() => world.running.every(({ quorum }) => quorum!.image.offset === end()))
+  await world.until(() => world.running.every(({ quorum }) => quorum!.image.offset === end()))
   const [first, ...others] = world.running.map(contents)
   for (const each of others) expect(each).toEqual(first)
 }
 
-test('three nodes elect a leader, and each of them forwards requests to it', async () => {
-  const world = new World(3)
-  await world.start()
-  for (const node of world.running) {
-    expect(await node.create(`from-${node.id}`)).toMatchObject({
-      errorCode: 0,
-      replicationFactor: 3,
-    })
-  }
-  await settled(world)
-  const { image, leaderId } = world.running[0]!.quorum!
-  expect([...image.topicsByName.keys()].sort()).toEqual(['from-1', 'from-2', 'from-3'])
-  expect([...image.brokers.values()].map(({ fenced }) => fenced)).toEqual([false, false, false])
-  const request = {
-    topics: [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }],
-  }
-  const other = world.running.find(({ id }) => id !== leaderId)!
-  const described = await other.quorum!.forward(describeQuorum, request)
-  const [partition] = described.topics[0]!.partitions
-  expect(partition).toMatchObject({ errorCode: 0, leaderId, observers: [] })
-  expect(partition!.currentVoters.map(({ replicaId }) => replicaId)).toEqual([1, 2, 3])
-})
+testQuorum(
+  'three nodes elect a leader, and each of them forwards requests to it',
+  async (world) => {
+    for (const node of world.running) {
+      expect(await node.create(`from-${node.id}`)).toMatchObject({
+        errorCode: 0,
+        replicationFactor: 3,
+      })
+    }
+    await settled(world)
+    const { image, leaderId } = world.running[0]!.quorum!
+    expect([...image.topicsByName.keys()].sort()).toEqual(['from-1', 'from-2', 'from-3'])
+    expect([...image.brokers.values()].map(({ fenced }) => fenced)).toEqual([false, false, false])
+    const request = {
+      topics: [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }],
+    }
+    const other = world.running.find(({ id }) => id !== leaderId)!
+    const described = await other.quorum!.forward(describeQuorum, request)
+    const [partition] = described.topics[0]!.partitions
+    expect(partition).toMatchObject({ errorCode: 0, leaderId, observers: [] })
+    expect(partition!.currentVoters.map(({ replicaId }) => replicaId)).toEqual([1, 2, 3])
+  },
+)
 
-test('after the leader is killed, another node has all metadata and elects new partition leaders', async () => {
-  const world = new World(3)
-  await world.start()
-  const old = await world.leader()
-  await old.create('orders')
-  await settled(world)
-  old.kill()
-  const next = await world.leader()
-  expect(next.quorum!.leaderEpoch).toBeGreaterThan(1)
-  const name = 'after'
-  expect(await world.running[0]!.create(name, 2)).toMatchObject({ errorCode: 0 })
-  const { image } = next.quorum!
-  await until(() => image.brokers.get(old.id)!.fenced)
-  for (const { leader, isr } of image.topicsByName.get('orders')!.partitions) {
-    expect(leader).not.toBe(old.id)
-    expect(isr).not.toContain(old.id)
-  }
-  await old.start()
-  await settled(world)
-  expect(old.quorum!.image.topicsByName.has(name)).toBe(true)
-})
+testQuorum(
+  'after the leader is killed, another node has all metadata and elects new partition leaders',
+  async (world) => {
+    const old = await world.leader()
+    await old.create('orders')
+    await settled(world)
+    old.kill()
+    const next = await world.leader()
+    expect(next.quorum!.leaderEpoch).toBeGreaterThan(1)
+    const name = 'after'
+    expect(await world.running[0]!.create(name, 2)).toMatchObject({ errorCode: 0 })
+    const { image } = next.quorum!
+    await world.until(() => image.brokers.get(old.id)!.fenced)
+    for (const { leader, isr } of image.topicsByName.get('orders')!.partitions) {
+      expect(leader).not.toBe(old.id)
+      expect(isr).not.toContain(old.id)
+    }
+    await old.start()
+    await settled(world)
+    expect(old.quorum!.image.topicsByName.has(name)).toBe(true)
+  },
+)
 
-test('a node that returns with an empty disk gets a snapshot and the log after it', async () => {
-  const world = new World(3)
-  await world.start()
-  const leader = await world.leader()
-  const other = world.running.find((node) => node !== leader)!
-  other.kill()
-  for (let i = 0; i < 30; i++) await leader.create(`t${i}`, 2)
-  expect(leader.log.logStartOffset).toBeGreaterThan(0n)
-  other.log = new MemoryLog()
-  other.files = new MemoryFiles()
-  await other.start()
-  await settled(world)
-  expect(other.log.logStartOffset).toBeGreaterThan(0n)
-  expect(other.quorum!.image.topicsByName.size).toBe(30)
-})
+testQuorum(
+  'a node that returns with an empty disk gets a snapshot and the log after it',
+  async (world) => {
+    const leader = await world.leader()
+    const other = world.running.find((node) => node !== leader)!
+    other.kill()
+    for (let i = 0; i < 30; i++) await leader.create(`t${i}`, 2)
+    expect(leader.log.logStartOffset).toBeGreaterThan(0n)
+    other.log = new MemoryLog()
+    other.files = new MemoryFiles()
+    await other.start()
+    await settled(world)
+    expect(other.log.logStartOffset).toBeGreaterThan(0n)
+    expect(other.quorum!.image.topicsByName.size).toBe(30)
+  },
+)
 
-test('a node without a majority keeps the metadata but accepts no changes', async () => {
-  const world = new World(3)
-  await world.start()
+testQuorum('a node without a majority keeps the metadata but accepts no changes', async (world) => {
   const leader = await world.leader()
   await leader.create('orders')
   for (const node of world.running) if (node !== leader) node.kill()
-  await until(() => !leader.quorum!.isActive)
+  await world.until(() => !leader.quorum!.isActive)
   expect(leader.quorum!.image.topicsByName.has('orders')).toBe(true)
   const topic = {
     name: 'lost',
@@ -254,9 +268,7 @@ test('a node without a majority keeps the metadata but accepts no changes', asyn
   await settled(world)
 })
 
-test('a leader that stops cleanly hands over at once', async () => {
-  const world = new World(3)
-  await world.start()
+testQuorum('a leader that stops cleanly hands over at once', async (world) => {
   const leader = await world.leader()
   await leader.create('orders')
   await leader.quorum!.close()

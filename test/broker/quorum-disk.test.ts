@@ -6,7 +6,6 @@ import { afterEach, expect, test, vi } from 'vitest'
 import { uuidFrom } from '../../src/base/uuid.ts'
 import { MetadataQuorum } from '../../src/broker/quorum/metadata-quorum.ts'
 import { diskFiles } from '../../src/broker/quorum/quorum-files.ts'
-import { systemClock } from '../../src/host/clock.ts'
 import { systemDisk } from '../../src/host/disk.ts'
 import { systemRandom } from '../../src/host/random.ts'
 import { LogManager } from '../../src/log/log-manager.ts'
@@ -14,6 +13,7 @@ import { configsOf } from '../../src/metadata/image.ts'
 import { createTopics } from '../../src/protocol/apis/create-topics.ts'
 import { batches } from '../../src/protocol/batch/layout.ts'
 import { BrokerConfigs } from '../../src/protocol/configs/effective.ts'
+import { frozenClock } from '../support/pauses.ts'
 import { makeWritable, samplesFolder as samples } from '../support/sample-directories.ts'
 import { silentLogger } from '../support/silent-logger.ts'
 
@@ -48,7 +48,7 @@ async function start(
   const settings = new BrokerConfigs({
     fixed: new Map(Object.entries({ 'log.dirs': path, ...properties })),
   })
-  const host = { clock: systemClock, random: systemRandom, disk: systemDisk }
+  const host = { clock: frozenClock, random: systemRandom, disk: systemDisk }
   const logs = await LogManager.open({
     ...host,
     logger: silentLogger,

@@ -7,7 +7,6 @@ import { RaftWriter } from '../../src/broker/quorum/raft-writer.ts'
 import { recover } from '../../src/broker/quorum/recovery.ts'
 import { snapshotBytes, snapshotName, snapshotsIn } from '../../src/broker/quorum/snapshots.ts'
 import { producerIdBlock } from '../../src/broker/transactions/producer-ids.ts'
-import { systemClock } from '../../src/host/clock.ts'
 import { systemRandom } from '../../src/host/random.ts'
 import { configsOf } from '../../src/metadata/image.ts'
 import { record } from '../../src/metadata/records.ts'
@@ -16,6 +15,7 @@ import { deleteTopics } from '../../src/protocol/apis/delete-topics.ts'
 import { BrokerConfigs } from '../../src/protocol/configs/effective.ts'
 import type { RaftNode } from '../../src/raft/node.ts'
 import { MemoryFiles, MemoryLog } from '../support/memory-quorum.ts'
+import { frozenClock } from '../support/pauses.ts'
 import { silentLogger } from '../support/silent-logger.ts'
 
 const clusterId = 'q1Sh-9_ISia_zwGINzRvyQ'
@@ -34,7 +34,7 @@ class Node {
 
   async start(): Promise<MetadataQuorum> {
     const quorum = await MetadataQuorum.open({
-      clock: systemClock,
+      clock: frozenClock,
       random: systemRandom,
       logger: silentLogger,
       log: this.log,
@@ -204,7 +204,7 @@ test('a node keeps its log when the snapshot from the leader is damaged', () => 
     node,
     log,
     files,
-    clock: systemClock,
+    clock: frozenClock,
     flush: never,
     onSnapshot: never,
   })
