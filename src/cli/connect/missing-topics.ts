@@ -67,7 +67,7 @@ export async function openMissingTopic<T>(
 function announceWait(topic: string, user: TopicUser, missing: { meant: string | null }): Cancel {
   let isWaiting = true
   const cancel = user.machine.clock.schedule(creationMs, async () => {
-    if ((await isKnownToCreateTopics(user.cluster)) || !isWaiting) return
+    if ((await readAutoCreation(user.cluster)) || !isWaiting) return
     reportMissingTopic(topic, user, { ...missing, became: notCreated })
   })
   return () => {
@@ -76,13 +76,15 @@ function announceWait(topic: string, user: TopicUser, missing: { meant: string |
   }
 }
 
-async function isKnownToCreateTopics(cluster: Cluster): Promise<boolean> {
+/** Whether the brokers create a missing topic on request. Null if they don't say. */
+export async function readAutoCreation(cluster: Cluster): Promise<boolean | null> {
   const { describeConfigs } = await import('../../client/admin/configs.ts')
   const [id] = cluster.cache.brokers.keys()
   const broker = { type: 'broker', name: String(id) } as const
   const wanted = { names: ['auto.create.topics.enable'], timeoutMs: creationMs }
   const result = (await describeConfigs(cluster, [broker], wanted).catch(() => null))?.get(broker)
-  return result?.ok === true && result.value[0]?.value === 'true'
+  const value = result?.ok ? result.value[0]?.value : null
+  return value ? value === 'true' : null
 }
 
 /**

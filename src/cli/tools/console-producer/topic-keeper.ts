@@ -5,7 +5,7 @@ import type { TopicEvents } from '../../../client/producer/topic-follower.ts'
 import type { Producer } from '../../../client/producer.ts'
 import { ToolError } from '../../../compat/tool-error.ts'
 import { KafkaError } from '../../../protocol/errors.ts'
-import { creationMs } from '../../connect/missing-topics.ts'
+import { creationMs, readAutoCreation } from '../../connect/missing-topics.ts'
 import type { Checked } from './check.ts'
 
 interface Setup {
@@ -23,6 +23,8 @@ interface Absence {
   readonly since: number
   /** Whether the producer has asked the brokers to create the topic. */
   hasAsked: boolean
+  /** Whether the brokers act on such a request. Null if that is unknown. */
+  isHeeded: boolean | null
   /** Whether the user has been told that the topic is gone. */
   isReported: boolean
 }
@@ -41,7 +43,7 @@ export class TopicKeeper implements TopicEvents {
   onMissing(missing: TopicIdentity): void {
     if (this.#isBusy || this.#isAborted) return
     this.#isBusy = true
-    this.#absence ??= { since: this.#now(), hasAsked: false, isReported: false }
+    this.#absence ??= { since: this.#now(), hasAsked: false, isHeeded: null, isReported: false }
     const absence = this.#absence
     const steps = [this.#create(missing.topic, absence), this.#reportIfGone(missing, absence)]
     void Promise.all(steps).then(() => {
@@ -56,8 +58,9 @@ export class TopicKeeper implements TopicEvents {
   }
 
   onRecreated(topic: string, partitionCount: number): void {
-    // A topic that stayed away despite the request was created by someone else.
-    const isRequested = this.#absence?.hasAsked && !this.#absence.isReported
+    // A topic that stayed away despite the request was probably created by someone else.
+    const isRequested =
+      this.#absence?.hasAsked && (this.#absence.isHeeded ?? !this.#absence.isReported)
     this.#absence = null
     if (this.#isAborted) return
     this.#setup.warn?.(
@@ -78,12 +81,15 @@ export class TopicKeeper implements TopicEvents {
 
   /** Does what the command would do at its start. The next refresh shows whether it has worked. */
   async #create(topic: string, absence: Absence): Promise<void> {
-    const { producer, planCreation } = this.#setup
+    const { producer, planCreation, warn } = this.#setup
     const { cluster } = producer
     try {
       const create = await planCreation(() => {})
+      const needsSetting = !absence.hasAsked && create === undefined && warn !== null
       absence.hasAsked = true
       await (create?.() ?? cluster.metadata([topic], { create: true, on: await cluster.any() }))
+      if (needsSetting && cluster.cache.idOf(topic) === null)
+        absence.isHeeded = await readAutoCreation(cluster)
     } catch (error) {
       if (!(error instanceof KafkaError || error instanceof ToolError)) throw error
     }
