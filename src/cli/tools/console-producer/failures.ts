@@ -76,7 +76,7 @@ export class Failures {
   /** The first error, for `--sync`. */
   first: Failure | null = null
   /** Called for each batch that has failed. */
-  onFailure = (_error: KafkaError): void => {}
+  onFailure = (_partition: number, _error: KafkaError): void => {}
   readonly #machine: Machine
   readonly #style: FailureStyle
   readonly #setting: Setting
@@ -97,8 +97,8 @@ export class Failures {
     return this.count === 0 || isKafkaScript(this.#machine) ? 0 : 1
   }
 
-  take({ topic, records, count, fate, error: cause }: DeliveryFailure): void {
-    this.onFailure(cause)
+  take({ topic, partition, records, count, fate, error: cause }: DeliveryFailure): void {
+    this.onFailure(partition, cause)
     this.#setting.ledger.noteFailure({ fate, count })
     for (const { number, keySize, valueSize, isBystander, ...failed } of records()) {
       const error = isBystander ? kafkaException(failed.error.message) : failed.error

@@ -111,7 +111,7 @@ export class FirstWait {
     const open = () =>
       this.#producer.topic(
         topic,
-        this.#isLimited ? Math.min(maxBlockMs, this.timeoutMs) : maxBlockMs,
+        this.#isLimited ? Math.min(maxBlockMs + this.#distanceMs, this.timeoutMs) : maxBlockMs,
       )
     const isMissing = isForPerson(this.#user.machine) && (await this.findTopic()) === null
     const meant = isMissing ? findNearMiss(topic, await this.listTopicNames()) : null

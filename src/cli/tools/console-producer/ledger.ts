@@ -9,7 +9,7 @@ export class WriteLedger {
   /** Whether the user has been told of trouble with the cluster, and may take the write for lost. */
   hasWarned = false
   /** Called for each acknowledged batch. */
-  onAcknowledged = (): void => {}
+  onAcknowledged = (_partition: number): void => {}
   readonly #topic: string
   readonly #listUnconfirmed: () => readonly Unconfirmed[]
   readonly #settled = { acknowledged: 0, refused: 0, unknown: 0, 'not sent': 0 }
@@ -24,7 +24,7 @@ export class WriteLedger {
   noteDelivery(delivery: Delivery): void {
     this.#settled[delivery.fate] += delivery.count
     this.#lastDelivery = delivery
-    if (delivery.fate === 'acknowledged') this.onAcknowledged()
+    if (delivery.fate === 'acknowledged') this.onAcknowledged(delivery.partition)
   }
 
   noteFailure({ fate, count }: { readonly fate: RecordFate; readonly count: number }): void {

@@ -272,6 +272,41 @@ describe('a write that has begun', () => {
     expect(expectAccounted({ ...result, stored: stage.stored }, 300).unnamed).toEqual([])
   })
 
+  test.each([
+    { options: '', killMs: null, stored: 100, why: 'goes on to the live partition' },
+    { options: '', killMs: 1000, stored: 0, why: 'ends if that one dies too' },
+    {
+      options: '--partition 1',
+      killMs: null,
+      stored: 0,
+      why: 'ends if no record can go elsewhere',
+    },
+    { options: '--rate 50', killMs: null, stored: 0, why: 'ends with a rate' },
+  ])(
+    'and has a long run of records for a dead partition $why',
+    async ({ options, killMs, stored }) => {
+      const stage = await Stage.start()
+      stage.cluster.addTopic('t', [1, -1])
+      if (killMs !== null) stage.after(killMs, () => stage.kill())
+      const partitionOf = (line: number) => (line <= 200 ? 1 : 0)
+      const { code, endMs } = await stage.run({
+        ...file,
+        count: 300,
+        partitionOf,
+        options: `--input jsonl ${options}`,
+      })
+      expect([code, stage.stored.length]).toEqual([1, stored])
+      expect(endMs < 2 * deliveryTimeoutMs).toBe(stored === 0)
+    },
+  )
+
+  test('ends after one last chance if its permission is revoked', async () => {
+    const outage = { fail: refuseWith('TOPIC_AUTHORIZATION_FAILED'), isMidway: true }
+    const result = await write({ ...file, options: '--rate 50' }, outage)
+    expect(result.stderr).toContain('writing to t was denied')
+    expect(result.waitedMs).toBeLessThan(3500)
+  })
+
   test('ends at a denial of its first batch', async () => {
     const fail = refuseWith('TOPIC_AUTHORIZATION_FAILED')
     const result = await write({ ...file, options: '--rate 1' }, { fail })
@@ -320,7 +355,11 @@ describe('the first wait', () => {
   test.each([
     { why: 'the broker creates the topic', steps: [createOnDemand] },
     { why: 'a late broker creates the topic', steps: [createOnDemand, startLate(2700)] },
-    { why: 'a distant broker creates the topic', steps: [createOnDemand, beDistant] },
+    {
+      why: 'a distant broker creates the topic',
+      steps: [createOnDemand, beDistant],
+      options: '--max-block-ms 1500',
+    },
     { why: 'a slow broker creates the topic', steps: [createOnDemand, answerSlowly] },
     {
       why: 'the topic appears at the last moment',
@@ -444,9 +483,12 @@ describe('a producer whose topic disappears', () => {
     { creator: 'the broker, on request', recreateMs: undefined, isNamed: true },
     { creator: 'a user, before the producer notices', recreateMs: 0, isNamed: false },
     { creator: 'a user, after the broker has ignored it', recreateMs: 6000, isNamed: false },
+    { creator: 'a quick user, without automatic creation', recreateMs: 1700, isNamed: false },
   ])('names its own request if the creator is $creator: $isNamed', async (row) => {
     const stage = await Stage.start()
     const { cluster } = stage
+    if (row.creator.includes('without automatic'))
+      stage.configs = { 'auto.create.topics.enable': 'false' }
     const recreate = () => cluster.topics.has('t') || cluster.recreateTopic('t', [1])
     stage.after(2000, () => cluster.topics.delete('t'))
     if (row.recreateMs !== undefined) stage.after(2000 + row.recreateMs, recreate)

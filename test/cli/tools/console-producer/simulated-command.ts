@@ -34,6 +34,8 @@ export interface Command {
   readonly input: InputKind
   readonly count: number
   readonly options?: string
+  /** Makes each line a JSON record for this partition. */
+  readonly partitionOf?: (line: number) => number
   readonly topic?: string
   /** By default, the buffer holds about 40 lines. */
   readonly bufferBytes?: number
@@ -175,7 +177,7 @@ export class Stage {
     })
   }
 
-  #createInput({ input, count, firstLineMs = 0, ...given }: Command): Input {
+  #createInput({ input, count, firstLineMs = 0, partitionOf, ...given }: Command): Input {
     const { clock } = this.cluster
     const isSlow = input === 'slow stream' || input === 'typed'
     const { gapMs = isSlow ? lineGapMs : 0, linesPerChunk = isSlow ? 1 : 10 } = given
@@ -187,7 +189,11 @@ export class Stage {
       const dueMs = firstLineMs + (next / linesPerChunk) * gapMs - clock.monotonic()
       if (dueMs > 0) return this.after(dueMs, deliver)
       const length = Math.min(linesPerChunk, count - next)
-      const lines = Array.from({ length }, (_, index) => formatLine(next + index + 1))
+      const lines = Array.from({ length }, (_, index) => next + index + 1).map((line) =>
+        partitionOf
+          ? `${JSON.stringify({ partition: partitionOf(line), value: formatLine(line) })}\n`
+          : formatLine(line),
+      )
       next += length || 1
       if (length === 0) return take.end()
       take.chunk(Buffer.from(lines.join('')))
