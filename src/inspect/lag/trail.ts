@@ -137,7 +137,7 @@ export class Trail {
       const waitedMs = mark.at - this.#progressAt
       const gapMs = Math.min(mark.at - this.#committedAt, Math.max(waitedMs, periodMaxMs))
       this.#gapsMs = [...this.#gapsMs, gapMs].slice(-gapsMax)
-      this.#periodMs = findPeriodMs(this.#gapsMs)
+      this.#periodMs = findPeriodMs(this.#gapsMs, mark.spreadMs)
     }
     this.#committedAt = mark.at
     this.#addMark(mark)
@@ -147,7 +147,7 @@ export class Trail {
   /** A gap may only turn out to be a pause once the commits after it have shown the period. */
   #dropBeforePause({ at, spreadMs }: Mark): void {
     const sinceMs = this.#gapsMs.slice(-repeats)
-    const stallMs = findStallMs(Math.max(...sinceMs), spreadMs)
+    const stallMs = findStallMs(Math.max(this.#periodMs ?? 0, ...sinceMs), spreadMs)
     if ((this.#gapsMs.at(-repeats - 1) ?? 0) <= stallMs) return
     const resumedAt = sinceMs.reduce((from, ms) => from - ms, at)
     const index = this.#marks.findLastIndex((mark) => mark.at < resumedAt - spreadMs / 2)

@@ -187,3 +187,22 @@ test("a member whose turns are about as long as its commit period isn't growing"
   const history = { phases, partitions: 2, turn: 1.3, rate: 100, backlog: 1e7, intervalMs: 1000 }
   expect([...play(history)].map(({ rated }) => rated.trend)).not.toContain('growing')
 })
+
+/** Commits after each of these numbers of seconds, and then stands still. */
+function afterGaps(...gaps: number[]): (second: number) => boolean {
+  const seconds = [0]
+  for (const gap of gaps) seconds.push(seconds.at(-1)! + gap)
+  return (second) => seconds.includes(second)
+}
+
+test('a consumer whose jobs vary in length only stalls once it stops', () => {
+  const jobs = [3, 8, 2, 14, 4, 1, 18]
+  const rated = watch([afterGaps(...jobs, ...jobs, ...jobs)])
+  expect(rated.slice(0, 150).findIndex(isStall)).toBe(-1)
+  expect(rated.slice(190).every(isStall)).toBe(true)
+})
+
+test("a delay and a pause don't make a consumer with a timer irregular", () => {
+  const rated = watch([afterGaps(5, 5, 5, 5, 11, 5, 5, 5, 22, 5)])
+  expect(rated.slice(73 + 13).every(isStall)).toBe(true)
+})
