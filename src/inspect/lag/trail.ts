@@ -221,6 +221,12 @@ export class Trail {
     return this.stallVerdict ?? this.isOverdue(this.#periodMs ?? groupPeriodMs)
   }
 
+  /** The rates of one short run say nothing about a long wait after it, even if that is usual. */
+  #outlastsMarks(): boolean {
+    const spanMs = this.#marks.at(-1)!.at - this.#marks[0]!.at
+    return this.#periodMs !== null && this.isOverdue(spanMs)
+  }
+
   /** `groupPeriodMs` applies until the partition has a period of its own. */
   measure(groupPeriodMs: number): Outlook | null {
     const { last, rates } = this
@@ -234,7 +240,10 @@ export class Trail {
       const course = outlook?.course ?? buildEvenCourse(rates.written, rates.written)
       return { course, drainedInMs: 0 }
     }
-    const isCurrent = outlook !== null && !isOutdated(outlook.course, this.#marks.at(-1)!, last)
+    const isCurrent =
+      outlook !== null &&
+      !isOutdated(outlook.course, this.#marks.at(-1)!, last) &&
+      !this.#outlastsMarks()
     const current = isCurrent ? outlook : null
     const { cycle } = this
     if (cycle === null || current?.drainedInMs != null) return current

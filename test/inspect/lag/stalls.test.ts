@@ -206,3 +206,8 @@ test("a delay and a pause don't make a consumer with a timer irregular", () => {
   const rated = watch([afterGaps(5, 5, 5, 5, 11, 5, 5, 5, 22, 5)])
   expect(rated.slice(73 + 13).every(isStall)).toBe(true)
 })
+
+test("when pauses become usual, the last run's trend doesn't outlast the next one", () => {
+  const rated = watch([afterGaps(5, 5, 5, 5, 30, 5, 30, 5, 30, 5)])
+  expect(rated[125 + 20]).toMatchObject({ trend: null, consumed: 0 })
+})
