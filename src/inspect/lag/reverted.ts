@@ -49,7 +49,8 @@ export async function confirmRanges(
 ): Promise<Map<string, Reverted>> {
   if (noted.length === 0) return new Map()
   const identify = (range: Range) => `${keyOf(range)} ${range.from} ${range.to}`
-  const call = { callName: 'describeReverts', api: 'DESCRIBE_REVERTS', timeoutMs }
+  // One retry finds a new leader. More would delay an answer that can do without the ranges.
+  const call = { callName: 'describeReverts', api: 'DESCRIBE_REVERTS', timeoutMs, retries: 1 }
   const results = await requestAtLeaders(cluster, call, noted, async (connection, candidates) => {
     // The metadata may name a port, which lacks this API, even for the broker behind our socket.
     const broker = connection.version(describeReverts) === null ? await cluster.any() : connection

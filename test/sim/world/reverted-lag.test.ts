@@ -1,5 +1,5 @@
 /** The lag of a group after reverts and rollbacks that a broker has missed. */
-import { describe, expect, test } from 'vitest'
+import { describe, expect, test, vi } from 'vitest'
 import { alterGroupOffsets } from '../../../src/client/admin/group-offsets.ts'
 import { deleteRecords } from '../../../src/client/admin/offsets.ts'
 import { findFirstRecords } from '../../../src/client/admin/record-times.ts'
@@ -8,9 +8,11 @@ import { rollBack, takeCheckpoint } from '../../../src/client/checkpoints/checkp
 import { revert } from '../../../src/client/checkpoints/revert.ts'
 import { Cluster } from '../../../src/client/cluster.ts'
 import { hasLostRecords } from '../../../src/inspect/lag/compute.ts'
+import { confirmRanges, readNotedRanges } from '../../../src/inspect/lag/reverted.ts'
 import { LagSampler } from '../../../src/inspect/lag/sampler.ts'
 import { countRecords, readLogGaps } from '../../../src/operations/groups/reset-effect.ts'
 import { encodeBatch } from '../../../src/protocol/batch/encode.ts'
+import { KafkaError } from '../../../src/protocol/errors.ts'
 import type { SimBroker } from './broker.ts'
 import { findLeader, isWhole } from './script.ts'
 import { soonMs, threeBrokers } from './three.ts'
@@ -153,4 +155,18 @@ test("after a missed rollback, deleted records don't pass for reverted ones", as
   expect([...(await world.settle('a fetch', fetching)).values()]).toMatchObject([
     { error: { error: 'OFFSET_OUT_OF_RANGE' } },
   ])
+})
+
+test('a leader whose connection keeps failing is only asked twice to confirm a range', async () => {
+  const { world, run } = await startScene([2])
+  await run(revert)
+  const { host } = world.client.admin.settings
+  const cluster = new Cluster({ host, bootstrap: [{ path: '/run/1.sock' }] })
+  const noted = await world.settle('the notes', readNotedRanges(cluster))
+  const connect = vi.spyOn(cluster, 'requireBroker')
+  connect.mockRejectedValue(new KafkaError('NETWORK_EXCEPTION'))
+  const confirmed = await world.settle('the ranges', confirmRanges({ cluster }, noted))
+  cluster.close()
+  expect(confirmed.size).toBe(0)
+  expect(connect).toHaveBeenCalledTimes(2)
 })
