@@ -20,6 +20,7 @@ import {
 import { withStartLock } from '../../../cluster/start.ts'
 import { noticeSignals } from '../../../host/postponed-signals.ts'
 import { recoverOverrides } from '../../../operations/broker-settings.ts'
+import { formatLocalCommand } from '../../local/local-command.ts'
 import { warnAfterRestart } from '../../local/recovery-notes.ts'
 import { settleCluster, startAndAnnounce } from '../../local/start.ts'
 import { announce, printWarning } from '../../output/messages.ts'
@@ -70,8 +71,9 @@ async function stopAndStart(
     )
   }
   const supervised = ids.filter((id) => isSupervised(host, home, id))
-  // A broker that has been launched has its overrides, and comes up without this process.
-  const unlaunched = new Map(inherited)
+  const names = listEndingOverrides(context, inherited).join(', ')
+  const advice = `At the next start, repeat your --override for ${names}.`
+  const unlaunched = new Set(ids)
   const replaceBrokers = async () => {
     await stopBrokers(host, home, ids)
     const onLaunched = (id: number) => unlaunched.delete(id)
@@ -80,23 +82,22 @@ async function stopAndStart(
   }
   try {
     return await noticeSignals(replaceBrokers, () => {
-      const advice = describeEndedOverrides(context, unlaunched)
-      if (advice !== null) warn(`the restart was interrupted\n${advice}`)
+      if (names === '') return
+      // A launched broker comes up by itself, unless it fails or Ctrl-C hits it before it detaches.
+      const status = formatLocalCommand(context, ['status'])
+      const ifStopped = `If a broker stays stopped in "${status}", start it with your --override for ${names}.`
+      warn(`the restart was interrupted\n${unlaunched.size > 0 ? advice : ifStopped}`)
     })
   } catch (error) {
-    const advice = describeEndedOverrides(context, inherited)
-    if (advice === null || !(error instanceof ClusterError)) throw error
+    if (names === '' || !(error instanceof ClusterError)) throw error
     throw new ClusterError(`${error.message}\n${advice}`, { cause: error })
   }
 }
 
-/** Null if these brokers lose no override by stopping. It omits the values, which may be secret. */
-function describeEndedOverrides({ home }: Context, stopped: OverridesByBroker): string | null {
+/** The overrides that these brokers lose by stopping, without the values, which may be secret. */
+function listEndingOverrides({ home }: Context, stopped: OverridesByBroker): string[] {
   const ended = [...stopped].flatMap(([id, overrides]) =>
     readKeptOverrides(home, id) ? [] : overrides,
   )
-  const names = [...parseOverrides(ended).keys()].filter((name) => name !== loginFileOverride)
-  return names.length === 0
-    ? null
-    : `At the next start, repeat your --override for ${names.join(', ')}.`
+  return [...parseOverrides(ended).keys()].filter((name) => name !== loginFileOverride)
 }

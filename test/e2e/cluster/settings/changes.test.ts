@@ -80,10 +80,12 @@ test("finishing an addition keeps the user's minimum ISR, and needs no model", s
   expect(await describeOwnTopics()).toMatchObject({ __transaction_state: '3/1' })
 })
 
-test('an interrupted restart names the overrides, unless the new broker already has them', async () => {
+test('an interrupted restart names the overrides that have ended, or may have', async () => {
   const { run, until, interrupt, describe } = openHome()
   await run(`jackdaw start ${asOverrides(['num.partitions=7', 'ssl.key.password=hunter2'])}`)
-  expect(await interrupt('restart', 'the launch', 'SIGINT')).toBe('')
+  expect(await interrupt('restart', 'the launch', 'SIGINT')).toContain(
+    'If a broker stays stopped in "jackdaw status", start it with your --override for num.partitions, ssl.key.password.',
+  )
   await until('jackdaw status', (text) => text.includes('healthy'))
   expect(await describe(1)).toMatchObject({ 'num.partitions': '7' })
   expect(await interrupt('restart', 'the stop', 'SIGINT')).toBe(
