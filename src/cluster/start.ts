@@ -15,6 +15,7 @@ import { pause, pollUntil } from '../host/clock.ts'
 import { DirectoryLocked } from '../host/directory-lock.ts'
 import { makePrivateFolder } from '../host/private-folder.ts'
 import { type Detached, type DetachedProcess, describeThisProcess } from '../host/processes.ts'
+import { listAbandoned } from './addition-notes.ts'
 import { addressIn, findPortDistance, keepPorts, ownListeners } from './addresses.ts'
 import { findEvidence } from './broker-identity.ts'
 import {
@@ -163,13 +164,18 @@ export function startLocked(host: ClusterHost, home: Home, start: Start): Promis
     }
     if (ports !== undefined) assertNoneRuns(host, home, '--port')
     const starting = ids.filter((id) => runningProcess(host, home, id) === null)
+    const begun =
+      planned.length > 1 && listAbandoned({ host, home }).length > 0
+        ? (await import('./settings/first-start.ts')).prepareFirstStarts({ host, home })
+        : null
+    const inherited = new Map([...(begun?.inherited ?? []), ...(start.inherited ?? [])])
     const chosen = new Map(
       all.map((id, index) => {
         const given = ownListeners(overrides, findPortDistance(ports, index))
-        return [id, [...findOverrides(host, home, id, start.inherited?.get(id)), ...given]]
+        return [id, [...findOverrides(host, home, id, inherited.get(id)), ...given]]
       }),
     )
-    const overridesOf = (id: number) => chosen.get(id) ?? start.inherited?.get(id) ?? []
+    const overridesOf = (id: number) => chosen.get(id) ?? inherited.get(id) ?? []
     const waiting: WaitingProcesses = new Map()
     const launched: DetachedProcess[] = []
     let starts: Promise<BrokerProcess>[] = []
@@ -217,7 +223,9 @@ export function startLocked(host: ClusterHost, home: Home, start: Start): Promis
           ...common,
           id,
           overrides: overridesOf(id),
-          restart: typeof restart === 'boolean' ? restart : restart.includes(id),
+          restart:
+            begun?.supervised.includes(id) ||
+            (typeof restart === 'boolean' ? restart : restart.includes(id)),
         }).catch(async (error) => {
           const { explainPortClash } = await import('./port-clash.ts')
           const started = new Map(starting.map((other) => [other, overridesOf(other)]))

@@ -127,14 +127,8 @@ export async function startAndAnnounce(
     await (await import('../../cluster/pause.ts')).pauseOrResume(host, home, id, 'SIGCONT')
     warn(`resumed broker ${id}, which was paused`)
   }
-  const begun =
-    known.length > 1 && listAbandoned(context).length > 0
-      ? (await import('../../cluster/settings/first-start.ts')).prepareFirstStarts(context)
-      : null
   const brokerProcesses = await startLocked(host, home, {
-    ...{ all, ids, secure, registry, ports },
-    inherited: inherited ?? begun?.inherited,
-    restart: restart || (begun?.supervised ?? false),
+    ...{ all, ids, inherited, restart, secure, registry, ports },
     overrides: override,
     forcesQuorum: options.forceQuorum,
     isForeground: options.foreground,

@@ -1,5 +1,5 @@
 /** The first start of a broker whose addition was interrupted before it ran. */
-import { listAdditions } from '../addition-notes.ts'
+import { listAbandoned } from '../addition-notes.ts'
 import { isSupervised, runningProcess } from '../brokers.ts'
 import type { LocalCluster } from '../local-cluster.ts'
 import { certificatePath, inheritCertificate } from '../secure.ts'
@@ -25,7 +25,7 @@ export function prepareFirstStarts(local: LocalCluster): {
   const { host, home } = local
   const inherited = new Map<number, Overrides>()
   const supervised: number[] = []
-  for (const { id, modelId } of listAdditions(local)) {
+  for (const { id, modelId } of listAbandoned(local)) {
     if (host.disk.stat(certificatePath(home, id)) === null)
       inheritCertificate(host, home, { id, from: modelId })
     const record = readRecord(home, id)

@@ -69,6 +69,18 @@ test(
   },
 )
 
+test(
+  "a tool's start gives a broker that never ran its certificate and the edits",
+  slow,
+  async () => {
+    const { run, interrupt, describe } = openHome()
+    await run('jackdaw start --secure; echo log.retention.hours=-1 >> home/broker-1.properties')
+    await interrupt('broker add', 'its file')
+    await run('jackdaw stop; jackdaw topics list')
+    expect(await describe(2)).toMatchObject({ 'log.retention.hours': '-1' })
+  },
+)
+
 test("finishing an addition keeps the user's minimum ISR, and needs no model", slow, async () => {
   const { run, interrupt, describe, describeOwnTopics } = openHome()
   await run(`jackdaw start --brokers 3 ${small}; ${createCoordinatorTopics}
