@@ -9,7 +9,7 @@ export const listAbsent = (brokers: readonly BrokerStatus[]): AbsentBroker[] =>
   )
 
 /** The cuts that `jackdaw fail` has made between brokers, or between a broker and everybody. */
-const listCutIds = (running: readonly BrokerStatus[]): number[] =>
+export const listCutIds = (running: readonly BrokerStatus[]): number[] =>
   running
     .flatMap(({ brokerProcess }) => brokerProcess?.faults?.network ?? [])
     .flatMap(({ brokerId, cutFrom }) => (cutFrom === 'none' ? [] : brokerId))

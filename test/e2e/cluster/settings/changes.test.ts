@@ -81,6 +81,15 @@ test(
   },
 )
 
+test('the start that brings back the only voter also finishes the addition', slow, async () => {
+  const { run, until, interrupt } = openHome()
+  await run('jackdaw start --brokers 2')
+  await interrupt('broker add', 'the configs')
+  await run('jackdaw pause 1')
+  await until('cat home/run/3.json', (status) => status.includes('"standing"'))
+  expect(await run('jackdaw start')).toContain('the metadata quorum now has 3 voters')
+})
+
 test("finishing an addition keeps the user's minimum ISR, and needs no model", slow, async () => {
   const { run, interrupt, describe, describeOwnTopics } = openHome()
   await run(`jackdaw start --brokers 3 ${small}; ${createCoordinatorTopics}
