@@ -4,7 +4,8 @@ import { join } from 'node:path'
 import { joinWords, nameBrokers } from '../../base/format.ts'
 import { describeAdditions, listAbandoned, listClaimed } from '../../cluster/addition-notes.ts'
 import { findDirectory } from '../../cluster/broker-identity.ts'
-import { type BrokerProcess, ClusterError } from '../../cluster/brokers.ts'
+import { type BrokerProcess, ClusterError, statusOf } from '../../cluster/brokers.ts'
+import { listCutIds } from '../../cluster/majority.ts'
 import { listRestartAdvice } from '../../cluster/other-builds.ts'
 import { noticeSignals } from '../../host/postponed-signals.ts'
 import { metadataTopic } from '../../log/directories/names.ts'
@@ -90,13 +91,12 @@ async function followAdditions<T extends { readonly replicated: readonly string[
   const reportRest = () => {
     status.clear()
     const text = describeAdditions([...listAbandoned(context), ...listClaimed(context)])
-    if (text !== null)
-      warnAboutData(
-        machine,
-        'jackdaw',
-        text,
-        `Run "${formatLocalCommand(context, ['start'])}" to finish it.`,
-      )
+    if (text === null) return
+    const hasCut = listCutIds(statusOf(context.host, context.home)).length > 0
+    const commands = [...(hasCut ? [['fail', '--end']] : []), ['start']].map(
+      (words) => `"${formatLocalCommand(context, words)}"`,
+    )
+    warnAboutData(machine, 'jackdaw', text, `Run ${commands.join(' and then ')} to finish it.`)
   }
   const result = await noticeSignals(() => work(events), reportRest).finally(reportRest)
   if (result.replicated.length > 0)

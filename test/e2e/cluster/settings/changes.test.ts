@@ -90,6 +90,16 @@ test('the start that brings back the only voter also finishes the addition', slo
   expect(await run('jackdaw start')).toContain('the metadata quorum now has 3 voters')
 })
 
+test("a start that can't finish an addition during a cut says to end the cut", slow, async () => {
+  const { run, interrupt } = openHome()
+  await run('jackdaw start')
+  await interrupt('broker add', 'one other file')
+  expect(await run('jackdaw fail --cut-off 2 --for 10m; jackdaw start')).toContain(
+    'Run "jackdaw fail --end" and then "jackdaw start" to finish it.',
+  )
+  await run('jackdaw fail --end; jackdaw start; test ! -e home/history/2.addition')
+})
+
 test("finishing an addition keeps the user's minimum ISR, and needs no model", slow, async () => {
   const { run, interrupt, describe, describeOwnTopics } = openHome()
   await run(`jackdaw start --brokers 3 ${small}; ${createCoordinatorTopics}
