@@ -85,7 +85,8 @@ test('the start that brings back the only voter also finishes the addition', slo
   const { run, until, interrupt } = openHome()
   await run('jackdaw start --brokers 2')
   await interrupt('broker add', 'the configs')
-  await run('jackdaw pause 1')
+  // The delay keeps broker 3 from rejoining before `start` looks at it.
+  await run('jackdaw fail --slow 400ms --broker 1; jackdaw pause 1')
   await until('cat home/run/3.json', (status) => status.includes('"standing"'))
   expect(await run('jackdaw start')).toContain('the metadata quorum now has 3 voters')
 })
