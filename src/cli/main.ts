@@ -16,9 +16,8 @@ async function main(): Promise<never> {
     process.exit(await runProgram({ ...machine, argv: route.argv }))
   }
   if (route.kind === 'tool help') {
-    const { printToolHelp } = await import('./program/print-help.ts')
-    await printToolHelp(route, machine.stdout)
-    process.exit(0)
+    const { runToolHelp } = await import('./program/print-help.ts')
+    process.exit(await runToolHelp(route, machine))
   }
   const { tool, translate, guess } = route
   const advise = async (error: unknown) =>

@@ -4,9 +4,11 @@ import { commandNames } from '../../compat/command-names.ts'
 import type { Output } from '../../host/stdio.ts'
 import { loadDeclaration } from '../declarations.ts'
 import type { Command, Shorthand } from '../options/command.ts'
+import type { Machine } from '../run/machine.ts'
 import { describeCommand } from './command-help.ts'
 import { printHelp } from './format-help.ts'
 import { mainTools } from './main-tools.ts'
+import { reportError } from './report-error.ts'
 import type { ToolHelpRequest } from './route.ts'
 import { describeShortForm } from './short-form-help.ts'
 import { listActions } from './short-forms.ts'
@@ -19,6 +21,13 @@ export async function printCommandHelp(
 ): Promise<void> {
   printHelp(await describeCommand(command, title), isBrief, output)
 }
+
+/** Prints a tool's help as a command of its own, and returns the exit code. */
+export const runToolHelp = (request: ToolHelpRequest, machine: Machine): Promise<number> =>
+  printToolHelp(request, machine.stdout).then(
+    () => 0,
+    (error) => reportError(error, machine, request.tool),
+  )
 
 export async function printToolHelp(
   { tool, action, called, isBrief, isLauncher }: ToolHelpRequest,

@@ -10,8 +10,7 @@ export async function runDirectly(tool: Tool): Promise<never> {
     machine.argv.includes('-h') &&
     (await import('./main-tools.ts')).asksForMainScreen(declaration, machine)
   if (!asksForHelp) return runTool(tool, machine)
-  const { printToolHelp } = await import('./print-help.ts')
+  const { runToolHelp } = await import('./print-help.ts')
   const request = { tool: declaration.name, called: machine.commands.own }
-  await printToolHelp({ ...request, action: undefined, isBrief: true }, machine.stdout)
-  process.exit(0)
+  process.exit(await runToolHelp({ ...request, action: undefined, isBrief: true }, machine))
 }

@@ -26,7 +26,9 @@ export function reportError(
   } catch (failure) {
     // The reader of the output is gone, so the error cannot be printed.
     if (isClosedPipe(failure)) return 1
-    throw failure
+    if ((failure as NodeJS.ErrnoException).syscall !== 'write') throw failure
+    printProblem(machine, commandName(tool.declaration.name, machine), describeError(failure))
+    return 1
   }
 }
 
