@@ -185,7 +185,7 @@ export function startLocked(host: ClusterHost, home: Home, start: Start): Promis
       if (attached !== undefined) {
         withFolders(host, home)
         for (const id of starting) {
-          const child = await launchAttached(host, home, id, attached)
+          const child = await launchAttached(host, home, id, attached, overridesOf(id))
           waiting.set(id, child)
           launched.push(child)
         }
@@ -630,16 +630,7 @@ function failure(
 }
 
 export function brokerCommand(host: ClusterHost, home: Home, id: number): Detached {
-  return brokerProgram(host, home, id, brokerArguments(host, home, id))
-}
-
-function brokerProgram(
-  host: ClusterHost,
-  home: Home,
-  id: number,
-  args: readonly string[],
-): Detached {
-  return command(home, id, [bundle(host, 'broker'), ...args])
+  return command(home, id, [bundle(host, 'broker'), ...brokerArguments(host, home, id)])
 }
 
 /** The processes of attached brokers that do not have their arguments yet, by broker. */
@@ -654,10 +645,11 @@ export function launchAttached(
   home: Home,
   id: number,
   { removesHome }: Attached,
+  unrecordedOverrides: readonly string[] = [],
 ): Promise<DetachedProcess> {
-  const args = [`--attached=${removesHome ? home.root : ''}`]
+  const args = [bundle(host, 'broker'), `--attached=${removesHome ? home.root : ''}`]
   return host.processes.startDetached({
-    ...brokerProgram(host, home, id, args),
+    ...command(home, id, args, unrecordedOverrides),
     isAttached: true,
   })
 }
@@ -673,11 +665,17 @@ function supervisorCommand(
   return command(home, id, [bundle(host, 'jackdaw'), 'supervise', String(id), ...options])
 }
 
-const command = (home: Home, id: number, args: readonly string[]): Detached => ({
+const command = (
+  home: Home,
+  id: number,
+  args: readonly string[],
+  overrides: readonly string[] = [],
+): Detached => ({
   file: process.execPath,
   args,
   outputFile: logPath(home, id),
   cwd: home.root,
+  settings: { files: [propertiesPath(home, id), recordPath(home, id)], overrides },
 })
 
 /** The bundles are in one folder. When this runs from the sources, they are in dist/. */

@@ -1,4 +1,5 @@
 import { spawn } from 'node:child_process'
+import { withoutInherited } from './inherited-descriptors.ts'
 import { systemProgram } from './windows/profile.ts'
 
 const openers: { readonly [platform: string]: readonly string[] } = {
@@ -19,7 +20,9 @@ export async function openBrowser(
     process.platform in openers || Boolean(env.DISPLAY || env.WAYLAND_DISPLAY || env.BROWSER)
   if (!hasDesktop) return false
   const [file, ...args] = openers[process.platform] ?? ['xdg-open']
-  const opener = spawn(file!, [...args, address], { stdio: 'ignore', detached: true })
+  const opener = withoutInherited(['ignore', 'ignore', 'ignore'], { args }, (stdio) =>
+    spawn(file!, [...args, address], { stdio, detached: true }),
+  )
   opener.unref()
   return new Promise((resolve) => {
     opener.once('error', () => resolve(false))

@@ -62,8 +62,9 @@ export function openFullScreen({ input, redraw }: ScreenEvents): FullScreen {
     redraw()
   }
   begin()
-  // These events come before Node prints the error of a crash.
-  process.on('exit', end)
+  // These events come before Node prints the error of a crash. `end` must also run before
+  // `leaveTerminalModesAlone` replaces standard output.
+  process.prependListener('exit', end)
   process.on('uncaughtExceptionMonitor', end)
   process.on('SIGCONT', resume)
   process.stdout.on('resize', redraw)

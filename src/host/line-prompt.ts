@@ -1,4 +1,5 @@
 import { createInterface } from 'node:readline'
+import { restoreAtSignal } from './terminal-modes.ts'
 
 /**
  * The lines of standard input, each after a prompt. A terminal also gets editing, earlier lines and
@@ -10,6 +11,7 @@ export async function* promptedLines(
 ): AsyncGenerator<string> {
   const { stdin: input, stdout: output } = process
   const terminal = input.isTTY && output.isTTY
+  const cancelRestore = restoreAtSignal(() => lines.close())
   const lines = createInterface({ input, output, prompt, completer, terminal })
   // The input may end while its lines are still being handled.
   const show = () => (terminal ? lines.prompt() : output.write(prompt))
@@ -22,5 +24,6 @@ export async function* promptedLines(
     if (terminal) output.write('\n')
   } finally {
     lines.close()
+    cancelRestore()
   }
 }

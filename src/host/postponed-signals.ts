@@ -1,9 +1,5 @@
-import { constants } from 'node:os'
 import { deferred } from '../base/deferred.ts'
-import { isWindows } from './platform.ts'
-
-const signals = ['SIGHUP', 'SIGINT', 'SIGTERM'] as const
-const signalExitCode = 128
+import { endWith, listEndingSignals, watchSignals } from './ending-signals.ts'
 
 /**
  * Lets `work` clean up before a signal ends this process: the signal rejects `interrupted`, and
@@ -17,7 +13,7 @@ export async function postponeSignals<T>(
   let received: NodeJS.Signals | undefined
   let isWorking = true
   // The listeners stay, because Node drops a pending signal when its last listener is removed.
-  for (const signal of signals) {
+  for (const signal of listEndingSignals()) {
     process.on(signal, () => {
       if (isWorking) {
         received ??= signal
@@ -37,26 +33,10 @@ export async function postponeSignals<T>(
 
 /** Calls `notify` if a signal arrives during `work`. The signal then has its usual effect. */
 export async function noticeSignals<T>(work: () => Promise<T>, notify: () => void): Promise<T> {
-  const stopListening = () => {
-    for (const signal of signals) process.off(signal, take)
-  }
-  const take = (signal: NodeJS.Signals) => {
-    stopListening()
-    notify()
-    if (process.listenerCount(signal) === 0) endWith(signal)
-  }
-  for (const signal of signals) process.prependListener(signal, take)
+  const stopListening = watchSignals(notify)
   try {
     return await work()
   } finally {
     stopListening()
   }
-}
-
-function endWith(signal: NodeJS.Signals): never {
-  process.removeAllListeners(signal)
-  // A shell only stops its script if the signal itself has ended the process.
-  if (!isWindows) process.kill(process.pid, signal)
-  // The first process of a container ignores signals that it doesn't handle.
-  process.exit(signalExitCode + constants.signals[signal])
 }

@@ -1,8 +1,10 @@
-import { type ChildProcess, type StdioOptions, spawn, spawnSync } from 'node:child_process'
+import { type ChildProcess, spawn, spawnSync } from 'node:child_process'
 import { closeSync, existsSync, openSync, readFileSync, readlinkSync } from 'node:fs'
 import type { Socket } from 'node:net'
 import tty from 'node:tty'
+import { type Settings, withoutInherited } from './inherited-descriptors.ts'
 import { isWindows } from './platform.ts'
+import { lendTerminal } from './terminal-modes.ts'
 import * as windows from './windows/identity.ts'
 
 /** The only access to other processes of this machine. */
@@ -38,12 +40,16 @@ export interface Detached {
   readonly keepAlive?: boolean
   /** Its standard input stays open until this process ends, and `send` writes to it. */
   readonly isAttached?: boolean
+  /** It only keeps the caller's descriptors that these, its arguments or the environment name. */
+  readonly settings?: Settings
 }
 
 export interface Foreground {
   readonly file: string
   readonly args: readonly string[]
   readonly env: { readonly [name: string]: string | undefined }
+  /** Whether this is a user's program, which may leave the terminal's modes changed. */
+  readonly borrowsTerminal?: boolean
 }
 
 export interface DetachedProcess {
@@ -82,13 +88,15 @@ function startDetached({
   cwd,
   keepAlive = false,
   isAttached = false,
+  settings,
 }: Detached): Promise<DetachedProcess> {
   const output = openSync(outputFile, 'a', 0o600)
   try {
-    const stdio: StdioOptions = isAttached
-      ? ['pipe', output, output, 'pipe']
-      : ['ignore', output, output]
-    const child = spawn(file, args, { detached: true, windowsHide: true, cwd, stdio })
+    const child = withoutInherited(
+      isAttached ? ['pipe', output, output, 'pipe'] : ['ignore', output, output],
+      { args, settings },
+      (stdio) => spawn(file, args, { detached: true, windowsHide: true, cwd, stdio }),
+    )
     if (!keepAlive) child.unref()
     if (!isAttached) return whenSpawned(child)
     holdOpen(child)
@@ -101,7 +109,9 @@ function startDetached({
 
 const handedOn = ['SIGHUP', 'SIGINT', 'SIGQUIT', 'SIGTERM', 'SIGUSR1', 'SIGUSR2'] as const
 
-async function startForeground({ file, args, env }: Foreground): Promise<DetachedProcess> {
+async function startForeground(command: Foreground): Promise<DetachedProcess> {
+  const { file, args, env, borrowsTerminal = false } = command
+  const takeTerminalBack = borrowsTerminal ? lendTerminal(isInForeground) : () => {}
   const isAtTerminal = tty.isatty(0)
   for (const name of handedOn) {
     // A terminal sends these signals to both processes. A second one would stop the command at
@@ -112,7 +122,7 @@ async function startForeground({ file, args, env }: Foreground): Promise<Detache
     })
   }
   // Only now: a signal without a handler would end this process and leave the command running.
-  const child = spawn(file, args, { env, stdio: 'inherit' })
+  const child = spawn(file, args, { env, stdio: 'inherit' }).once('exit', takeTerminalBack)
   return whenSpawned(child)
 }
 
@@ -266,6 +276,7 @@ export const describeThisProcess = (): RecordedProcess => ({
 
 interface PsAnswer {
   readonly state: string
+  readonly isInForeground: boolean
   readonly startTime: number
 }
 
@@ -283,9 +294,10 @@ function askPs(pid: number, maxAgeMs: number): PsAnswer | null {
     encoding: 'utf8',
     env: { ...process.env, LC_ALL: 'C', TZ: 'UTC' },
   })
-  const [, state, started] = /^\s*(\S)\S*\s+(.*\d)/.exec(stdout ?? '') ?? []
+  const [, state, flags = '', started] = /^\s*(\S)(\S*)\s+(.*\d)/.exec(stdout ?? '') ?? []
   const startTime = Date.parse(`${started} UTC`)
-  const answer = state === undefined || Number.isNaN(startTime) ? null : { state, startTime }
+  const isKnown = state !== undefined && !Number.isNaN(startTime)
+  const answer = isKnown ? { state, isInForeground: flags.includes('+'), startTime } : null
   psAnswers.set(pid, { answer, askedAt: performance.now() })
   return answer
 }
@@ -299,11 +311,23 @@ function isPaused(pid: number): boolean | null {
   return found && found.state === 'T'
 }
 
+/** False if another job has this process's terminal, and true if the system doesn't tell. */
+export const isInForeground = (): boolean =>
+  (statOf(process.pid) ?? askPs(process.pid, 0))?.isInForeground ?? true
+
 /** Whether `Processes.isPaused` works without starting a program, so that a broker can poll it. */
 export const canPollProcesses = (): boolean => isWindows || statOf(process.pid) !== null
 
+interface ProcessStat {
+  readonly state: string
+  readonly group: number
+  /** Also true without a controlling terminal. */
+  readonly isInForeground: boolean
+  readonly startTime: string
+}
+
 /** Null on systems without a /proc of their own. */
-export function statOf(pid: number): { state: string; group: number; startTime: string } | null {
+export function statOf(pid: number): ProcessStat | null {
   if (hasForeignProc()) return null
   try {
     // QEMU's user mode makes up a process's own file, with another start time than others read. It
@@ -314,7 +338,9 @@ export function statOf(pid: number): { state: string; group: number; startTime: 
     const stat = readFileSync(path, 'utf8')
     // The name is in brackets and may contain blanks. The start time is the 20th field after it.
     const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ')
-    return { state: fields[0]!, group: Number(fields[2]), startTime: fields[19]! }
+    const [group, foregroundGroup] = [Number(fields[2]), Number(fields[5])]
+    const isInForeground = foregroundGroup === -1 || foregroundGroup === group
+    return { state: fields[0]!, group, isInForeground, startTime: fields[19]! }
   } catch {
     return null
   }

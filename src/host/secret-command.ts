@@ -1,4 +1,6 @@
 import { spawn } from 'node:child_process'
+import { isInForeground } from './processes.ts'
+import { lendTerminal } from './terminal-modes.ts'
 
 const outputBytesMax = 1 << 20
 
@@ -9,6 +11,7 @@ const outputBytesMax = 1 << 20
  */
 export function runSecretCommand(command: string): Promise<string> {
   return new Promise((resolve, reject) => {
+    const takeTerminalBack = lendTerminal(isInForeground)
     const child = spawn(command, { shell: true, stdio: ['ignore', 'pipe', 'inherit'] })
     const chunks: Buffer[] = []
     let size = 0
@@ -24,6 +27,7 @@ export function runSecretCommand(command: string): Promise<string> {
       reject(new Error(`could not be started (${code})`))
     })
     child.on('close', (code, signal) => {
+      takeTerminalBack()
       if (code === 0) return resolve(Buffer.concat(chunks).toString())
       reject(new Error(signal === null ? `exited with code ${code}` : `was ended by ${signal}`))
     })

@@ -3,6 +3,7 @@ import net from 'node:net'
 import tty from 'node:tty'
 import { isWindows } from './platform.ts'
 import { watchReader } from './reader-gone.ts'
+import { restoreAtSignal } from './terminal-modes.ts'
 
 /** Standard output or standard error. */
 export interface Output {
@@ -282,6 +283,8 @@ function pipeInput(descriptor: number): Input {
       }
       // The types allow `onread` only for a socket that connects.
       const options = { fd: descriptor, readable: true, writable: false, onread }
+      // The socket makes the pipe non-blocking, also for the next program that reads it.
+      restoreAtSignal()
       socket = new net.Socket(options)
       endOnce(socket, (cause) => {
         handOver()
@@ -326,23 +329,6 @@ function streamInput(): Input {
 export function watchTerminal(): () => boolean {
   const terminals = [0, 1, 2].filter((descriptor) => tty.isatty(descriptor))
   return () => !terminals.every((descriptor) => tty.isatty(descriptor))
-}
-
-/**
- * At exit, Node.js restores the settings of its terminal, and aborts if the terminal was closed
- * (`ResetStdio`). It skips a descriptor that refers to another file by then.
- */
-export function releaseClosedTerminalAtExit(): void {
-  const terminals = isWindows ? [] : [0, 1, 2].filter((descriptor) => tty.isatty(descriptor))
-  if (terminals.length === 0) return
-  process.once('exit', () => {
-    for (const descriptor of terminals) {
-      if (tty.isatty(descriptor) || statOf(descriptor) == null) continue
-      fs.closeSync(descriptor)
-      // The lowest free descriptor is the one that was just closed.
-      fs.openSync('/dev/null', 'r+')
-    }
-  })
 }
 
 /**

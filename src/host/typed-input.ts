@@ -1,8 +1,7 @@
 /** Detects lines that the terminal has truncated. */
-import type * as ChildProcess from 'node:child_process'
-import { lazily } from '../base/lazy.ts'
 import { isMacOs, isWindows } from './platform.ts'
 import type { Input } from './stdio.ts'
+import { isCanonical, readModes } from './terminal-modes.ts'
 
 /**
  * In canonical mode, the kernel keeps this much of a line and drops the rest, although it echoes
@@ -18,7 +17,7 @@ const newline = 10
 export function rejectTruncatedLines(
   input: Input,
   onRejected: (reason: string) => void,
-  isCanonical = isCanonicalTerminal,
+  hasLimit = isCanonicalTerminal,
 ): Input {
   return {
     ...input,
@@ -30,7 +29,7 @@ export function rejectTruncatedLines(
           if (fault !== undefined) return
           // In canonical mode, each read returns one line.
           const hasEnd = bytes.at(-1) === newline
-          if (bytes.length - (hasEnd ? 1 : 0) < lineBytesMax || !isCanonical()) {
+          if (bytes.length - (hasEnd ? 1 : 0) < lineBytesMax || !hasLimit()) {
             if (hasEnd) line++
             return chunk(bytes)
           }
@@ -43,10 +42,5 @@ export function rejectTruncatedLines(
   }
 }
 
-/** After `stty -icanon`, lines have no limit. Node can't read that flag itself. */
-function isCanonicalTerminal(): boolean {
-  if (isWindows) return true
-  const { spawnSync } = lazily('node:child_process') as typeof ChildProcess
-  const { stdout } = spawnSync('stty', ['-a'], { stdio: [0, 'pipe', 'ignore'], encoding: 'utf8' })
-  return !/-icanon\b/.test(stdout ?? '')
-}
+/** After `stty -icanon`, lines have no limit. */
+const isCanonicalTerminal = (): boolean => isWindows || isCanonical(readModes(0) ?? '')

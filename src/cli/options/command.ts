@@ -57,6 +57,8 @@ export interface Command extends Described {
   readonly passesThrough?: true
   /** The command may print indefinitely, so it exits when its stdout is closed. */
   readonly endsWithReader?: true
+  /** The command runs brokers or a user's program, so `nohup` doesn't change what SIGHUP does. */
+  readonly keepsHangUp?: true
   /**
    * Imports the command's code and runs it. Resolves with the exit code, or with nothing for 0.
    * `values` has the arguments and options by their names in camel case.

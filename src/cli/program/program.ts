@@ -2,6 +2,7 @@
 
 import { UserError } from '../../base/user-error.ts'
 import { probeBrokers } from '../../cluster/brokers.ts'
+import { ignoreHangUpUnderNohup } from '../../host/ending-signals.ts'
 import type { Output } from '../../host/stdio.ts'
 import { type Command, isShorthand, type Shorthand } from '../options/command.ts'
 import { respell } from '../options/words.ts'
@@ -85,6 +86,7 @@ async function runCommand(
     await printHelp(command, title, machine.stderr)
     return 1
   }
+  if (!command.keepsHangUp) ignoreHangUpUnderNohup()
   const at = context({ ...machine, command: declared.name }, values)
   // A command that needs the cluster directory reports it if it's unreadable.
   await probeBrokers(at.host, at.home).catch(() => {})

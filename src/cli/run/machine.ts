@@ -1,5 +1,6 @@
 import type { CommandNames } from '../../compat/command-names.ts'
 import type { Clock } from '../../host/clock.ts'
+import type { EndingSignal } from '../../host/ending-signals.ts'
 import type { Input, Output } from '../../host/stdio.ts'
 import type { Spellings } from '../options/words.ts'
 
@@ -51,7 +52,7 @@ export function silent(machine: Machine): Machine {
   return { ...machine, stderr: { ...machine.stderr, write() {} } }
 }
 
-export type Signal = 'SIGHUP' | 'SIGINT' | 'SIGTERM'
+export type Signal = EndingSignal
 
 /** The exit codes that shells expect after a signal. */
 export const exitCodeOf = { SIGHUP: 129, SIGINT: 130, SIGTERM: 143 } as const satisfies Record<

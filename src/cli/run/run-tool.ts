@@ -2,15 +2,16 @@ import { basename } from 'node:path'
 import { commandNames } from '../../compat/command-names.ts'
 import { ToolError } from '../../compat/tool-error.ts'
 import { systemClock } from '../../host/clock.ts'
+import { ignoreHangUpUnderNohup, listEndingSignals } from '../../host/ending-signals.ts'
 import { requireNodeJs } from '../../host/runtime.ts'
 import {
   type Output,
   readAnswer,
-  releaseClosedTerminalAtExit,
   standardError,
   standardInput,
   standardOutput,
 } from '../../host/stdio.ts'
+import { leaveTerminalModesAlone } from '../../host/terminal-modes.ts'
 import { formerName } from '../options/former-names.ts'
 import { isDestructive, refuseAllowWritesValue, refuseStrays } from '../options/strays.ts'
 import { expandDurations } from '../options/words.ts'
@@ -34,6 +35,7 @@ export async function runTool(
   machine: Machine = systemMachine(tool.declaration.name),
   { translate = () => ({}), advise }: Preparation = {},
 ): Promise<never> {
+  ignoreHangUpUnderNohup()
   const run = async (given: Machine) => {
     let translated = given
     try {
@@ -125,7 +127,7 @@ export function systemMachine(name: string): Machine {
     standardError.write(`${(error as Error).message}\n`)
     process.exit(1)
   }
-  releaseClosedTerminalAtExit()
+  leaveTerminalModesAlone()
   const called = process.env.JACKDAW_COMMAND ?? basename(process.argv[1] ?? '')
   return {
     argv: process.argv.slice(2),
@@ -141,7 +143,7 @@ export function systemMachine(name: string): Machine {
 
 function onSignal(take: (signal: Signal) => void, beforeExit?: () => void): void {
   let isEnding = false
-  for (const signal of ['SIGHUP', 'SIGINT', 'SIGTERM'] as const) {
+  for (const signal of listEndingSignals()) {
     process.on(signal, () => {
       // A second signal ends the process without waiting for the cluster. SIGHUP does not count,
       // because it is often sent twice.

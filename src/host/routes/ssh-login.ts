@@ -8,6 +8,7 @@ import { join } from 'node:path'
 import { deferred } from '../../base/deferred.ts'
 import { terminalText } from '../../base/terminal-text.ts'
 import { pause, systemClock } from '../clock.ts'
+import { listHandledSignals } from '../ending-signals.ts'
 import { isWindows } from '../platform.ts'
 import { makeTemporaryFolder } from '../private-folder.ts'
 import { RouteFailed } from './dial.ts'
@@ -82,9 +83,7 @@ class SshSupervisor {
    */
   async waitForLogin(): Promise<void> {
     if (isStopping) return
-    const signals = ['SIGHUP', 'SIGINT', 'SIGTERM'].filter(
-      (name) => process.listenerCount(name) > 0,
-    )
+    const signals = listHandledSignals()
     const stopped = deferred<void>()
     const stop = () => {
       isStopping = true

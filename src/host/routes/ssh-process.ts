@@ -4,6 +4,7 @@ import { type ChildProcess, type ChildProcessWithoutNullStreams, spawn } from 'n
 import { rmSync } from 'node:fs'
 import type { Socket } from 'node:net'
 import { terminalText } from '../../base/terminal-text.ts'
+import { listEndingSignals } from '../ending-signals.ts'
 import { isWindows } from '../platform.ts'
 import { hasForeignProc } from '../processes.ts'
 import { RouteFailed } from './dial.ts'
@@ -123,7 +124,11 @@ read -r pid; read -r line; [ -z "$pid" ] || kill $(tree "$pid"); [ -z "$1" ] || 
 
 /** The child reports its own ID before it becomes ssh, so it's watched whenever we die. */
 function spawnWatched(args: readonly string[], watcher: ChildProcess, survivesInterrupt: boolean) {
-  const script = `${survivesInterrupt ? 'trap "" INT; ' : ''}echo $$ >&3; exec ssh "$@" 3>&-`
+  const ignored = [
+    ...(survivesInterrupt ? ['INT'] : []),
+    ...(listEndingSignals().includes('SIGHUP') ? [] : ['HUP']),
+  ]
+  const script = `${ignored.map((name) => `trap "" ${name}; `).join('')}echo $$ >&3; exec ssh "$@" 3>&-`
   return spawn('/bin/sh', ['-c', script, 'ssh', ...args], {
     stdio: ['pipe', 'pipe', 'pipe', watcher.stdin],
   }) as ChildProcessWithoutNullStreams

@@ -19,6 +19,7 @@ const balanceCommand = defineCommand({
 
 export const brokerCommand = defineCommand({
   name: 'broker',
+  keepsHangUp: true,
   group: 'Cluster',
   summary: 'Run a broker in the foreground, or manage the local ones',
   options: [

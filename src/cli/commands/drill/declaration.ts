@@ -9,6 +9,7 @@ import {
 
 export const drillCommand = defineCommand({
   name: 'drill',
+  keepsHangUp: true,
   group: 'Testing',
   summary: 'Find out whether your service loses records',
   details: [

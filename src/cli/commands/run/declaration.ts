@@ -3,6 +3,7 @@ import { debugOption, envOption, overrideOption } from '../../options/shared-opt
 
 export const runCommand = defineCommand({
   name: 'run',
+  keepsHangUp: true,
   group: 'Testing',
   summary: 'Run a command against a temporary cluster',
   details: [

@@ -115,7 +115,8 @@ async function runCommand(
   { host, machine }: Pick<Context, 'host' | 'machine'>,
 ): Promise<{ code: number; hasRun: boolean }> {
   try {
-    const child = await host.processes.startForeground({ file: file!, args, env })
+    const command = { file: file!, args, env, borrowsTerminal: true }
+    const child = await host.processes.startForeground(command)
     const { code, signal } = await child.ended
     const outcome = code ?? exitCodes.signal + constants.signals[signal as NodeJS.Signals]
     return { code: outcome, hasRun: true }

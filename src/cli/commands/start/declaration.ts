@@ -3,6 +3,7 @@ import { localOptions, overrideOption } from '../../options/shared-options.ts'
 
 export const startCommand = defineCommand({
   name: 'start',
+  keepsHangUp: true,
   group: 'Cluster',
   summary: 'Start the local cluster in the background',
   details: [

@@ -34,6 +34,7 @@ export async function startServer(
       args: [command, 'kafka-run-class', '--kafka-home', folder, 'kafka.Kafka', ...args],
       outputFile: join(logs, 'kafkaServer.out'),
       cwd: process.cwd(),
+      settings: { files: [first] },
     })
     return 0
   }

@@ -1,0 +1,156 @@
+/** The commands as jobs of a shell: under nohup, beside its descriptors, and without an output. */
+import { existsSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
+import { freePorts } from '../../support/ports.ts'
+import { atTerminal, hasTerminals } from '../../support/terminal.ts'
+import { newSession, type Session } from '../session.ts'
+
+function runBash(session: Session, script: string) {
+  writeFileSync(join(session.folder, 'script'), script)
+  return session.sh('bash script')
+}
+
+describe('on SIGHUP', () => {
+  let session: Session
+  beforeAll(async () => {
+    session = newSession()
+    await session.sh('echo first | jackdaw produce t; mkfifo out')
+  })
+  afterAll(() => session.end())
+
+  const consumer = 'console-consumer --topic t --partition 0 --offset earliest'
+  const hangUp = 'exec 6<out; read -r line <&6; kill -HUP $!'
+  const untilDelivered = "while grep -qE '^ShdPnd:.*[1-9]' /proc/$!/status; do sleep 0.05; done"
+  const printCode = 'wait $!; echo "code $?"'
+
+  async function runUnderNohup(command: string, then = ':') {
+    const script = `nohup ${command} <&0 >out & ${hangUp}; ${then}; ${printCode}`
+    writeFileSync(join(session.folder, 'script'), script)
+    return (await atTerminal(session, 'bash script')).text
+  }
+
+  test
+    .skipIf(!hasTerminals)
+    .each([
+      consumer,
+      'jackdaw consume t --from-beginning',
+      'jackdaw logs -f',
+      'jackdaw ui --no-open --port 0',
+    ])('"nohup %s" goes on until SIGTERM', async (command) => {
+    expect(await runUnderNohup(command, `${untilDelivered}; kill $!`)).toContain('code 143')
+  })
+
+  test.skipIf(!hasTerminals)('"nohup jackdaw run" passes it on', async () => {
+    const command = "jackdaw run -- sh -c 'echo ready; exec sleep 600'"
+    expect(await runUnderNohup(command)).toContain('code 129')
+  })
+
+  test.each(['</dev/null', '<>/dev/null', '<&-', '', '0>file'])(
+    'a tool with the input "%s" ends',
+    async (input) => {
+      const { stdout } = await runBash(
+        session,
+        `${consumer} ${input} >out & ${hangUp}; ${printCode}`,
+      )
+      expect(stdout).toBe('code 129\n')
+    },
+  )
+})
+
+describe.skipIf(!existsSync('/proc/self/fdinfo'))('a background process', () => {
+  function open() {
+    const session = newSession()
+    onTestFinished(() => session.end())
+    return session
+  }
+
+  test.each(['jackdaw start', 'jackdaw start --restart', 'jackdaw topics create t'])(
+    'of "%s" holds neither a lock nor a pipe of its caller',
+    async (command) => {
+      const script = `( flock 200; ${command} && jackdaw schemas list ) 200>lock 17> >(cat >&2) | cat
+        flock -n lock echo free`
+      expect((await runBash(open(), script)).stdout).toMatch(/^free$/m)
+    },
+  )
+
+  test('keeps a descriptor that an override names', async () => {
+    const { stdout } = await runBash(
+      open(),
+      `echo num.partitions=7 > values
+      ( flock 200; jackdaw start --override config.providers=file \\
+        --override config.providers.file.class=org.apache.kafka.common.config.provider.FileConfigProvider \\
+        --override 'num.partitions=\${file:/dev/fd/20:num.partitions}' ) 20<values 200>lock
+      flock -n lock echo free; jackdaw topics create t; topics --describe --topic t`,
+    )
+    expect(stdout).toMatch(/^free$.*PartitionCount: 7/ms)
+  })
+
+  test.each([
+    { config: '<(cat server.properties)', source: 'a process substitution' },
+    { config: '/dev/fd/7 7<server.properties', source: 'a low descriptor' },
+  ])('of kafka-server-start.sh reads its config from $source', async ({ config }) => {
+    const session = open()
+    const [port, controllerPort] = await freePorts(2)
+    const properties = [
+      'node.id=1',
+      'process.roles=broker,controller',
+      `listeners=PLAINTEXT://127.0.0.1:${port},CONTROLLER://127.0.0.1:${controllerPort}`,
+      'controller.listener.names=CONTROLLER',
+      `controller.quorum.voters=1@127.0.0.1:${controllerPort}`,
+      `log.dirs=${session.folder}/data`,
+    ]
+    writeFileSync(join(session.folder, 'server.properties'), properties.join('\n'))
+    const findServer = `grep -c 'Kafka Server started' kafka/logs/kafkaServer.out`
+    onTestFinished(async () => {
+      await session.until('kafka/bin/kafka-server-stop.sh', (said) => said.includes('No kafka'))
+    })
+    const { stdout } = await runBash(
+      session,
+      `jackdaw shims --kafka-home kafka >&2
+      kafka/bin/kafka-storage.sh format -t MkU3OEVBNTcwNTJENDM2Qg -c server.properties >&2
+      ( flock 200; kafka/bin/kafka-server-start.sh -daemon ${config} ) 200>lock
+      flock -n lock echo free`,
+    )
+    expect(stdout).toBe('free\n')
+    await session.until(findServer, (count) => count === '1\n')
+  })
+})
+
+describe("help that can't be written", () => {
+  const commands = [
+    'topics -h',
+    'topics --help',
+    'console-consumer -h',
+    'console-consumer --help',
+    'jackdaw topics --help',
+    'jackdaw topics create -h',
+    'jackdaw consume -h',
+    'jackdaw logs --help',
+  ]
+  const session = newSession()
+  afterAll(() => session.end())
+
+  test.each(commands)('"%s" is quiet if its reader has gone', async (command) => {
+    const script = `rm -f out; mkfifo out; exec 5<>out 6>out 5<&-; ${command} >&6`
+    expect((await runBash(session, script)).stderr).not.toMatch(/EPIPE|^\s+at /m)
+  })
+
+  test.skipIf(!hasTerminals).each(['topics --help', 'console-consumer --help'])(
+    '"%s" tells a terminal that the disk is full',
+    async (command) => {
+      const { text, code } = await atTerminal(session, `${command} >/dev/full`)
+      expect({ text, code }).toEqual({
+        text: expect.stringMatching(/^jackdaw .*space.*\n$/),
+        code: 1,
+      })
+    },
+  )
+
+  test.skipIf(!existsSync('/dev/full')).each(commands)(
+    '"%s" has no stack trace if the disk is full',
+    async (command) => {
+      expect((await session.sh(`${command} >/dev/full`)).stderr).not.toMatch(/^\s+at /m)
+    },
+  )
+})
