@@ -1,5 +1,5 @@
 /** What the processes of a local cluster prove about its metadata quorum. */
-import type { BrokerStatus } from './brokers.ts'
+import type { BrokerProcess, BrokerStatus } from './brokers.ts'
 
 export type AbsentBroker = { readonly id: number; readonly state: 'stopped' | 'paused' }
 
@@ -13,6 +13,30 @@ export const listCutIds = (running: readonly BrokerStatus[]): number[] =>
   running
     .flatMap(({ brokerProcess }) => brokerProcess?.faults?.network ?? [])
     .flatMap(({ brokerId, cutFrom }) => (cutFrom === 'none' ? [] : brokerId))
+
+/** Why a broker can't take part in a change of the cluster. */
+export type Absence = AbsentBroker | { readonly id: number; readonly state: 'cut off' }
+
+/**
+ * Unlike `listIsolated`, this doesn't depend on who has a controller, so an election doesn't change
+ * it. A broker that is stopped or paused, and also cut off, has an entry for each.
+ */
+export function listAbsences(brokers: readonly BrokerStatus[]): Absence[] {
+  const running = brokers.filter(({ state }) => state === 'running')
+  // A paused broker keeps the cuts that the others have ended, and applies them once it resumes.
+  const cut = brokers.filter(({ id, state }) =>
+    listCutIds(state === 'running' ? running : brokers).includes(id),
+  )
+  return [...listAbsent(brokers), ...cut.map(({ id }) => ({ id, state: 'cut off' }) as const)]
+}
+
+/** The running brokers that aren't cut off. */
+export function listPresent(brokers: readonly BrokerStatus[]): BrokerProcess[] {
+  const absent = listAbsences(brokers).map(({ id }) => id)
+  return brokers.flatMap(({ id, state, brokerProcess }) =>
+    state === 'running' && !absent.includes(id) ? brokerProcess! : [],
+  )
+}
 
 /**
  * The running brokers that have lost a controller which others have, so that their metadata is
@@ -55,5 +79,15 @@ export function isMajorityLost(brokers: readonly BrokerStatus[]): boolean {
   return (
     voterSets.length > 0 &&
     voterSets.every((voters) => 2 * voters.filter((id) => absent.has(id)).length >= voters.length)
+  )
+}
+
+/** Like `isMajorityLost`, but a broker that is cut off neither votes nor knows today's voters. */
+export function isMajorityAbsent(brokers: readonly BrokerStatus[]): boolean {
+  const present = listPresent(brokers).map(({ id }) => id)
+  const isCut = ({ id, state }: BrokerStatus) => state === 'running' && !present.includes(id)
+  if (present.length === 0) return brokers.some(isCut)
+  return isMajorityLost(
+    brokers.map((broker) => (isCut(broker) ? { ...broker, state: 'paused' } : broker)),
   )
 }

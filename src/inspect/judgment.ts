@@ -2,7 +2,7 @@
  * The one judgment of whether a cluster can still change its metadata, and the words that every
  * screen has for it. It's pure, so the web UI uses it too.
  */
-import { capitalize, joinWords } from '../base/format.ts'
+import { capitalize, joinWords, nameBrokers } from '../base/format.ts'
 import { groupBy } from '../base/group-by.ts'
 import { formatRemedies, type QuorumOutage } from '../client/quorum-outage.ts'
 import type { AbsentBroker } from '../cluster/majority.ts'
@@ -31,13 +31,27 @@ export const outageEffects =
 export const describeBrokerState = ({ id, state }: { id: number; state: string }): string =>
   `broker ${id} is ${state}`
 
-const remedies = { stopped: 'start', paused: 'resume' }
+type BrokerStates = readonly { readonly id: number; readonly state: string }[]
 
-/** Paused brokers come first, because a broker can't finish starting without a majority. */
-export function listRemedyWords(brokers: readonly { id: number; state: string }[]): string[][] {
-  return (['paused', 'stopped'] as const).flatMap((wanted) => {
+/** Such as `brokers 1 and 2 are stopped and broker 3 is paused`. */
+export const describeBrokerStates = (brokers: BrokerStates): string =>
+  joinWords(
+    [...groupBy(brokers, ({ state }) => state)].map(
+      ([state, some]) =>
+        `${nameBrokers(some.map(({ id }) => id))} ${some.length === 1 ? 'is' : 'are'} ${state}`,
+    ),
+  )
+
+/**
+ * The order matters: a paused broker can't end its cut, and a broker can't finish starting without
+ * a majority.
+ */
+export function listRemedyWords(brokers: BrokerStates): string[][] {
+  return (['paused', 'cut off', 'stopped'] as const).flatMap((wanted) => {
     const ids = brokers.flatMap(({ id, state }) => (state === wanted ? String(id) : []))
-    return ids.length === 0 ? [] : [[remedies[wanted], ...ids]]
+    if (ids.length === 0) return []
+    if (wanted === 'cut off') return [['fail', '--end']]
+    return [[wanted === 'paused' ? 'resume' : 'start', ...ids]]
   })
 }
 
@@ -48,14 +62,10 @@ export function explainLostMajority(
   absent: readonly AbsentBroker[],
   target: ConnectOptions,
 ): QuorumOutage {
-  const causes = [...groupBy(absent, ({ state }) => state)].map(([state, brokers]) => {
-    const ids = joinWords(brokers.map(({ id }) => String(id)))
-    return brokers.length === 1 ? `broker ${ids} is ${state}` : `brokers ${ids} are ${state}`
-  })
   return {
     absent,
     problem: noQuorumLeader,
-    text: `the cluster is down: ${joinWords(causes)}, so the metadata quorum has lost its majority`,
+    text: `the cluster is down: ${describeBrokerStates(absent)}, so the metadata quorum has lost its majority`,
     commands: listRemedies(absent, target),
   }
 }

@@ -18,6 +18,7 @@ import { listTopics } from '../client/admin/topics.ts'
 import type { Cluster } from '../client/cluster.ts'
 import { orThrow } from '../client/result.ts'
 import { keyOf, partitionKey } from '../client/topic-partition.ts'
+import type { Absence } from '../cluster/majority.ts'
 import { KafkaError } from '../protocol/errors.ts'
 
 export interface PlacedPartition extends PartitionDescription {
@@ -35,6 +36,8 @@ export interface Placements {
   readonly brokers: readonly Pick<Node, 'id' | 'rack'>[]
   /** Those of them that take no new replica, because all their log directories are cordoned. */
   readonly cordoned: readonly number[]
+  /** The other brokers of a local cluster, if the caller knows them. */
+  readonly absences?: readonly Absence[]
 }
 
 /** A broker that doesn't answer by then is left to the controller, which refuses a cordoned one. */
@@ -48,12 +51,16 @@ export async function describeAllTopics(cluster: Cluster): Promise<TopicDescript
     .map(orThrow)
 }
 
-/** Reads these topics, or all of them. */
+/**
+ * Reads the topics in `names`, or all of them. It leaves out the brokers of `absences`, which the
+ * controller lists until their sessions have expired.
+ */
 export async function readPlacements(
   cluster: Cluster,
-  names?: readonly string[],
+  { names, absences = [] }: { names?: readonly string[]; absences?: readonly Absence[] } = {},
 ): Promise<Placements> {
-  const { nodes: brokers } = await describeCluster(cluster)
+  const { nodes } = await describeCluster(cluster)
+  const brokers = nodes.filter(({ id }) => !absences.some((absence) => absence.id === id))
   const cordons = await Promise.all(brokers.map(({ id }) => isCordoned(cluster, id)))
   // In this order, a move that ends in between still has its target.
   const running = await listPartitionReassignments(cluster)
@@ -64,6 +71,7 @@ export async function readPlacements(
   return {
     topics: applyTargets(topics, running),
     brokers,
+    absences,
     cordoned: brokers.filter((_, index) => cordons[index]).map(({ id }) => id),
   }
 }

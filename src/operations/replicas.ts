@@ -2,7 +2,9 @@
 import { nameBrokers, plural } from '../base/format.ts'
 import type { TopicPartition } from '../client/topic-partition.ts'
 import { ClusterError } from '../cluster/brokers.ts'
+import { describeBrokerStates } from '../inspect/judgment.ts'
 import { isOwnTopic } from '../protocol/names.ts'
+import { explainAbsences, quoteRemedies } from './absences.ts'
 import type { PlacedPartition, PlacedTopic, Placements } from './placements.ts'
 
 /** The new replicas of a partition. */
@@ -65,6 +67,21 @@ export function explainCordons({ cordoned }: Pick<Placements, 'cordoned'>): stri
 }
 
 /**
+ * Why no further broker can take a replica of a partition, with the remedy for the absent ones.
+ * Neither a broker that `has` one already nor the `leaving` one would help.
+ */
+function explainShortage(
+  { cordoned, absences = [] }: Placements,
+  has: readonly number[],
+  leaving?: number,
+): string {
+  const cordons = explainCordons({ cordoned: cordoned.filter((id) => id !== leaving) })
+  const useful = absences.filter(({ id }) => id !== leaving && !has.includes(id))
+  if (useful.length === 0) return cordons
+  return `${cordons === '' ? ', because' : `${cordons} and`} ${explainAbsences(useful)}`
+}
+
+/**
  * Changes the replication factors of topics, balancing each by itself. Out-of-sync replicas are
  * removed first, then the last ones in the list.
  */
@@ -97,7 +114,7 @@ export function planReplicationFactors(
       if (target.length < count) {
         throw new ClusterError(
           `${topic.name}-${partition} can only have ${plural(target.length, 'replica')}, not ` +
-            `${count}${explainCordons(placements)}`,
+            `${count}${explainShortage(placements, target)}`,
         )
       }
       moves.push({ ...at, replicas: target })
@@ -151,9 +168,13 @@ export function planBrokerRemoval(placements: Placements, id: number): MovePlan 
       const { partition, leader, replicas, move } = placed
       if (!replicas.includes(id) && move?.removing.includes(id) !== true) continue
       if (leader === null) {
+        const problem = `${name}-${partition} has no leader, so its records cannot be moved off broker ${id}`
+        const holders = [...replicas, ...(move?.removing ?? [])]
+        const absent = (placements.absences ?? []).filter((broker) => holders.includes(broker.id))
         throw new ClusterError(
-          `${name}-${partition} has no leader, so its records cannot be moved off broker ${id}\n` +
-            'Start the broker first, or delete the topic.',
+          absent.length === 0
+            ? `${problem}\nStart the broker first, or delete the topic.`
+            : `${problem}: ${describeBrokerStates(absent)}\nRun ${quoteRemedies(absent)} first, or delete the topic.`,
         )
       }
       const leaving = [id, ...listStalled(placed, placements)]
@@ -168,12 +189,12 @@ export function planBrokerRemoval(placements: Placements, id: number): MovePlan 
       )
       const mayShrink = isOwnTopic(name) && target.length > 0
       if (target.length < replicas.length && !mayShrink) {
-        const cordons = explainCordons({ cordoned: placements.cordoned.filter((at) => at !== id) })
+        const cause = explainShortage(placements, target, id)
         const subject =
-          cordons === '' && move === undefined ? 'has a replica on every broker' : "can't move"
+          cause === '' && move === undefined ? 'has a replica on every broker' : "can't move"
         throw new ClusterError(
           `${name}-${partition} ${subject}: without broker ${id}, there are too few ` +
-            `brokers for ${replicas.length} replicas${cordons}`,
+            `brokers for ${replicas.length} replicas${cause}`,
         )
       }
       moves.push({ topic: name, partition, replicas: target })

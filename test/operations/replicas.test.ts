@@ -65,6 +65,47 @@ test('a broker cannot be removed if a topic needs a replica on every broker', ()
   )
 })
 
+test.each([
+  {
+    partition: '1: 1,3 / 1,3',
+    absences: [{ id: 2, state: 'stopped' }],
+    message: `t-0 can't move: without broker 3, there are too few brokers for 2 replicas, because broker 2 is stopped\nRun "jackdaw start 2".`,
+    why: 'the absent broker could take the replica',
+  },
+  {
+    partition: '1: 1,3 / 1,3',
+    absences: [
+      { id: 2, state: 'paused' },
+      { id: 2, state: 'cut off' },
+    ],
+    message: 'Run "jackdaw resume 2" and then "jackdaw fail --end".',
+    why: 'a paused broker has to resume before its cut can end',
+  },
+  {
+    partition: '1: 1,2,3 / 1,3',
+    absences: [{ id: 2, state: 'stopped' }],
+    message: /^t-0 has a replica on every broker: .* for 3 replicas$/,
+    why: "the absent broker's return wouldn't help",
+  },
+  {
+    partition: '-: 3 / 3',
+    absences: [{ id: 3, state: 'cut off' }],
+    message: 'broker 3 is cut off\nRun "jackdaw fail --end" first, or delete the topic.',
+    why: 'only the cut-off broker has the records',
+  },
+] as const)('a refused removal beside an absent broker: $why', (row) => {
+  const placements = { ...place([topic('t', row.partition)], [1, 3]), absences: row.absences }
+  expect(() => planBrokerRemoval(placements, 3)).toThrow(row.message)
+})
+
+test('a refused replication factor names both a cordoned and an absent broker', () => {
+  const placements = place([topic('t', '1: 1 / 1')], [1, 2, 3], [3])
+  const absences = [{ id: 4, state: 'stopped' }] as const
+  expect(() => planReplicationFactors({ ...placements, absences }, new Map([['t', 3]]))).toThrow(
+    'broker 3 is cordoned (cordoned.log.dirs) and broker 4 is stopped\nRun "jackdaw start 4".',
+  )
+})
+
 /** One partition that is being moved from the replicas `from`, which are in sync, to `to`. */
 function placeMove(from: number[], to: number[], running: number[], cordoned: number[] = []) {
   const removingReplicas = from.filter((id) => !to.includes(id))

@@ -6,15 +6,22 @@ import { UserError } from '../../base/user-error.ts'
 import { describeCluster } from '../../client/admin/cluster.ts'
 import { type CreatedTopic, listNamedOrAll, listTopics } from '../../client/admin/topics.ts'
 import { Cluster } from '../../client/cluster.ts'
-import { type BrokerProcess, ClusterError, type ClusterHost } from '../../cluster/brokers.ts'
+import {
+  type BrokerProcess,
+  ClusterError,
+  type ClusterHost,
+  isHomeOf,
+} from '../../cluster/brokers.ts'
 import type { Home } from '../../cluster/home.ts'
 import type { LocalCluster } from '../../cluster/local-cluster.ts'
 import { formatCommand, type Suggest } from '../../inspect/connect-options.ts'
+import { describeBrokerStates } from '../../inspect/judgment.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import { schemaTopicName } from '../../protocol/names.ts'
 import { listWarnings } from '../../registry/client/schema-file.ts'
 import type { SchemaRegistry } from '../../registry/client/schema-registry.ts'
 import { withOwnRegistry } from '../../registry/server/own-registry.ts'
+import { quoteRemedies, readDataAbsences } from '../absences.ts'
 import { isJournal } from '../journal-topic.ts'
 import { execute } from './carry-out.ts'
 import { judge } from './check.ts'
@@ -157,7 +164,16 @@ export async function planApply(
   const isRemovable = (id: string | null) => id !== null && made?.isOf(id, source) === true
   const removable = prune ? listed.filter(({ topicId }) => isRemovable(topicId)).map(nameOf) : []
 
-  const state = { brokers: brokers.length, names, topics: now }
+  const isShort = topics.some(({ replicas }) => (replicas?.value ?? 0) > brokers.length)
+  const absences =
+    isShort && isHomeOf(host, home, { clusterId, nodes })
+      ? readDataAbsences({ host, home }, brokers)
+      : []
+  const absent =
+    absences.length === 0
+      ? undefined
+      : `${describeBrokerStates(absences)}; run ${quoteRemedies(absences, suggest)}`
+  const state = { brokers: brokers.length, absent, names, topics: now }
   const { changes: all, faults } = planOf(topics, state, { recreate, removable })
   if (faults.length > 0) throw errorOf([...faults, ...topics.flatMap(misspeltConfigs)])
   const changes = all.filter((change) => {

@@ -155,7 +155,7 @@ export async function setReplicationFactors(
 ): Promise<void> {
   if (wanted.size === 0) return
   const names = [...wanted.keys()]
-  const placements = await readPlacements(cluster, names)
+  const placements = await readPlacements(cluster, { names })
   const plan = planReplicationFactors(placements, wanted)
   await executeMoves(cluster, placements, plan, events)
   // A move that keeps the replication factor may still run, and list more replicas meanwhile.

@@ -1,4 +1,5 @@
 /** Compares a cluster with a file of topics and lists the changes. It sends no requests. */
+import { plural } from '../../base/format.ts'
 import { topicConfigs } from '../../protocol/configs/topic.ts'
 import { type Config, type ConfigValue, formatConfig, parseConfig } from '../../protocol/configs.ts'
 import { topicsCollide } from '../../protocol/names.ts'
@@ -22,6 +23,8 @@ export interface ConfigNow {
 
 export interface ClusterNow {
   readonly brokers: number
+  /** A clause that names the brokers that `brokers` leaves out, and how to bring them back. */
+  readonly absent?: string | undefined
   /** The names of all topics in the cluster. */
   readonly names: ReadonlySet<string>
   /** The topics in the file that exist. */
@@ -84,7 +87,7 @@ export function planOf(
 function faultsOf(
   wantedTopic: WantedTopic,
   wanted: readonly WantedTopic[],
-  { brokers, names, topics }: ClusterNow,
+  { brokers, absent, names, topics }: ClusterNow,
   recreate: boolean,
 ): Fault[] {
   const { name, path, partitions, replicas, configs, records } = wantedTopic
@@ -99,7 +102,8 @@ function faultsOf(
     }
   }
   if (replicas !== null && replicas.value > brokers) {
-    const there = brokers === 1 ? 'there is 1 broker' : `there are ${brokers} brokers`
+    const counted = plural(brokers, absent === undefined ? 'broker' : 'running broker')
+    const there = `there ${brokers === 1 ? 'is' : 'are'} ${counted}${absent === undefined ? '' : `, and ${absent}`}`
     const message = `topic ${name} cannot have ${replicas.value} replicas: ${there}`
     faults.push({ path: replicas.path, message })
   }

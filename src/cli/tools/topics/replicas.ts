@@ -8,7 +8,7 @@ import { followMoves } from '../../local/follow-moves.ts'
 import { isScreen } from '../../output/form.ts'
 import { announce } from '../../output/messages.ts'
 import type { Run } from '../../run/admin-tool.ts'
-import { ensureCreatable, explainTooFewBrokers, offerBrokers } from './create.ts'
+import { ensureCreatable, explainTooFewBrokers, findAbsences, offerBrokers } from './create.ts'
 import type { TopicsOption } from './declaration.ts'
 import { topicRequest } from './topic-options.ts'
 
@@ -27,11 +27,12 @@ export async function prepareReplicaChange(
   const listBrokers = async () => (await describeCluster(cluster)).nodes.map(({ id }) => id)
   let brokers = await listBrokers()
   if (brokers.length < count && (await offerBrokers(run))) brokers = await listBrokers()
-  const error = await explainTooFewBrokers(request, run, brokers.length)
+  const error = await explainTooFewBrokers(request, run, brokers)
   if (error !== null) throw error
   const counts = new Map(names.map((name) => [name, count]))
   // This throws if too many of the brokers are cordoned.
-  planReplicationFactors(await readPlacements(cluster, names), counts)
+  const absences = await findAbsences(run, brokers)
+  planReplicationFactors(await readPlacements(cluster, { names, absences }), counts)
   return async () => {
     // The plan has to include partitions that were just added.
     await waitForTopics(
