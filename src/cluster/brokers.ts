@@ -264,6 +264,6 @@ function stillThere(brokerProcesses: readonly BrokerProcess[]): string {
   const names = brokerProcesses.map(({ id, pid }) => `broker ${id} (process ${pid})`).join(', ')
   return (
     `${names} did not stop within ${stopTimeoutMs / 1000} s\n` +
-    'Run "jackdaw kill --hard" to force it.'
+    `Run "jackdaw kill --hard ${brokerProcesses.map(({ id }) => id).join(' ')}" to force it.`
   )
 }
