@@ -42,6 +42,7 @@ import type { ClientSettings } from '../settings.ts'
 import { requestTopics } from '../topic-partition.ts'
 import { checkCopies } from './damaged-copies.ts'
 import { changeAll, changeAt } from './halfway.ts'
+import { findLostReplicas } from './lost-replicas.ts'
 import { awaitTransactions, describeAborted, type ResetOptions } from './quiet-cluster.ts'
 
 type SavedGroups = RequestOf<typeof saveCheckpoint>['groups']
@@ -186,6 +187,9 @@ export async function rollBack(
     const completion = { metadataOffset: accepted.endOffset, groups, shareGroups, timeoutMs }
     await changeAll('rollback', connections, (on) => on.call(completeRollback, completion))
     if (changes.brokerIds.length < connections.length) await awaitOwnReplicas(connections, metadata)
+    if (warn === undefined) return
+    for (const warning of await findLostReplicas(connections[0]!.cluster, metadata.topics))
+      warn(warning)
   })
 }
 

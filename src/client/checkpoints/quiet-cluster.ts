@@ -18,7 +18,7 @@ export interface OpenTransaction {
 }
 
 export interface ResetOptions {
-  /** Called if a transaction has to be aborted. */
+  /** Called for an aborted transaction, a damaged copy, or replicas that weren't restored. */
   readonly warn?: (warning: string) => void
   /** Shortens the wait for open transactions. */
   readonly waitMaxMs?: number | undefined
