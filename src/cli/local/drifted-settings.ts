@@ -3,7 +3,12 @@ import { capitalize, nameBrokers } from '../../base/format.ts'
 import { groupBy } from '../../base/group-by.ts'
 import { answeringBrokers, type BrokerProcess } from '../../cluster/brokers.ts'
 import { propertiesPath } from '../../cluster/home.ts'
-import { findOverrides, parseOverrides } from '../../cluster/settings/overrides.ts'
+import { skimWritten } from '../../cluster/settings/file.ts'
+import {
+  findOverrides,
+  parseOverrides,
+  readRunningOverrides,
+} from '../../cluster/settings/overrides.ts'
 import {
   type RunningConfigs,
   readRunningConfigs,
@@ -137,12 +142,29 @@ function compare(
   const values = groups.map(
     (group) => `${read(group[0]!)!.text} on ${nameBrokers(group.map(({ broker }) => broker.id))}`,
   )
-  const files = propertiesPath(local.home, 0).replace(/0(?=\.properties$)/, '*')
-  const advice = [
-    `make it the same in ${files}, and run "${formatLocalCommand(local, ['restart'])}"`,
-    ...known.flatMap((described) => describeOtherSources(local, names, described)),
-  ]
-  return [{ text: `the brokers' ${subject}: ${values.join('; ')}`, advice }]
+  const text = `the brokers' ${subject}: ${values.join('; ')}`
+  return [{ text, advice: listAdvice(local, names, known) }]
+}
+
+function listAdvice(local: Context, names: readonly string[], all: readonly Described[]): string[] {
+  const { host, home } = local
+  const restart = `run "${formatLocalCommand(local, ['restart'])}"`
+  const sources = all.flatMap((described) => describeOtherSources(local, names, described))
+  const clauses = sources.map(({ clause }) => clause)
+  const written = all.map(({ broker }) => {
+    const settings = skimWritten(host, home, broker.id)
+    return JSON.stringify(names.map((name) => settings.get(name)?.trim()))
+  })
+  if (new Set(written).size > 1) {
+    const files = propertiesPath(home, 0).replace(/0(?=\.properties$)/, '*')
+    return [`make it the same in ${files}, and ${restart}`, ...clauses]
+  }
+  if (sources.some(({ isDynamic }) => isDynamic)) return clauses
+  // A container's broker has no record of its overrides.
+  const mayOverride = all.some(({ broker }) => readRunningOverrides(home, broker) === null)
+  if (sources.length > 0 || mayOverride)
+    return [...clauses, 'stop the brokers, and start them with the same overrides']
+  return [`the properties files agree, so ${restart} to apply them`]
 }
 
 /** These take precedence over the file. */
@@ -150,7 +172,7 @@ function describeOtherSources(
   local: Context,
   names: readonly string[],
   { broker: { id }, configs }: Described,
-): string[] {
+): { clause: string; isDynamic: boolean }[] {
   const dynamic = selectSource(configs ?? new Map(), 'DYNAMIC_BROKER_CONFIG')
   const overrides = parseOverrides(findOverrides(local.host, local.home, id))
   return names.flatMap((name) => {
@@ -162,7 +184,12 @@ function describeOtherSources(
       '--delete-config',
       name,
     ])
-    if (dynamic.has(name)) return `broker ${id} has a dynamic config, which "${removal}" removes`
-    return overrides.has(name) ? `broker ${id} has an --override, which a restart keeps` : []
+    const isDynamic = dynamic.has(name)
+    const source = isDynamic
+      ? `a dynamic config, which "${removal}" removes`
+      : 'an --override, which a restart keeps'
+    return isDynamic || overrides.has(name)
+      ? { clause: `broker ${id} has ${source}`, isDynamic }
+      : []
   })
 }

@@ -156,6 +156,22 @@ test('starts and moves warn once if the brokers differ, and not if they agree', 
   await expectWarnings(1, 'broker remove 2')
 })
 
+test('the warning about differences only names the files while they differ', async () => {
+  const { run, until } = openHome()
+  const warn = () => until('jackdaw start 2>&1', (text) => text.includes('retention differs'))
+  await run(`jackdaw start --brokers 2; ${configure(2, 'log.retention.ms=60000000')}`)
+  const dynamic = await warn()
+  expect(dynamic).not.toMatch(/properties|restart/)
+  await run(`${/"(jackdaw configs .*)"/.exec(dynamic)![1]}; jackdaw stop 2
+    echo log.retention.hours=1 >> home/broker-2.properties; jackdaw start`)
+  expect(await warn()).toMatch(
+    /Make it the same in \S+broker-\*\.properties, and run "jackdaw restart/,
+  )
+  await run('echo log.retention.hours=1 >> home/broker-1.properties')
+  expect(await warn()).toContain('The properties files agree, so run "jackdaw restart')
+  expect(await run('jackdaw restart')).not.toContain('differs')
+})
+
 test("the brokers that join a container's broker don't disagree with it", slow, async () => {
   const { run, start, until } = openHome()
   const [port, registry] = await freePorts(2)
@@ -219,7 +235,7 @@ test('a checkpoint stays while a revert or a rollback can still use it', slow, a
   expect(await run('jackdaw broker add; jackdaw broker remove 3')).not.toContain('checkpoint')
   expect(await restore('revert')).toBe('seed\n')
   expect(await run('jackdaw broker remove 4')).not.toContain('checkpoint')
-  expect(await restore('rollback')).toBe('seed\n')
+  expect(await restore('rollback')).toMatch(/^jackdaw rollback: left 1 partition .*\nseed\n$/)
   expect(await run('jackdaw topics alter orders -r 1; jackdaw broker remove 2')).toContain(
     'no longer roll back',
   )
