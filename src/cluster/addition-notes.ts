@@ -90,7 +90,10 @@ export function endStep(local: LocalCluster, id: number, step: AdditionStep): vo
     writeAddition(local, { ...addition, steps: addition.steps.filter((left) => left !== step) })
 }
 
-/** The additions that wait for a stopped broker get them too, because the moves may also wait. */
+/**
+ * Records the topics that are getting more replicas. The notes of abandoned additions list these
+ * topics too, because the moves may wait for the same stopped broker as such an addition.
+ */
 export function noteRaised(local: LocalCluster, topics: readonly string[]): void {
   for (const addition of [...listClaimed(local), ...listAbandoned(local)])
     writeAddition(local, { ...addition, raised: [...new Set([...addition.raised, ...topics])] })

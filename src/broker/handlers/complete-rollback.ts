@@ -17,7 +17,8 @@ export default handler(completeRollback, async (broker, request) => {
     if (!isRevert) {
       const { isTakingPart } = rollback
       rollback.complete()
-      // Any other broker may have an older checkpoint, whose reverts still hold.
+      // The rollback reuses the offsets that were reverted since its checkpoint. A broker that takes
+      // no part may have an older checkpoint as its latest, and must remember that one's reverts.
       if (isTakingPart) checkpoints.reverted?.forget(checkpoints.folder?.latest?.takenAt ?? -1n)
     }
     broker.timeline.forgetOffsets()

@@ -40,7 +40,8 @@ export function prepareFirstStarts(local: LocalCluster): {
       formatOverrides([...parseOverrides(record.overrides)].filter(([name]) => inForce.has(name))),
     )
     if (isSupervised(host, home, modelId)) supervised.push(id)
-    // The model's next start applies the edits that the new broker was to do without.
+    // `atFirstStart` hides the edits of the file that the model broker hasn't applied yet. Once the
+    // model has stopped or restarted, the new broker has to apply those edits too.
     if (model === null || model.startedAt > host.disk.stat(recordPath(home, id))!.modifiedMs)
       recordOverrides(host, home, id, record.overrides, { atFirstStart: [] })
   }
