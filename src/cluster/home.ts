@@ -110,7 +110,7 @@ export const olderLogPath = (home: Home, id: number): string => `${logPath(home,
 export const historyPath = (home: Home, id: number): string =>
   join(home.root, 'history', `${id}.jsonl`)
 
-/** Exists while the quorum lacks voters, because brokers were absent when the size changed. */
+/** Exists while the quorum may lack voters: during a removal, or after a resize with absent brokers. */
 export const missingVotersPath = (home: Home): string =>
   join(home.root, 'history', 'missing-voters')
 

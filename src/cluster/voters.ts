@@ -20,11 +20,15 @@ export const voterListeners = (id: number) => [socketVoterEndpoint(id)]
 export interface Electorate {
   /** The current voters. */
   readonly voters: readonly number[]
-  /** The running brokers that can vote, including current voters. */
+  /** The connected brokers that can vote, including current voters. */
   readonly able: readonly number[]
+  /** The voters that are starting, or that aren't in this home. Nothing shows that they're absent. */
+  readonly unknown?: readonly number[]
   readonly leaderId: number
   /** A broker that is removed for good. */
-  readonly leaving?: number
+  readonly leaving?: number | undefined
+  /** Whether an earlier change may have stopped between two steps. */
+  readonly isUnfinished?: boolean
 }
 
 export interface VoterStep {
@@ -33,22 +37,37 @@ export interface VoterStep {
 }
 
 /**
- * Changes one voter at a time. New voters come first, so that the quorum never becomes smaller than
- * necessary.
+ * Changes one voter at a time. A step only commits with a majority of the voters that it leaves, so
+ * the result is null unless that majority is connected before the first step and after each one.
+ *
+ * New voters come first and absent spare voters next, because both strengthen the majority. The
+ * leaving voter follows, and then the other spare ones.
  */
-export function voterSteps({ voters, able, leaderId, leaving }: Electorate): VoterStep[] {
+export function voterSteps(electorate: Electorate): VoterStep[] | null {
+  const { voters, able, unknown = [], leaderId, leaving, isUnfinished = false } = electorate
+  const isPresent = (id: number) => able.includes(id) || unknown.includes(id)
   const staying = voters.filter((id) => id !== leaving)
   const free = able.filter((id) => id !== leaving && !voters.includes(id)).sort((a, b) => a - b)
-  const wanted = votersWanted(new Set([...staying, ...free]).size)
+  const wanted = votersWanted(staying.length + free.length)
   const coming = free.slice(0, Math.max(wanted - staying.length, 0))
-  const steps: VoterStep[] = coming.map((id) => ({ kind: 'add', id }))
-  // Spare voters are removed only when a voter leaves. Otherwise a quorum keeps the size that it
-  // was started with.
-  if (leaving === undefined || !voters.includes(leaving)) return steps
-  steps.push({ kind: 'remove', id: leaving })
-  const spare = staying.length + coming.length - wanted
-  // Remove the leader last: the quorum would need another one first.
-  const last = [...staying].sort((a, b) => Number(a === leaderId) - Number(b === leaderId) || b - a)
-  for (const id of last.slice(0, Math.max(spare, 0))) steps.push({ kind: 'remove', id })
-  return steps
+  const count = staying.length + coming.length
+  const leavers = voters.filter((id) => id === leaving)
+  // Unless a voter leaves, a quorum keeps the size that it was started with. Only the even number
+  // that an interrupted change has left is rounded down.
+  const isHalfway = (leaving !== undefined || isUnfinished) && count % 2 === 0
+  const spareCount = leavers.length > 0 ? Math.max(count - wanted, 0) : Number(isHalfway)
+  // The leader is the last spare voter: the quorum would need another one first.
+  const rank = (id: number) =>
+    able.includes(id) ? 2 + Number(id === leaderId) : Number(isPresent(id))
+  const spares = staying.toSorted((a, b) => rank(a) - rank(b) || b - a).slice(0, spareCount)
+  const going = [...spares.filter((id) => !isPresent(id)), ...leavers, ...spares.filter(isPresent)]
+
+  const hasMajority = (ids: readonly number[]) => 2 * ids.filter(isPresent).length > ids.length
+  const listLeft = (index: number) =>
+    [...voters, ...coming].filter((id) => !going.slice(0, index + 1).includes(id))
+  if (!hasMajority(voters) || !going.every((_, index) => hasMajority(listLeft(index)))) return null
+  return [
+    ...coming.map((id) => ({ kind: 'add', id }) as const),
+    ...going.map((id) => ({ kind: 'remove', id }) as const),
+  ]
 }

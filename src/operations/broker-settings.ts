@@ -2,9 +2,10 @@
 import { joinWords } from '../base/format.ts'
 import { type ConfigChange, incrementalAlterConfigs } from '../client/admin/configs.ts'
 import type { Cluster } from '../client/cluster.ts'
-import { answeringBrokers, type BrokerProcess, ClusterError } from '../cluster/brokers.ts'
+import { answeringBrokers, type BrokerProcess, ClusterError, statusOf } from '../cluster/brokers.ts'
 import { propertiesPath } from '../cluster/home.ts'
 import type { LocalCluster } from '../cluster/local-cluster.ts'
+import { listPresent } from '../cluster/majority.ts'
 import { listDifferences, omitWritten } from '../cluster/settings/differences.ts'
 import { readWritten, type Settings } from '../cluster/settings/file.ts'
 import {
@@ -21,9 +22,9 @@ import { readRunningConfigs, selectSource } from '../inspect/broker-configs.ts'
 import { isTransferable } from '../protocol/configs/broker.ts'
 import { isSameValue } from './graduate/node-settings.ts'
 
-/** The running broker with the lowest ID. A mere controller lacks a broker's listeners. */
+/** The connected broker with the lowest ID. A mere controller lacks a broker's listeners. */
 export function chooseModel({ host, home }: LocalCluster, leaving?: number): BrokerProcess {
-  const running = answeringBrokers(host, home).filter(({ id }) => id !== leaving)
+  const running = listPresent(statusOf(host, home)).filter(({ id }) => id !== leaving)
   const model = running.find(({ roles }) => roles.includes('broker')) ?? running[0]
   if (model !== undefined) return model
   throw new ClusterError(

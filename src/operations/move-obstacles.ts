@@ -1,4 +1,4 @@
-/** Finds what keeps running reassignments from finishing: stopped brokers and throttles (KIP-73). */
+/** Finds what keeps running reassignments from finishing: absent brokers and throttles (KIP-73). */
 import { bytesText, plural } from '../base/format.ts'
 import { groupBy } from '../base/group-by.ts'
 import { describeCluster, type Reassignment } from '../client/admin/cluster.ts'
@@ -6,6 +6,7 @@ import { type ConfigEntry, describeConfigs } from '../client/admin/configs.ts'
 import { describeTopics } from '../client/admin/describe-topics.ts'
 import type { Cluster } from '../client/cluster.ts'
 import { keyOf, partitionKey, type TopicPartition } from '../client/topic-partition.ts'
+import type { Absence } from '../cluster/majority.ts'
 import { isThrottledReplica } from '../protocol/configs/throttled-replicas.ts'
 import { KafkaError } from '../protocol/errors.ts'
 
@@ -25,14 +26,20 @@ type Need = TopicPartition & { readonly side: (typeof sides)[number]; readonly b
 
 const timeoutMs = 3000
 
-/** This only explains a wait, so it leaves out what the cluster doesn't tell in time. */
+/**
+ * This only explains a wait, so it leaves out what the cluster doesn't tell in time. `absences` are
+ * those of a local cluster, whose controller can't tell a cut-off broker from a stopped one.
+ */
 export async function findMoveObstacles(
   cluster: Cluster,
   running: readonly Reassignment[],
+  absences: readonly Absence[] = [],
 ): Promise<MoveObstacle[]> {
   try {
     const { nodes } = await describeCluster(cluster, { timeoutMs })
-    const isRunning = ({ brokerId }: Need) => nodes.some(({ id }) => id === brokerId)
+    const findState = (brokerId: number) => absences.find(({ id }) => id === brokerId)?.state
+    const isRunning = ({ brokerId }: Need) =>
+      nodes.some(({ id }) => id === brokerId) && findState(brokerId) === undefined
     const needs = await listNeeds(cluster, running)
     const absent = groupBy(
       needs.filter((need) => !isRunning(need)),
@@ -41,7 +48,8 @@ export async function findMoveObstacles(
     return [
       ...[...absent].map(([brokerId, { length }]) => {
         const subject = `${plural(length, 'move')} ${length === 1 ? 'waits' : 'wait'}`
-        const text = `${subject} for broker ${brokerId}, which isn't running`
+        const state = findState(brokerId) === 'cut off' ? 'is cut off' : "isn't running"
+        const text = `${subject} for broker ${brokerId}, which ${state}`
         return { kind: 'absent', brokerId, text } as const
       }),
       ...(await findThrottles(cluster, needs.filter(isRunning))),

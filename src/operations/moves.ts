@@ -10,6 +10,7 @@ import { inPortions } from '../client/admin/portions.ts'
 import type { Cluster } from '../client/cluster.ts'
 import { keyOf, partitionKey } from '../client/topic-partition.ts'
 import { ClusterError } from '../cluster/brokers.ts'
+import type { Absence } from '../cluster/majority.ts'
 import { pollUntil } from '../host/clock.ts'
 import type { MoveObstacle } from './move-obstacles.ts'
 import type { Placements } from './placements.ts'
@@ -33,6 +34,8 @@ export interface MoveEvents {
   /** Called with the number of earlier reassignments that the plan waits for, if there are any. */
   readonly onContinued: (count: number) => void
   readonly onProgress: (text: string) => void
+  /** The absent brokers at this moment. Empty unless the cluster is the local one. */
+  readonly readAbsences: () => readonly Absence[]
   /** Called once for each obstacle. */
   readonly onObstacle: (obstacle: MoveObstacle) => void
 }
@@ -90,7 +93,8 @@ async function waitForMoves(
   const reported = new Set<string | number>()
   let checkedAt = clock.monotonic()
   const explainWait = async (running: readonly Reassignment[]) => {
-    obstacles = await (await import('./move-obstacles.ts')).findMoveObstacles(cluster, running)
+    const { findMoveObstacles } = await import('./move-obstacles.ts')
+    obstacles = await findMoveObstacles(cluster, running, events?.readAbsences())
     checkedAt = clock.monotonic()
     for (const obstacle of obstacles) {
       const key = obstacle.kind === 'absent' ? obstacle.brokerId : obstacle.text

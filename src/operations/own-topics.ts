@@ -6,13 +6,15 @@ import { describeTopics } from '../client/admin/describe-topics.ts'
 import type { Cluster } from '../client/cluster.ts'
 import { findCoordinators } from '../client/coordinators.ts'
 import { orThrow } from '../client/result.ts'
-import { answeringBrokers, type BrokerProcess, ClusterError } from '../cluster/brokers.ts'
+import { type BrokerProcess, ClusterError, statusOf } from '../cluster/brokers.ts'
 import type { LocalCluster } from '../cluster/local-cluster.ts'
+import { listPresent } from '../cluster/majority.ts'
 import { chooseReplication, listDataBrokers } from '../cluster/settings/size.ts'
 import { pollUntil } from '../host/clock.ts'
 import { askBroker } from '../inspect/broker-configs.ts'
 import { KafkaError } from '../protocol/errors.ts'
 import { isOwnTopic, ownReplicasMax } from '../protocol/names.ts'
+import { quoteRemedies, readAbsences } from './absences.ts'
 import { chooseModel } from './broker-settings.ts'
 import { findMoveObstacles } from './move-obstacles.ts'
 import { startMoves } from './moves.ts'
@@ -57,7 +59,7 @@ export async function replicateOwnTopics(
     let state = await readState(local, cluster, earlier)
     let delay: string | null = null
     if (raised.size > 0 && state.moves.length === 0) {
-      delay = await awaitMoves(cluster, raised)
+      delay = await awaitMoves(local, cluster, raised)
       if (delay === null) await awaitFollowers(cluster, raised)
       state = await readState(local, cluster, earlier)
     }
@@ -67,7 +69,7 @@ export async function replicateOwnTopics(
       await startMoves(cluster, state.placements, state.moves).catch((error) => {
         if (round === roundsMax - 1 || !(error instanceof ClusterError)) throw error
       })
-      delay = await awaitMoves(cluster, raised)
+      delay = await awaitMoves(local, cluster, raised)
       state = await readState(local, cluster, earlier)
     }
     return await finish(cluster, state, { raised, delay, warn })
@@ -83,7 +85,7 @@ async function readState(
   cluster: Cluster,
   earlier?: ReadonlyMap<string, number>,
 ) {
-  const placements = await readPlacements(cluster)
+  const placements = await readPlacements(cluster, { absences: readAbsences(local) })
   // In this order, a replica's broker is only missing if it was removed.
   const { nodes } = await describeCluster(cluster, { includeFenced: true })
   const registered = nodes.map(({ id }) => id)
@@ -109,15 +111,24 @@ async function readState(
 }
 
 /** Returns why the moves haven't finished, or null if they have. */
-async function awaitMoves(cluster: Cluster, topics: ReadonlySet<string>): Promise<string | null> {
+async function awaitMoves(
+  local: LocalCluster,
+  cluster: Cluster,
+  topics: ReadonlySet<string>,
+): Promise<string | null> {
   const { clock } = cluster.settings.host
   const listRunning = async () =>
     (await listPartitionReassignments(cluster)).filter(({ topic }) => topics.has(topic))
   const endWithin = (timeoutMs: number) =>
     pollUntil(clock, async () => (await listRunning()).length === 0, { timeoutMs, intervalMs: 50 })
   if (await endWithin(obstacleCheckMs)) return null
-  const obstacles = await findMoveObstacles(cluster, await listRunning())
-  if (obstacles.length > 0) return obstacles.map(({ text }) => text).join('; ')
+  const absences = readAbsences(local)
+  const obstacles = await findMoveObstacles(cluster, await listRunning(), absences)
+  const awaited = absences.filter(({ id }) =>
+    obstacles.some((obstacle) => obstacle.kind === 'absent' && obstacle.brokerId === id),
+  )
+  const remedies = awaited.length === 0 ? [] : [`run ${quoteRemedies(awaited)}`]
+  if (obstacles.length > 0) return [...obstacles.map(({ text }) => text), ...remedies].join('; ')
   return (await endWithin(waitMaxMs - obstacleCheckMs))
     ? null
     : `it takes more than ${waitMaxMs / 1000} s`
@@ -173,7 +184,7 @@ async function finish(
  * start. Asking for a coordinator creates them now, so that they follow the size.
  */
 export async function createForOlderBrokers({ host, home }: LocalCluster): Promise<void> {
-  const older = answeringBrokers(host, home).find(({ hasOverridesFile }) => !hasOverridesFile)
+  const older = listPresent(statusOf(host, home)).find(({ hasOverridesFile }) => !hasOverridesFile)
   if (older === undefined) return
   // A share partition's key has a group, a topic ID and a partition. The others take any text.
   const key = `jackdaw:${'A'.repeat(22)}:0`

@@ -12,37 +12,70 @@ import {
 } from '../client/admin/quorum.ts'
 import type { Cluster } from '../client/cluster.ts'
 import { orThrow } from '../client/result.ts'
-import { ClusterError } from '../cluster/brokers.ts'
-import { voterListeners, voterSteps } from '../cluster/voters.ts'
+import { type BrokerProcess, ClusterError, statusOf } from '../cluster/brokers.ts'
+import { missingVotersPath } from '../cluster/home.ts'
+import type { LocalCluster } from '../cluster/local-cluster.ts'
+import { listAbsences, listPresent } from '../cluster/majority.ts'
+import { type VoterStep, voterListeners, voterSteps } from '../cluster/voters.ts'
+import { pollUntil } from '../host/clock.ts'
 import { KafkaError } from '../protocol/errors.ts'
+import { assertMajority, explainAbsences } from './absences.ts'
 
-export interface Wanted {
-  /** The running brokers that are also controllers. */
-  readonly controllers: readonly number[]
-  readonly leaving?: number
+export interface VoterPlan {
+  readonly quorum: Quorum
+  readonly steps: readonly VoterStep[]
 }
 
-/** Returns the voters, and whether they have changed. */
-export async function settleVoters(
+/** Changes nothing. Throws if a step would leave the quorum without a connected majority. */
+export async function planVoters(
+  local: LocalCluster,
   cluster: Cluster,
-  { controllers, leaving }: Wanted,
-): Promise<{ voters: number[]; changed: boolean }> {
+  leaving?: number,
+): Promise<VoterPlan> {
+  const { host, home } = local
+  const outcome =
+    leaving === undefined ? 'no voter was changed' : `broker ${leaving} wasn't removed`
+  assertMajority(local, outcome)
   const quorum = await describeQuorum(cluster)
   const voters = quorum.voters.map(({ id }) => id)
+  const brokers = statusOf(host, home)
+  const absences = listAbsences(brokers)
+  const isAbsent = (id: number) => absences.some((absence) => absence.id === id)
+  const able = listControllers(listPresent(brokers))
   const steps = voterSteps({
     voters,
-    able: controllers,
+    able,
+    unknown: voters.filter((id) => !able.includes(id) && !isAbsent(id)),
     leaderId: quorum.leaderId,
-    ...(leaving === undefined ? {} : { leaving }),
+    leaving,
+    isUnfinished: host.disk.stat(missingVotersPath(home)) !== null,
   })
+  if (steps !== null) return { quorum, steps }
+  const problem = `${outcome}, because the metadata quorum would have no majority`
+  throw new ClusterError(
+    absences.length === 0
+      ? `${problem}: no other running broker can vote`
+      : `${problem}: ${explainAbsences(absences)}`,
+  )
+}
+
+/** A cluster that an earlier release created may have brokers that aren't controllers. */
+export const listControllers = (brokers: readonly BrokerProcess[]): number[] =>
+  brokers.flatMap(({ id, roles }) => (roles.includes('controller') ? id : []))
+
+/** Returns the voters afterwards. */
+export async function changeVoters(
+  cluster: Cluster,
+  { quorum, steps }: VoterPlan,
+): Promise<number[]> {
   if (steps.length > 0 && quorum.voters.some(isStatic)) await makeDynamic(cluster)
   for (const { kind, id } of steps) {
-    const key = keyOf(await describeQuorum(cluster), id)
+    const key = await findKey(cluster, id)
     if (kind === 'remove') await removeVoter(cluster, key)
     else await addRaftVoter(cluster, { ...key, endpoints: voterListeners(id) })
   }
   const now = steps.length === 0 ? quorum : await describeQuorum(cluster)
-  return { voters: now.voters.map(({ id }) => id).sort((a, b) => a - b), changed: steps.length > 0 }
+  return now.voters.map(({ id }) => id).sort((a, b) => a - b)
 }
 
 /** A leader that removes itself may resign before it answers, and the retry then finds no voter. */
@@ -66,12 +99,20 @@ export async function makeDynamic(cluster: Cluster): Promise<void> {
   }
 }
 
-function keyOf({ voters, observers }: Quorum, id: number): { id: number; directoryId: string } {
-  const found = [...voters, ...observers].find((each) => each.id === id)
-  if (found === undefined) {
-    throw new ClusterError(
-      `broker ${id} has not caught up with the metadata quorum yet\nTry again in a moment.`,
-    )
+const rejoinTimeoutMs = 10_000
+
+/** The leader only lists an observer that has fetched, which takes a moment after a cut or a pause. */
+async function findKey(cluster: Cluster, id: number): Promise<Voter> {
+  let found: Voter | undefined
+  const isListed = async () => {
+    const { voters, observers } = await describeQuorum(cluster)
+    found = [...voters, ...observers].find((replica) => replica.id === id)
+    return found !== undefined
   }
-  return { id, directoryId: found.directoryId }
+  const timing = { timeoutMs: rejoinTimeoutMs, intervalMs: 100 }
+  if (await pollUntil(cluster.settings.host.clock, isListed, timing))
+    return { id, directoryId: found!.directoryId }
+  throw new ClusterError(
+    `broker ${id} has not caught up with the metadata quorum yet\nTry again in a moment.`,
+  )
 }

@@ -1,18 +1,19 @@
 /** What a command that moves replicas prints while it waits, and when it's interrupted. */
 import { plural } from '../../base/format.ts'
 import type { Cluster } from '../../client/cluster.ts'
+import type { Absence } from '../../cluster/majority.ts'
 import {
   type ConnectOptions,
   formatCommand,
   isLocalCluster,
 } from '../../inspect/connect-options.ts'
+import { quoteRemedies, readAbsences } from '../../operations/absences.ts'
 import type { MoveObstacle } from '../../operations/move-obstacles.ts'
 import type { MoveEvents } from '../../operations/moves.ts'
 import { printWarning } from '../output/messages.ts'
 import { StatusLine } from '../output/status-line.ts'
 import { context } from '../run/context.ts'
 import { exitCodeOf, type Machine, type Signal } from '../run/machine.ts'
-import { describeRemedies } from './absent-brokers.ts'
 
 /** With an address as the target, only its `client` can tell whether that's the local cluster. */
 export async function warnBeforeMoves(
@@ -53,16 +54,21 @@ export async function followMoves<T extends object | undefined>(
     },
     onContinued: (count) => warn(`waiting for ${plural(count, 'earlier reassignment')} to finish`),
     onProgress: (text) => status.show(text),
+    readAbsences: () => findAbsences(machine, target),
     onObstacle: (obstacle) => warn(obstacle.text, ...listRemedies(obstacle, machine, target)),
   })
   return Promise.race([working, interrupted]).finally(() => status.clear())
 }
+
+const findAbsences = (machine: Machine, target: ConnectOptions): Absence[] =>
+  isLocalCluster(target) ? readAbsences(context(machine, target)) : []
 
 function listRemedies(obstacle: MoveObstacle, machine: Machine, target: ConnectOptions): string[] {
   if (obstacle.kind === 'throttle') {
     const { remedy } = obstacle
     return remedy === null ? [] : [`To lift this throttle, run "${formatCommand(remedy, target)}".`]
   }
-  if (!isLocalCluster(target)) return []
-  return describeRemedies(new Set([obstacle.brokerId]), machine, target.home)
+  const absences = findAbsences(machine, target).filter(({ id }) => id === obstacle.brokerId)
+  if (absences.length === 0) return []
+  return [`Run ${quoteRemedies(absences, (words) => formatCommand(words, target))}.`]
 }

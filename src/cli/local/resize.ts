@@ -9,6 +9,7 @@ import { listCutIds } from '../../cluster/majority.ts'
 import { listRestartAdvice } from '../../cluster/other-builds.ts'
 import { noticeSignals } from '../../host/postponed-signals.ts'
 import { metadataTopic } from '../../log/directories/names.ts'
+import { assertMajority } from '../../operations/absences.ts'
 import {
   type AdditionEvents,
   addBrokers,
@@ -54,6 +55,7 @@ export async function growCluster(
   events: Pick<AdditionEvents, 'onStarted' | 'onVotersChanged'>,
   size?: number,
 ): Promise<number[]> {
+  assertMajority(context, 'no broker was added', (words) => formatLocalCommand(context, words))
   const { ids } = await followAdditions(context, (common) =>
     addBrokers(context, { ...common, ...events }, size),
   )

@@ -1,10 +1,7 @@
 import { plural } from '../../../base/format.ts'
-import { UserError } from '../../../base/user-error.ts'
-import { formatRemedies } from '../../../client/quorum-outage.ts'
-import { brokerIds, statusOf } from '../../../cluster/brokers.ts'
+import { brokerIds } from '../../../cluster/brokers.ts'
 import { assertNotMoving } from '../../../cluster/graduation.ts'
 import * as operations from '../../../operations/brokers.ts'
-import { judgeProcesses } from '../../local/absent-brokers.ts'
 import { followMoves } from '../../local/follow-moves.ts'
 import { brokersNamed } from '../../local/ids.ts'
 import { announceBrokers, describeStart, introduction } from '../../local/introduction.ts'
@@ -16,11 +13,6 @@ import type { Context } from '../../run/context.ts'
 
 export async function addBroker(context: Context): Promise<void> {
   const { stderr } = context.machine
-  const outage = judgeProcesses(context, statusOf(context.host, context.home))
-  if (outage !== null) {
-    const hint = formatRemedies(outage.commands).join(' ')
-    throw new UserError(`no broker was added, because ${outage.text}`, { hint })
-  }
   const [id] = await growCluster(context, {
     onStarted: (broker) =>
       announce(context, describeStart([broker], new Set()), `${introduction(broker, false)}\n`),

@@ -152,17 +152,18 @@ test(
   },
 )
 
-test('add succeeds beside a broker that is cut off, and start finishes the quorum', {
-  ...slow,
-  timeout: 300_000,
-}, async () => {
-  const { run } = openHome()
-  const said = await run(
-    'jackdaw start --brokers 2; jackdaw fail --cut-off 2 --from brokers; jackdaw broker add',
-  )
-  expect(said).toContain('the metadata quorum may lack voters')
-  expect(await run('jackdaw fail --end; jackdaw start')).toContain('now has 3 voters')
-})
+test(
+  'add succeeds beside a broker that is cut off, and start finishes the quorum',
+  slow,
+  async () => {
+    const { run } = openHome()
+    const said = await run(
+      'jackdaw start --brokers 2; jackdaw fail --cut-off 2 --from brokers; jackdaw broker add',
+    )
+    expect(said).toContain('has 1 of 3 voters until "jackdaw fail --end" and then "jackdaw start"')
+    expect(await run('jackdaw fail --end; jackdaw start')).toContain('now has 3 voters')
+  },
+)
 
 test('a broker that would lack a variable is neither added nor stopped for a restart', async () => {
   const { run, sh, status } = openHome()
@@ -199,6 +200,7 @@ test('doctor names drifted settings, and the commands tell the truth about a pau
   )
   expect(said).toContain('no ACL applies on broker 1; authorizer.class.name is set on broker 2')
   expect(said).toContain('log.retention.hours=168 on broker 1; log.retention.ms=-1 on broker 2')
+  expect(said, 'the files agree').not.toContain('broker-*.properties')
   await run(said.match(/(?<=")jackdaw (configs|topics alter)[^"]*/g)!.join('\n'))
   await until('jackdaw doctor', (text) => !/retention|compacted/.test(text))
 

@@ -79,6 +79,7 @@ const rows: Row[] = [
   { beginning: 'a temporary home and SASL', size: 3, history: 'use, kill 2 --hard, start 2, stop, topics list', isSlow: true },
   { beginning: 'a temporary home and --secure', size: 2, history: 'use, restart, broker add', isSlow: true },
   { beginning: 'a temporary home and --secure', size: 3, history: 'broker remove 3, broker remove 2', isSlow: true },
+  ...['kill 1, broker remove 3, start', 'pause 1, broker remove 3, resume 1', 'fail --cut-off 1, broker remove 3, fail --end'].map((history): Row => ({ beginning: 'edited files and --secure', size: 3, history, isSlow: true })),
   { beginning: 'edited files and --secure', size: 2, history: `use, ${stepByStep}, start` },
   ...additionPoints.map((point): Row => ({ beginning: 'edited files and --secure', size: 2, history: `use, broker add until ${point}, start`, isSlow: true })),
   { beginning: 'edited files and --secure', size: 2, history: 'use, broker add until the replicas, stop, start', isSlow: true },

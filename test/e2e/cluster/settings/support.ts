@@ -11,7 +11,9 @@ export const authorizer =
 export const asOverrides = (lines: readonly string[]) =>
   lines.map((line) => `--override '${line}'`).join(' ')
 
-const [alterConfigs, reassign, addVoter] = [44, 45, 80].map((apiKey) => `request:${apiKey}`)
+const [alterConfigs, reassign, addVoter, removeVoter] = [44, 45, 80, 81].map(
+  (apiKey) => `request:${apiKey}`,
+)
 
 /** What a command has just done, as a pattern for `interrupt.cjs`. */
 const points = {
@@ -24,6 +26,7 @@ const points = {
   'the configs': addVoter,
   'one voter': `${addVoter}.*${addVoter}`,
   'the voters': reassign,
+  'one voter fewer': `${removeVoter}.*${removeVoter}`,
   'the replicas': `${reassign}.*${alterConfigs}`,
 }
 
