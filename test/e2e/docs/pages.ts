@@ -64,6 +64,7 @@ export const pages: readonly Page[] = [
     notes: {
       'npm ci': { skip: '.ci/run does this in a fresh clone.' },
       'npm install --global': { skip: 'It would change this machine.' },
+      'shims --short': { skip: 'It would change this machine.' },
       './gradlew': { given: 'chmod +x gradlew' },
       // A leader that answers the consumer too late leaves its partition without a commit.
       'lag billing': { optional: /≤|up to |^orders-\d: no committed offset.*\n/gm },
