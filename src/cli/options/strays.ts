@@ -8,6 +8,7 @@ import { ToolError, tryHelp } from '../../compat/tool-error.ts'
 import { fileExists } from '../../host/files.ts'
 import type { Machine } from '../run/machine.ts'
 import type { Declarations, OptionDeclaration, ToolDeclaration } from './declare.ts'
+import { emptyVariableHint } from './empty-values.ts'
 import { formerName } from './former-names.ts'
 import { looksLikeOption, normalize, splitOption } from './normalize.ts'
 
@@ -72,6 +73,7 @@ function strayHint(
   declarations: Declarations,
 ): string | null {
   const word = argv[index]!
+  if (word === '') return emptyVariableHint
   const dashed = dashHint(word)
   if (dashed !== null) return dashed
   const before = optionBefore(argv, index, declarations)

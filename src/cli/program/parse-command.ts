@@ -9,7 +9,14 @@ import {
   optionName,
   type Values,
 } from '../options/command.ts'
+import { rejectEmptyName } from '../options/empty-values.ts'
 import { jsonOptions } from '../options/shared-options.ts'
+import {
+  isSafeguard,
+  type KnownOption,
+  listSwallowed,
+  rejectSwallowed,
+} from '../options/swallowed.ts'
 import type { Spellings } from '../options/words.ts'
 
 export interface ParsedCommand {
@@ -32,21 +39,30 @@ export function parseCommand(parent: Command, words: readonly string[]): ParsedC
   const typed = new Map<string, string>()
   const parser = createParser(command)
   for (const option of options) addOption(parser, option, { values, typed })
+  const known = indexCommandOptions(command)
+  const swallowed = listSwallowed(rest, (spelling) => known.get(spelling), command)
+  // In a line that is invalid anyway, any swallowed option is the likely cause.
+  const blame = (error: UserError): Error => (swallowed[0] ? rejectSwallowed(swallowed[0]) : error)
   try {
     parser.parse([...rest], { from: 'user' })
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error
     if (error.code === 'commander.helpDisplayed')
       return { command, title, values: null, spellings: typed }
-    throw explain(error, { command, hint, extra: parser.args[command.arguments?.length ?? 0] })
+    const extra = parser.args[command.arguments?.length ?? 0]
+    const explained = explain(error, { command, hint, extra })
+    throw error.code === 'commander.unknownOption' ? explained : blame(explained)
   }
+  const lost = swallowed.find(({ next }) => isSafeguard(next))
+  if (lost !== undefined) throw rejectSwallowed(lost)
   for (const [index, argument] of (command.arguments ?? []).entries()) {
     const key = findKey(argument)
     values[key] = parser.processedArgs[index]
     if (parser.args[index] !== undefined) typed.set(key, `the argument "${parser.args[index]}"`)
   }
+  refuseEmptyTopic(command, values)
   const problem = findProblem(options, typed)
-  if (problem !== null) throw new UserError(problem, { hint })
+  if (problem !== null) throw blame(new UserError(problem, { hint }))
   if (options.includes(jsonOptions[1]!)) values.json ??= isJson(values.output)
   return { command, title, values, spellings: typed }
 }
@@ -55,6 +71,18 @@ export const listOptions = ({ options = [], shared = [] }: Command): CommandOpti
   ...options,
   ...shared,
 ]
+
+/** The command's options, by every spelling that it accepts. */
+export function indexCommandOptions(command: Command): Map<string, KnownOption> {
+  const options = new Map<string, KnownOption>()
+  for (const option of [...listOptions(command), { flags: '-h, --help', description: '' }]) {
+    const { flags, aliases = [] } = option
+    const value = flags.includes('<') ? 'required' : flags.includes('[') ? 'optional' : 'none'
+    for (const spelling of [...flags.match(/(?<![\w<[])--?\w[\w-]*/g)!, ...aliases])
+      options.set(spelling, { name: optionName(option), value })
+  }
+  return options
+}
 
 const findKey = ({ key, syntax }: CommandArgument): string => key ?? /\w+/.exec(syntax)![0]
 
@@ -106,6 +134,18 @@ function addOption(
       values[key] = isList ? [...(values[key] ?? []), value] : (value ?? !main.negate)
     })
   }
+}
+
+function refuseEmptyTopic(command: Command, values: Values): void {
+  const isTopic = ({ completes }: CommandArgument | CommandOption) =>
+    completes === 'topic' || completes === 'topic-or-group'
+  const keys = [
+    ...(command.arguments ?? []).filter(isTopic).map(findKey),
+    ...listOptions(command)
+      .filter(isTopic)
+      .map(({ flags }) => new Option(flags).attributeName()),
+  ]
+  if (keys.some((key) => [values[key]].flat().includes(''))) throw rejectEmptyName('topic')
 }
 
 function findProblem(

@@ -1,8 +1,7 @@
 /** Decides what a command line of `jackdaw` runs, without running it. */
 import { commandNames } from '../../compat/command-names.ts'
-import type { ToolDeclaration } from '../options/declare.ts'
 import { findHelpOption } from '../options/words.ts'
-import { isForPerson } from '../run/audience.ts'
+import { isForPerson, mayBeKafkaScript } from '../run/audience.ts'
 import type { Machine } from '../run/machine.ts'
 import type { Preparation } from '../run/run-tool.ts'
 import type { Tool } from '../run/tool.ts'
@@ -104,14 +103,6 @@ export async function findRoute(machine: Machine): Promise<Route> {
   }
 
   return routeTo(name, { words })
-}
-
-/** `isKafkaScript` for a command line that may not parse. Such a script keeps Kafka's errors. */
-function mayBeKafkaScript({ options, commands = [] }: ToolDeclaration, machine: Machine): boolean {
-  const all = [...options, ...commands.flatMap((command) => command.options)]
-  const hasAddress = all.some(({ name }) => name === 'bootstrap-server')
-  const namesCluster = machine.argv.some((word) => /^--?bootstrap/.test(word))
-  return !isForPerson(machine) && (!hasAddress || namesCluster)
 }
 
 const isHelp = (word: string | undefined): boolean => word === '--help' || word === '-h'

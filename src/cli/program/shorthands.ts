@@ -6,6 +6,7 @@ import { lagCommand } from '../commands/lag/declaration.ts'
 import { produceCommand } from '../commands/produce/declaration.ts'
 import type { Shorthand } from '../options/command.ts'
 import type { ToolDeclaration } from '../options/declare.ts'
+import { rejectEmptyName } from '../options/empty-values.ts'
 import { normalize } from '../options/normalize.ts'
 import { beginsWithName, expandAliases, hasOption, type Spellings } from '../options/words.ts'
 import type { Machine } from '../run/machine.ts'
@@ -40,6 +41,7 @@ export function translateShorthand(
   // The name may follow options, as in `jackdaw consume --from-beginning orders`.
   const position = ignored.find((index) => !words[index]!.startsWith('-'))
   if (position !== undefined && !hasOption(given, subject) && !hasOption(given, 'include')) {
+    if (words[position] === '') throw rejectEmptyName(subject)
     // A number or an option's name is more likely a mistake, which refuseStrays explains.
     const isName = (word = '') =>
       /^(?!\d+$)[\w.,][\w.,-]*$/.test(word) && !options.some(({ name }) => name === word)

@@ -1,5 +1,6 @@
 /** Who is reading a command's output. Each question has its one answer here. */
 import type { ToolOption } from '../option-names.ts'
+import type { ToolDeclaration } from '../options/declare.ts'
 import type { Options } from '../options/options.ts'
 import type { Machine } from './machine.ts'
 
@@ -31,11 +32,26 @@ export const isForPerson = (machine: Audience): boolean =>
 export const isKafkaScript = (machine: Audience): boolean =>
   machine.hasKafkaSyntax === true && !isForPerson(machine)
 
+/** `isKafkaScript` for a command line that may not parse. Such a script keeps Kafka's errors. */
+export function mayBeKafkaScript(
+  { options, commands = [] }: ToolDeclaration,
+  machine: Machine,
+): boolean {
+  const all = [...options, ...commands.flatMap((command) => command.options)]
+  const hasAddress = all.some(({ name }) => name === 'bootstrap-server')
+  const namesCluster = machine.argv.some((word) => /^--?bootstrap/.test(word))
+  return !isForPerson(machine) && (!hasAddress || namesCluster)
+}
+
 /** Jackdaw's options that a script for Kafka may have, because they change no result. */
 const neutralOptions = ['debug', 'home', 'no-start', 'allow-writes']
 
 const hasOnlyKafkaOptions = ({ ours }: Options): boolean =>
   ours.every((name) => neutralOptions.includes(name))
+
+/** Whether a script's line has none of Jackdaw's options and aliases. It may lack the address. */
+export const hasOnlyKafkaWords = (options: Options, machine: Machine): boolean =>
+  !isForPerson(machine) && (machine.spellings?.size ?? 0) === 0 && hasOnlyKafkaOptions(options)
 
 const addressOptions = ['bootstrap-server', 'bootstrap-controller'] as const
 
@@ -83,7 +99,7 @@ export function hideTerminalIfStandingIn(machine: Machine, parse: () => Options 
 }
 
 /** Whether the command line says what to connect to, in any of the ways of Kafka's tools. */
-function namesSource(options: Options): boolean {
+export function namesSource(options: Options): boolean {
   // `producer-perf-test` also takes the address from the client's settings.
   const settings = options.declares('producer-props')
     ? (['producer-props', 'producer.config', 'command-property', 'command-config'] as const)

@@ -3,9 +3,11 @@ import type { ToolError } from '../../compat/tool-error.ts'
 import type { Target } from '../connect/target.ts'
 import type { ToolOption } from '../option-names.ts'
 import type { OptionName, ToolDeclaration } from '../options/declare.ts'
+import { rejectEmptyHome, rejectEmptyName } from '../options/empty-values.ts'
 import type { Options } from '../options/options.ts'
 import { parse } from '../options/parse.ts'
 import { printsVersion } from '../options/version.ts'
+import { hasOnlyKafkaWords, namesSource } from './audience.ts'
 import { reportIneffective } from './ineffective.ts'
 import { createInvocation, type LazyInvocation } from './invocation.ts'
 import type { Machine } from './machine.ts'
@@ -41,6 +43,7 @@ export function defineTool<Declaration extends ToolDeclaration, Plan = void>(
   const prepare = async (machine: Machine, target?: Target) => {
     const parsed = parser(declaration, machine)
     if (typeof parsed === 'number') return parsed
+    refuseEmptyValues(parsed.options, machine)
     const options = parsed.options as Options<Declared<Declaration>>
     const invocation = createInvocation(
       declaration.name,
@@ -73,6 +76,13 @@ export function defineTool<Declaration extends ToolDeclaration, Plan = void>(
       return typeof prepared === 'number' ? prepared : run(prepared.invocation, prepared.plan)
     },
   }
+}
+
+/** Kafka's tools have no `--home`, but each has its own result for an empty topic name. */
+function refuseEmptyValues(options: Options, machine: Machine): void {
+  if (options.all('home').includes('')) throw rejectEmptyHome()
+  const isForKafka = hasOnlyKafkaWords(options, machine) && namesSource(options)
+  if (options.all('topic').includes('') && !isForKafka) throw rejectEmptyName('topic')
 }
 
 /** The parser of most of Kafka's tools. `report` gives its errors the form that the tool prints. */

@@ -52,6 +52,12 @@ export function silent(machine: Machine): Machine {
   return { ...machine, stderr: { ...machine.stderr, write() {} } }
 }
 
+/** The same machine, but without any output. */
+export const mute = (machine: Machine): Machine => ({
+  ...silent(machine),
+  stdout: { ...machine.stdout, write() {} },
+})
+
 export type Signal = EndingSignal
 
 /** The exit codes that shells expect after a signal. */

@@ -14,10 +14,16 @@ import {
 import { leaveTerminalModesAlone } from '../../host/terminal-modes.ts'
 import { formerName } from '../options/former-names.ts'
 import { isDestructive, refuseAllowWritesValue, refuseStrays } from '../options/strays.ts'
+import { isSafeguard, listSwallowedByTool } from '../options/swallowed.ts'
 import { expandDurations } from '../options/words.ts'
 import { guardTerminal } from '../output/terminal-guard.ts'
-import { hideTerminalIfStandingIn, revealTerminal } from './audience.ts'
-import { exitCodeOf, type Machine, type Signal, silent } from './machine.ts'
+import {
+  hideTerminalIfStandingIn,
+  isForPerson,
+  mayBeKafkaScript,
+  revealTerminal,
+} from './audience.ts'
+import { exitCodeOf, type Machine, mute, type Signal, silent } from './machine.ts'
 import { reportError } from './report-error.ts'
 import { applies } from './terminal-rules.ts'
 import type { Tool } from './tool.ts'
@@ -44,7 +50,9 @@ export async function runTool(
       return await tool.run(translated)
     } catch (error) {
       const isSuccess = error instanceof ToolError && error.code === 0
-      const advice = isSuccess ? null : ((await advise?.(error)) ?? null)
+      const advice = isSuccess
+        ? null
+        : ((await advise?.(error)) ?? (await adviseOnSwallowed(tool, translated)))
       if (advice === null) return reportError(error, { tool, machine: translated })
       given.stderr.write(advice)
       // The exit code and stdout stay those of the error.
@@ -65,6 +73,9 @@ export async function prepareWords(tool: Tool, machine: Machine): Promise<Machin
     ? { ...machine, argv: expandDurations(machine.argv, tool.declaration.options) }
     : machine
   const prepared = hideTerminalIfStandingIn(expanded, () => tool.tryParse(mute(expanded)))
+  const swallowed = listSwallowedByTool(prepared.argv, tool.declaration)
+  if (swallowed.length > 0)
+    await (await import('./missing-value.ts')).refuseLostSafeguard(swallowed, tool, prepared)
   try {
     if (applies('refuseDestructiveStrays', prepared)) refuseStrays(machine, tool.declaration)
   } catch (refusal) {
@@ -73,10 +84,19 @@ export async function prepareWords(tool: Tool, machine: Machine): Promise<Machin
   return prepared
 }
 
-const mute = (machine: Machine): Machine => ({
-  ...silent(machine),
-  stdout: { ...machine.stdout, write() {} },
-})
+/** Advice for a failed command line in which an option has swallowed the next one. */
+export async function adviseOnSwallowed(tool: Tool, given: Machine): Promise<string | null> {
+  const machine = revealTerminal(given)
+  const all = listSwallowedByTool(machine.argv, tool.declaration)
+  const swallowed = all.find(({ next }) => isSafeguard(next)) ?? all[0]
+  if (swallowed === undefined) return null
+  const isOwnLine =
+    /^jackdaw (?!kafka-)/.test(machine.commands.own) && !mayBeKafkaScript(tool.declaration, machine)
+  if (!isForPerson(machine) && !isOwnLine) return null
+  const { explainMissingValue } = await import('./missing-value.ts')
+  const check = async () => tool.check(mute(await prepareWords(tool, mute(machine))))
+  return explainMissingValue(swallowed, tool, machine, check)
+}
 
 /** If the command line fails in any case, its stray word is the likely cause and the best hint. */
 async function mayIgnoreStrays(tool: Tool, machine: Machine): Promise<boolean> {

@@ -80,6 +80,7 @@ async function findCorrection(typed: readonly string[]): Promise<(Correction & S
     const notes = [...(found?.notes ?? []), '', ...formatShortForms(path[0]!)]
     return { title, problem: `unknown command "${stray}"`, command: null, ...found, notes }
   }
+  if (own.lacksValue && own.problem === null && words === typed) return null
   const moved = words === typed ? null : `${typed[0]} goes after the command`
   const problem = own.problem ?? moved ?? (stray && `unexpected argument "${stray}"`)
   if (!problem) return null

@@ -1,5 +1,6 @@
 /** Rewrites the options of a command line with the rows of `flags.ts`. */
 import { nearest } from '../../../base/nearest.ts'
+import { describeSwallowed, listSwallowed } from '../../options/swallowed.ts'
 import { splitAlias } from '../../options/words.ts'
 import { type Flag, flags } from './flags.ts'
 import { type Bindings, fill, fillValues, matchForm } from './placeholders.ts'
@@ -25,6 +26,8 @@ export interface Respelled {
   problem: string | null
   /** False if an option has no equivalent. Leaving it out could change what the command does. */
   isComplete: boolean
+  /** Whether an option has swallowed the next one, so that the other words may be misread. */
+  lacksValue?: true
 }
 
 const isFlag = (word: string): boolean => /^--?[A-Za-z]/.test(word)
@@ -112,6 +115,11 @@ function takeOption(rest: string[], syntax: Syntax, result: Respelled): boolean 
     option.value === 'required' || (option.value === 'optional' && !isFlag(rest[1] ?? '-x'))
   const words = rest.splice(0, joined === undefined && hasNext ? 2 : 1)
   result.options.push({ name: option.name, value: joined ?? words[1], words })
+  for (const swallowed of listSwallowed(words, (spelling) => syntax.options.get(spelling))) {
+    result.lacksValue = true
+    result.isComplete = false
+    result.differences.push(`${describeSwallowed(swallowed)}.`)
+  }
   return true
 }
 

@@ -2,23 +2,18 @@
 import { loadDeclaration } from '../../declarations.ts'
 import { type Command, isShorthand, optionName } from '../../options/command.ts'
 import { type Declarations, isUsedBy, type ToolDeclaration } from '../../options/declare.ts'
+import type { KnownOption } from '../../options/swallowed.ts'
 import { toolNames } from '../../tools.ts'
 import { commands, findToolCommands } from '../commands.ts'
-import { listOptions } from '../parse-command.ts'
+import { indexCommandOptions, listOptions } from '../parse-command.ts'
 import { commonAliases, findAction } from '../short-forms.ts'
 import { listAliases } from '../shorthands.ts'
-
-export interface OptionSyntax {
-  /** The long name, with its dashes. */
-  readonly name: string
-  readonly value: 'none' | 'optional' | 'required'
-}
 
 export interface Syntax {
   /** The words that select the command, such as `topics create`. */
   readonly path: readonly string[]
   /** By every spelling that the command accepts. */
-  readonly options: ReadonlyMap<string, OptionSyntax>
+  readonly options: ReadonlyMap<string, KnownOption>
   readonly operandsMax: number
   /** The options that select an action, or make a command change what it otherwise shows. */
   readonly changing: readonly string[]
@@ -76,8 +71,8 @@ const listActionOptions = ({ actions = [] }: ToolDeclaration): string[] =>
 function indexOptions(
   declarations: Declarations,
   aliases: { readonly [alias: string]: string },
-): Map<string, OptionSyntax> {
-  const options = new Map<string, OptionSyntax>()
+): Map<string, KnownOption> {
+  const options = new Map<string, KnownOption>()
   for (const { name, short, argument } of declarations) {
     const value = argument === undefined ? 'none' : argument.optional ? 'optional' : 'required'
     for (const spelling of [`--${name}`, `-${name}`, ...(short ? [`-${short}`] : [])])
@@ -95,17 +90,10 @@ function indexOptions(
 function describeOwn(parent: Command, next: string): Syntax {
   const subcommand = parent.subcommands?.find(({ name }) => name === next)
   const command = subcommand ?? parent
-  const options = new Map<string, OptionSyntax>()
-  for (const option of [...listOptions(command), { flags: '-h, --help', description: '' }]) {
-    const { flags, aliases = [] } = option
-    const value = flags.includes('<') ? 'required' : flags.includes('[') ? 'optional' : 'none'
-    for (const spelling of [...flags.match(/(?<![\w<[])--?\w[\w-]*/g)!, ...aliases])
-      options.set(spelling, { name: optionName(option), value })
-  }
   const { arguments: args = [] } = command
   return {
     path: subcommand === undefined ? [parent.name] : [parent.name, next],
-    options,
+    options: indexCommandOptions(command),
     passesThrough: command.passesThrough === true,
     changing: listOptions(command)
       .filter(({ changes }) => changes)

@@ -2,7 +2,7 @@
 import { describeError } from '../../../protocol/describe-error.ts'
 import { isShorthand } from '../../options/command.ts'
 import { respell } from '../../options/words.ts'
-import { type Machine, silent } from '../../run/machine.ts'
+import { type Machine, mute } from '../../run/machine.ts'
 import { prepareWords } from '../../run/run-tool.ts'
 import { findOwnCommand } from '../commands.ts'
 import { parseCommand } from '../parse-command.ts'
@@ -16,8 +16,7 @@ export interface Trial {
 }
 
 export async function tryCommand(argv: readonly string[], machine: Machine): Promise<Trial> {
-  const stdout = { ...machine.stdout, write() {} }
-  const route = await findRoute({ ...silent(machine), stdout, argv })
+  const route = await findRoute({ ...mute(machine), argv })
   let spellings: Machine['spellings']
   try {
     if (route.kind === 'program') {
