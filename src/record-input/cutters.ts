@@ -1,7 +1,7 @@
 /** The cutter for each framing, with the checks that its reading needs. */
 import { doubtQuotedField, QuotedBreakWatch } from './csv/quoted-breaks.ts'
 import type { OnDoubt } from './doubt.ts'
-import { adviseEncoding } from './encodings.ts'
+import { adviseEncoding, doubtArchive } from './encodings.ts'
 import { rejectWithAdvice } from './input-error.ts'
 import { JsonCutter } from './json-cutter.ts'
 import { KeySeparator } from './key-separator.ts'
@@ -20,6 +20,9 @@ export function createCutter(reading: Reading, options: InputOptions, onDoubt: O
   const onReplaced = (line: number, bytes: Uint8Array) => {
     if (options.encoding !== undefined)
       throw rejectWithAdvice(`Line ${line} is not valid UTF-8; check --input-encoding`)
+    // Plain lines are cut without a sample, so this is the first sign of an archive.
+    const archive = line === 1 ? doubtArchive(bytes) : undefined
+    if (archive !== undefined) return onDoubt(archive)
     const problem = `line ${line} is not UTF-8, so invalid bytes become U+FFFD`
     const advice = `${adviseEncoding(bytes)} --input-encoding bytes keeps the bytes as they are.`
     onDoubt({ kind: 'replaced bytes', problem, advice })

@@ -21,12 +21,21 @@ export function checkStart(bytes: Buffer, options: InputOptions): Doubt | undefi
       `The input looks like UTF-16 without a byte-order mark. Add --input-encoding ${bytes[0] === 0 ? 'utf-16be' : 'utf-16le'}, or use --input file to write it as one record`,
     )
   }
-  const [, what, advice] =
-    archives.find(([start]) => bytes.toString('hex', 0, 4).startsWith(start)) ?? []
-  if (what === undefined) return undefined
-  if ((format === 'csv' || format === 'tsv') && skipLines === undefined)
-    throw rejectWithAdvice(`The input is ${what}`, advice)
-  return { kind: 'archive', problem: `the input is ${what}, but is read as text`, advice }
+  const archive = findArchive(bytes)
+  if (archive !== undefined && (format === 'csv' || format === 'tsv') && skipLines === undefined)
+    throw rejectWithAdvice(`The input is ${archive[1]}`, archive[2])
+  return doubtArchive(bytes)
+}
+
+function findArchive(bytes: Uint8Array) {
+  const hex = Buffer.from(bytes.subarray(0, 4)).toString('hex')
+  return archives.find(([start]) => hex.startsWith(start))
+}
+
+/** Undefined unless the bytes are the start of an archive. */
+export function doubtArchive(bytes: Uint8Array): Doubt | undefined {
+  const [, what, advice] = findArchive(bytes) ?? []
+  return what && { kind: 'archive', problem: `the input is ${what}, but is read as text`, advice }
 }
 
 const latin =
