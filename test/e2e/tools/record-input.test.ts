@@ -303,6 +303,11 @@ test('produce writes nothing to a topic with too few partitions', async () => {
   expect(await readTopic('orders')).toEqual([])
 })
 
+test('produce names the partitions that exist before it offers to add one', async () => {
+  const { stderr } = await produce('jackdaw produce orders --partition 2 < in', 'a\n')
+  expect(stderr).toMatch(/orders only has partitions 0 to 1\..*numbered from 0.*--partitions 3/s)
+})
+
 test('produce sends the lines of a stream that has not ended', async () => {
   const running = session.start('jackdaw produce stream --timeout 0', { keepStdinOpen: true })
   running.child.stdin!.write('a\n')

@@ -157,7 +157,7 @@ export async function planPartitions({
   if (partition <= 0) return
   const { cluster, topic } = wait
   const needed = partition + 1
-  const reject = (problem: string, action: string) => {
+  const reject = (problem: string, action: string, lead = 'Run') => {
     const wish = isOption
       ? `--partition is ${partition}`
       : `the input has records for partition ${partition}`
@@ -171,7 +171,7 @@ export async function planPartitions({
     ])
     const other = isOption ? '' : ', or add --partition -1 to repartition the records by key'
     return new ToolError(`${wish}, but ${problem}. Nothing was sent.`, {
-      hint: `Run "${command}"${other}.`,
+      hint: `${lead} "${command}"${other}.`,
     })
   }
   const found = await wait.findTopic()
@@ -179,7 +179,12 @@ export async function planPartitions({
     const count = found.partitions.length
     // Without partitions, the topic has an error that the producer will report.
     if (count === 0 || count >= needed) return
-    throw reject(`${topic} has only ${plural(count, 'partition')}`, 'alter')
+    if (!isOption) throw reject(`${topic} has only ${plural(count, 'partition')}`, 'alter')
+    // Somebody who counts from 1 needs another number, not another partition.
+    const existing = count === 1 ? 'partition 0' : `partitions 0 to ${count - 1}`
+    const lead =
+      'Partitions are numbered from 0. To add more, which is permanent and moves keys, run'
+    throw reject(`${topic} only has ${existing}`, 'alter', lead)
   }
   const trial = { validateOnly: true, timeoutMs: wait.timeoutMs }
   const usual = (await createTopics(cluster, [{ name: topic }], trial)).get(topic)!
