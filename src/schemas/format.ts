@@ -149,6 +149,11 @@ export class DataError extends Error {
     return this.#path === '' ? null : shortened(this.#path)
   }
 
+  /** Every field that is at fault, if the format looks beyond the first one. */
+  listFields(): string[] {
+    return this.field === null ? [] : [this.field]
+  }
+
   /** Continues a sentence about the data: `does not fit order.avsc`. */
   formatVerdict(schemaTitle: string): string {
     return `does not fit ${schemaTitle}`

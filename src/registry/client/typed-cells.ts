@@ -43,17 +43,26 @@ export function createTypedFormatter(
       return `{${members.join(',')}}`
     }
     if (kinds.every((kind, column) => accepted[column]![kind] !== undefined)) return format()
+    /** The columns that fit in none of their forms. */
+    const unfit = new Set<number>()
     for (;;) {
       const json = format()
       try {
         codec.encode(json, 'plain', message)
       } catch (error) {
         if (!(error instanceof DataError)) throw error
-        const column = names.indexOf(error.field ?? '')
-        if (column >= 0 && ++choices[column]! < listForms(column).length) continue
+        // The other columns still get their types, or a validator would blame them too.
+        const column = error
+          .listFields()
+          .map((field) => names.indexOf(field))
+          .find((index) => index >= 0 && !unfit.has(index))
         // The caller's encoder reports why the row doesn't fit.
-        if (column >= 0) choices[column] = Math.min(1, listForms(column).length - 1)
-        return format()
+        if (column === undefined) return json
+        const formCount = listForms(column).length
+        if (++choices[column]! < formCount) continue
+        choices[column] = Math.min(1, formCount - 1)
+        unfit.add(column)
+        continue
       }
       for (const [column, kind] of kinds.entries()) accepted[column]![kind] = choices[column]
       return json

@@ -20,24 +20,31 @@ export interface Step {
   readonly outer: Step | undefined
 }
 
+/** More than a table has columns. Shared references can multiply the causes of a failure. */
+const listedFieldsMax = 10_000
+
 /** The record does not fit its schema. */
 export class ValidationError extends DataError {
   /** The report of Confluent's console producer, in JSON. */
   readonly report: string
   /** What Confluent's exception says: `#: required key [a] not found`. */
   readonly summary: string
-  readonly #firstPath: string
+  readonly #failure: Failure
 
   constructor(failure: Failure) {
     super(messageFor(failure))
     this.report = JSON.stringify(reportOf(failure), null, 2)
     this.summary = `${pointerTo(failure.place)}: ${failure.message}`
-    this.#firstPath = pathTo(leavesOf(failure, 1)[0]!.place)
+    this.#failure = failure
   }
 
   /** The first of the fields that the message names. */
   override get field(): string | null {
-    return this.#firstPath || null
+    return pathTo(leavesOf(this.#failure, 1)[0]!.place) || null
+  }
+
+  override listFields(): string[] {
+    return leavesOf(this.#failure, listedFieldsMax).map(({ place }) => pathTo(place))
   }
 }
 
