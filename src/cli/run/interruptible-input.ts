@@ -78,6 +78,17 @@ export class InterruptibleInput implements Input {
     return this.#input.sizeBytes ?? 0
   }
 
+  get isFile(): boolean {
+    return this.#input.sizeBytes !== undefined
+  }
+
+  /** Pauses a pipe, and keeps it from reusing the memory of its chunks from now on. */
+  keepChunks(): void {
+    if (!this.#isReading || this.#ending !== null) return
+    this.#input.drain?.()
+    this.pause()
+  }
+
   bookmark(): ReadAt | null {
     return this.#input.bookmark?.() ?? null
   }

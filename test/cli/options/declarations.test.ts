@@ -129,6 +129,13 @@ function shape({ name, argument, deprecated, ...rest }: OptionDeclaration): Shap
 // The help of argparse4j does not show the type of a value.
 const untyped = (shape: Shape): Shape => ({ ...shape, type: null })
 
+/**
+ * A perf test's group has a random number, so it differs in every help text. The console producer's
+ * buffer is smaller than Kafka's, and its description has the sizes.
+ */
+const hasOtherDefault = ({ name, default: preset }: Reference): boolean =>
+  name === '--max-memory-bytes' || preset?.startsWith('perf-consumer-') === true
+
 function referenceShape(option: Reference): Shape {
   return {
     short: option.aliases?.[0]?.slice(1) ?? null,
@@ -136,8 +143,7 @@ function referenceShape(option: Reference): Shape {
     argument: option.argument,
     type: option.type === 'choice' ? 'String' : (option.type ?? null),
     argumentName: option.argumentName ?? null,
-    // The default has a random number, so it differs in every help text.
-    default: option.default?.startsWith('perf-consumer-') ? null : (option.default ?? null),
+    default: hasOtherDefault(option) ? null : (option.default ?? null),
     isDeprecated: option.deprecated,
   }
 }

@@ -32,7 +32,7 @@ export class CheckedHead {
   #inputBytes = 0
   /** The cutter for `chunks`, once there are any. */
   #fork: Cutter | null = null
-  #chunkCount = 0
+  #forkBytes = 0
   #isFinished = false
 
   constructor(
@@ -55,7 +55,7 @@ export class CheckedHead {
   /** The cutter for the input that follows `groups`. */
   createCutter(): Cutter {
     if (this.#isFinished) return this.#fork ?? packedCutter
-    return this.#fork === null ? this.#cutter : relay(this.#fork, this.#chunkCount, this.#cutter)
+    return this.#fork === null ? this.#cutter : relay(this.#fork, this.#forkBytes, this.#cutter)
   }
 
   /** Throws the first fault. It may overwrite the chunk. */
@@ -66,7 +66,7 @@ export class CheckedHead {
       this.#fork ??= this.#cutter.clone()
     if (this.#file !== null) this.#file.add(chunk)
     else if (this.#fork !== null) this.#chunks.push(this.#slabs.copy(chunk))
-    if (this.#fork !== null) this.#chunkCount++
+    if (this.#fork !== null) this.#forkBytes += chunk.length
     this.#inputBytes += chunk.length
     for (const lines of this.#cutter.push(chunk)) this.#take(lines)
   }
@@ -85,12 +85,17 @@ export class CheckedHead {
   }
 }
 
-/** Gives this many chunks to `first`, and the others to `rest`, which has seen those already. */
-function relay(first: Cutter, chunkCount: number, rest: Cutter): Cutter {
-  let left = chunkCount
+/** Gives this many bytes to `first`, and the others to `rest`, which has seen those already. */
+function relay(first: Cutter, bytes: number, rest: Cutter): Cutter {
+  let left = bytes
   const current = () => (left > 0 ? first : rest)
   return {
-    push: (chunk) => (left-- > 0 ? first : rest).push(chunk),
+    *push(chunk) {
+      const size = Math.min(left, chunk.length)
+      left -= size
+      if (size > 0) yield* first.push(chunk.subarray(0, size))
+      if (size < chunk.length) yield* rest.push(chunk.subarray(size))
+    },
     finish: () => current().finish(),
     ensureFits: (recordBytesMax) => current().ensureFits(recordBytesMax),
     clone: () => relay(first.clone(), left, rest.clone()),

@@ -43,6 +43,8 @@ export interface Job {
   /** Whether the records have schema IDs. */
   readonly hasSchema: boolean
   readonly recordBytesMax: number
+  /** Whether the user has set `buffer.memory`. */
+  readonly isBufferSized: boolean
   readonly readRules: () => Promise<TopicRules>
 }
 
@@ -63,6 +65,7 @@ export async function open(
   const ledger: WriteLedger = new WriteLedger(topic, () => producer.listUnconfirmed())
   const display: Job['display'] = { progress: null }
   const clearProgress = () => display.progress?.clear()
+  const sized = sizedBy(options)
   const { producer, configs } = await openProducer(
     { tool, server, options, machine },
     readProperties(),
@@ -74,7 +77,7 @@ export async function open(
         clearProgress()
       },
     },
-    { sized: sizedBy(options), hasDefaultRetries: !setsRetries(options, server) },
+    { sized, hasDefaultRetries: !setsRetries(options, server) },
   )
   ensureNoTransactions(configs)
   const wait = new FirstWait(producer, topic, invocation)
@@ -92,7 +95,7 @@ export async function open(
   const { lineParts } = lineReader
   const setup = { reading, options: request, topic, onDoubt: doubts.raise, lineParts }
   const hasSchema = request.hasSchema === true || lineReader.ensurePaired !== undefined
-  const job = { plan, invocation, wait, recordBytesMax, hasSchema }
+  const job = { plan, invocation, wait, recordBytesMax, hasSchema, isBufferSized: sized.memory }
   const { source, register } = request.hasSchema
     ? await (await import('./schema-source.ts')).encodeSource(input, setup, job)
     : { source: { ...(await createParser(setup)), input }, register: undefined }

@@ -63,3 +63,19 @@ test.each([
     expect(shares).toEqual(['none', 'some', 'all'])
   },
 )
+
+test('a head that was held as it came may be joined with the input that follows it', async () => {
+  const options: InputOptions = { origin: 'stream', format: 'plain', key: { kind: 'none' } }
+  const onDoubt = () => {}
+  const sample = { bytes: Buffer.from('a\n'), isComplete: false, isFile: false }
+  const reading = chooseReading(options, sample, onDoubt)!
+  const parser = await createParser({ reading, options, topic: 't', onDoubt })
+  const parts = parser.parts as Parts
+  const head = new CheckedHead({ cutter: parser.cutter, parts }, () => {}, 0)
+  for (const text of ['a\nb', 'b\nc']) head.push(Buffer.from(text))
+  const cutter = head.createCutter()
+  const records: string[] = []
+  for (const chunk of [Buffer.concat([...head.chunks, Buffer.from('c\nd')]), Buffer.from('d\n')])
+    for (const lines of cutter.push(chunk)) records.push(...show(parts.take(lines), lines.numbers))
+  expect(records).toEqual(['1  a', '2  bb', '3  cc', '4  dd'])
+})
