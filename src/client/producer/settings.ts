@@ -22,7 +22,10 @@ export type ProducerSettings = {
   maxRequestSize: number
   maxInFlight: number
   retries: number
-  /** Attempts that fail during a failover don't count towards `retries`. Not one of Kafka's. */
+  /**
+   * Attempts that fail during a failover don't count towards `retries`, and neither do those that
+   * `ReplicaShortage` excuses. Not one of Kafka's.
+   */
   awaitsFailover: boolean
   requestTimeoutMs: number
   deliveryTimeoutMs: number
