@@ -118,7 +118,7 @@ export class Producer {
     this.#sender.beforeSending = () => this.updatePartitions()
   }
 
-  /** Fails all records that aren't in flight, and all later ones. Nothing is sent any more. */
+  /** Sends nothing more. Once the requests under way have ended, all other records fail. */
   abort(error: KafkaError): void {
     this.#sender.abort(error)
   }

@@ -29,6 +29,10 @@ export class InFlight {
     this.#cluster = cluster
   }
 
+  get isEmpty(): boolean {
+    return [...this.#leaders.values()].every(({ requests }) => requests.size === 0)
+  }
+
   countTo(leaderId: number): number {
     return this.#leaders.get(leaderId)?.requests.size ?? 0
   }
