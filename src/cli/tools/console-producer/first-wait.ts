@@ -8,17 +8,21 @@ import type { MetadataResponse } from '../../../client/metadata-cache.ts'
 import { MetadataCall } from '../../../client/metadata-call.ts'
 import type { Producer, ProducerTopic } from '../../../client/producer.ts'
 import { within } from '../../../client/within.ts'
-import { code, KafkaError } from '../../../protocol/errors.ts'
+import { code, type ErrorName, KafkaError } from '../../../protocol/errors.ts'
 import { openMissingTopic, type TopicUser } from '../../connect/missing-topics.ts'
 import { isForPerson, isKafkaScript } from '../../run/audience.ts'
+import { SuspensionWatch } from './suspension.ts'
 
 /**
- * What a step gets however little time is left, so that a broker that appears at the last moment
- * is still used. The round trips allow for a distant broker's TLS and SASL handshakes.
+ * The shortest timeout of a lookup, even if `max.block.ms` is used up. Without it, a broker that
+ * starts just before the limit would have no time to respond. The round trips are added for a
+ * distant broker's TLS and SASL handshakes.
  */
 const grace = { ms: 1000, roundTrips: 8 }
 /** Requests carry their timeout as an INT32, while `max.block.ms` is a long. */
 const timeoutMsMax = 2 ** 31 - 1
+/** The errors at the end of `max.block.ms`, and of a terminal's limit for the first connection. */
+const timeouts: readonly ErrorName[] = ['REQUEST_TIMED_OUT', 'BROKER_NOT_AVAILABLE']
 
 /**
  * Shares one `max.block.ms` among the lookups that precede the first record. Only the time in which
@@ -62,13 +66,35 @@ export class FirstWait {
   }
 
   /** Creates no topic. Throws if no broker responds in time. */
-  async readMetadata(topics: readonly string[]): Promise<MetadataResponse> {
+  readMetadata(topics: readonly string[]): Promise<MetadataResponse> {
+    if (!this.#isLimited) return this.cluster.metadata(topics)
+    return this.#retryIfSuspended(() => this.#awaitMetadata(topics))
+  }
+
+  /** A wait that ran out while the process was suspended says nothing about the brokers now. */
+  async #retryIfSuspended<T>(wait: () => Promise<T>): Promise<T> {
+    const { clock } = this.cluster.settings.host
+    const [beganAt, spentMs] = [clock.monotonic(), this.#spentMs]
+    const watch = new SuspensionWatch(clock)
+    try {
+      return await wait()
+    } catch (error) {
+      const isTimeout = error instanceof KafkaError && timeouts.includes(error.error)
+      if (!isTimeout || !watch.wasSuspended) throw error
+      this.#spentMs = spentMs + clock.monotonic() - beganAt
+      return wait()
+    } finally {
+      watch.stop()
+    }
+  }
+
+  async #awaitMetadata(topics: readonly string[]): Promise<MetadataResponse> {
     const { cluster, timeoutMs } = this
-    if (!this.#isLimited) return cluster.metadata(topics)
     const { clock } = cluster.settings.host
     const call = new MetadataCall(cluster, topics, timeoutMs)
     let outcome = await within(clock, timeoutMs, call.response)
-    // The distance is only known once a handshake has begun.
+    // `timeoutMs` was computed before any round trip was measured. If a handshake has begun since,
+    // a distant broker gets the time for its remaining round trips.
     if (!outcome.ended) outcome = await within(clock, this.#distanceMs, call.response)
     this.#spentMs += call.unavailableMs
     if (outcome.ended) return outcome.value
@@ -109,10 +135,11 @@ export class FirstWait {
     const { topic } = this
     const { maxBlockMs } = this.#producer.settings
     const open = () =>
-      this.#producer.topic(
-        topic,
-        this.#isLimited ? Math.min(maxBlockMs + this.#distanceMs, this.timeoutMs) : maxBlockMs,
-      )
+      this.#isLimited
+        ? this.#retryIfSuspended(() =>
+            this.#producer.topic(topic, Math.min(maxBlockMs + this.#distanceMs, this.timeoutMs)),
+          )
+        : this.#producer.topic(topic, maxBlockMs)
     const isMissing = isForPerson(this.#user.machine) && (await this.findTopic()) === null
     const meant = isMissing ? findNearMiss(topic, await this.listTopicNames()) : null
     const opened = await (isMissing ? openMissingTopic(topic, this.#user, { meant }, open) : open())
