@@ -1,6 +1,6 @@
 import type { RecordRange } from './settings.ts'
 
-/** With `order`, the numbers are `first` plus each of its elements. */
+/** With `order`, the numbers are `first` plus each of its elements, which ascend. */
 type Run = { readonly first: number; count: number; readonly order?: Int32Array }
 
 /**
@@ -21,6 +21,13 @@ export class RecordNumbers {
   /** `order` must not change afterwards. */
   addOrder(first: number, order: Int32Array): void {
     if (order.length > 0) this.#runs.push({ first, count: order.length, order })
+  }
+
+  get highest(): number {
+    let highest = -1
+    for (const { first, count, order } of this.#runs)
+      highest = Math.max(highest, first + (order === undefined ? count - 1 : order[count - 1]!))
+    return highest
   }
 
   listRanges(): RecordRange[] {

@@ -74,6 +74,8 @@ export type Delivery = {
   /** With acks = 0, a batch counts as delivered once it's sent, whatever its fate. */
   readonly fate: RecordFate
   readonly count: number
+  /** The highest of its records' numbers. */
+  readonly highestNumber: number
   /** Listing these takes an object for each keyed record. */
   readonly ranges: readonly RecordRange[]
 }

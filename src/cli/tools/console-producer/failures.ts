@@ -97,9 +97,9 @@ export class Failures {
     return this.count === 0 || isKafkaScript(this.#machine) ? 0 : 1
   }
 
-  take({ topic, partition, records, count, fate, error: cause }: DeliveryFailure): void {
+  take({ topic, partition, records, ranges, count, fate, error: cause }: DeliveryFailure): void {
     this.onFailure(partition, cause)
-    this.#setting.ledger.noteFailure({ fate, count })
+    this.#setting.ledger.noteFailure({ fate, count, ranges })
     for (const { number, keySize, valueSize, isBystander, ...failed } of records()) {
       const error = isBystander ? kafkaException(failed.error.message) : failed.error
       const line = this.linesBefore + number + 1

@@ -1,9 +1,21 @@
 /** What has become of each record of a write. Every closing line of a producer is made from this. */
 import { exactText, joinWords, plural } from '../../../base/format.ts'
-import type { Delivery, RecordFate, Unconfirmed } from '../../../client/producer/settings.ts'
+import type {
+  Delivery,
+  RecordFate,
+  RecordRange,
+  Unconfirmed,
+} from '../../../client/producer/settings.ts'
 import { keyOf } from '../../../client/topic-partition.ts'
 
 export type Counts = Readonly<Record<RecordFate, number>>
+
+interface Loss {
+  readonly fate: RecordFate
+  readonly count: number
+  /** Absent for a line that the producer never got. */
+  readonly ranges?: readonly RecordRange[]
+}
 
 export class WriteLedger {
   /** Whether the user has been told of trouble with the cluster, and may take the write for lost. */
@@ -14,6 +26,10 @@ export class WriteLedger {
   readonly #listUnconfirmed: () => readonly Unconfirmed[]
   readonly #settled = { acknowledged: 0, refused: 0, unknown: 0, 'not sent': 0 }
   #lastDelivery: Delivery | null = null
+  /** The number of records before the first one that failed. */
+  #intactCount = Number.POSITIVE_INFINITY
+  /** The number of records up to the last one that was stored, or may have been. */
+  #reachedCount = 0
 
   /** `listUnconfirmed` returns the batches that the producer still has. */
   constructor(topic: string, listUnconfirmed: () => readonly Unconfirmed[]) {
@@ -24,11 +40,30 @@ export class WriteLedger {
   noteDelivery(delivery: Delivery): void {
     this.#settled[delivery.fate] += delivery.count
     this.#lastDelivery = delivery
+    this.#reachedCount = Math.max(this.#reachedCount, delivery.highestNumber + 1)
     if (delivery.fate === 'acknowledged') this.onAcknowledged(delivery.partition)
   }
 
-  noteFailure({ fate, count }: { readonly fate: RecordFate; readonly count: number }): void {
+  noteFailure({ fate, count, ranges = [] }: Loss): void {
     this.#settled[fate] += count
+    for (const { first, count } of ranges) {
+      this.#intactCount = Math.min(this.#intactCount, first)
+      if (fate === 'unknown') this.#reachedCount = Math.max(this.#reachedCount, first + count)
+    }
+  }
+
+  /**
+   * Says where to resume, once the producer has no records left. It leaves out what the counts say
+   * already, and is null if that is everything.
+   */
+  describeResumption(): string | null {
+    const [intact, reached] = [this.#intactCount, this.#reachedCount]
+    const total = sumCounts(this.#settled)
+    if (intact >= total || reached === 0) return null
+    if (intact === 0) return reached < total ? `Nothing after record ${reached} was stored.` : null
+    const stored = `Everything up to record ${intact} was stored`
+    if (reached === total) return `${stored}.`
+    return `${stored}, and nothing after ${reached === intact ? 'it' : `record ${reached}`}.`
   }
 
   /** The counts if the process ended now. They leave out input that the producer hasn't got. */

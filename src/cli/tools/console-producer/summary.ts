@@ -8,7 +8,10 @@ import { sumCounts } from './ledger.ts'
 import type { Job } from './open.ts'
 
 /** Only a clean write is silent, and only outside a terminal or under a name of Kafka's. */
-export function reportSummary({ plan, reading, doubts, ledger, invocation }: Job): void {
+export function reportSummary(
+  { plan, reading, doubts, ledger, invocation }: Job,
+  resumption: string,
+): void {
   const { machine } = invocation
   const { counts } = ledger
   const count = sumCounts(counts)
@@ -16,12 +19,13 @@ export function reportSummary({ plan, reading, doubts, ledger, invocation }: Job
   if (count === 0 && noRecords !== undefined) doubts.warn(noRecords)
   if (!isOwnCommand(machine) || !shows('remarks', machine)) {
     const isClean = counts.acknowledged === count && !ledger.hasWarned
-    if (!isClean && !isKafkaScript(machine)) machine.stderr.write(`${ledger.describe()}\n`)
+    if (!isClean && !isKafkaScript(machine))
+      machine.stderr.write(`${ledger.describe()}${resumption}\n`)
     return
   }
   const how = count === 0 ? 'the input has none' : describeReading(reading, plan.input)
   const isWhole = counts.acknowledged === count
-  machine.stderr.write(`${ledger.describe(isWhole ? how : '')}\n`)
+  machine.stderr.write(`${ledger.describe(isWhole ? how : '')}${resumption}\n`)
   for (const { problem, advice } of doubts.list('remark')) {
     const sentence = `${capitalize(problem)}.`
     machine.stderr.write(`${advice === undefined ? sentence : `${sentence} ${advice}`}\n`)

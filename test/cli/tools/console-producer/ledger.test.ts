@@ -36,6 +36,29 @@ test.each<[Partial<Record<RecordFate, number>>, string]>([
   expect(ledger.describe()).toBe(sentence)
 })
 
+// Each character is a record: + is acknowledged, - is refused, and ? is unknown.
+test.each([
+  ['++--', 'Everything up to record 2 was stored, and nothing after it.'],
+  ['+-+-', 'Everything up to record 1 was stored, and nothing after record 3.'],
+  ['++?-', 'Everything up to record 2 was stored, and nothing after record 3.'],
+  ['++-?', 'Everything up to record 2 was stored.'],
+  ['-?+-', 'Nothing after record 3 was stored.'],
+  ['-+', null],
+  ['??', null],
+  ['--', null],
+  ['++', null],
+])('a ledger with the records %s advises: %s', (records, sentence) => {
+  const ledger = new WriteLedger('t', () => [])
+  // Partitions don't settle their batches in the order of the input.
+  for (const [first, mark] of [...[...records].entries()].reverse()) {
+    const batch = { topic: 't', partition: 0, count: 1, ranges: [{ first, count: 1 }] }
+    if (mark !== '+') ledger.noteFailure({ ...batch, fate: mark === '?' ? 'unknown' : 'refused' })
+    else
+      ledger.noteDelivery({ ...batch, fate: 'acknowledged', baseOffset: 0n, highestNumber: first })
+  }
+  expect(ledger.describeResumption()).toBe(sentence)
+})
+
 const failWith = (error: ErrorName): Fault => ({ kind: 'error', error })
 const lost: Fault = { kind: 'lose-response' }
 

@@ -71,7 +71,9 @@ test('a write stops once a batch has expired and nothing else gets through', asy
   cluster.move('t', 0, -1)
   await expect(play(cluster.clock, code)).rejects.toMatchObject({
     message: 'no record has got through for 5s (delivery.timeout.ms)',
-    hint: expect.stringMatching(/^Wrote 5 of \d\d records to t; .* Any later input wasn't sent\.$/),
+    hint: expect.stringMatching(
+      /^Wrote 5 of \d\d records to t; .* Any later input wasn't sent\. Everything up to record 5 was stored, and nothing after it\.$/,
+    ),
   })
 })
 

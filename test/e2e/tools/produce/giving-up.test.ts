@@ -64,7 +64,7 @@ test('a write ends after its broker is killed, and another one waits for the res
   const { code, stderr } = await doomed.finished
   expect(code).toBe(1)
   expect(stderr.toString()).toMatch(
-    /no record has got through for 10s .*\nWrote 1 of [\d,]+ records .* Any later input wasn't sent\.\n$/,
+    /no record has got through for 10s .*\nWrote 1 of [\d,]+ records .* Any later input wasn't sent\. Everything up to record 1 was stored, and nothing after it\.\n$/,
   )
 
   await until(() => expect(patient.stderr().toString()).toContain('nothing is listening'))
