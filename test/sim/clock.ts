@@ -37,7 +37,12 @@ export class SimClock implements Clock {
       this.#now = Math.max(this.#now, next.at)
       next.run()
     }
-    this.#now = end
+    this.#now = Math.max(this.#now, end)
+  }
+
+  /** Moves on without running any timer, as for a suspended process. The next `advance` runs them. */
+  skip(ms: number): void {
+    this.#now += ms
   }
 
   #next(end: number): Timer | null {

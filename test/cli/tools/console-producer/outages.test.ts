@@ -1,5 +1,6 @@
 /** How long a write waits for a cluster that fails it, and what it says of its lines. */
-import { describe, expect, test } from 'vitest'
+import { describe, expect, test, vi } from 'vitest'
+import { Failures } from '../../../../src/cli/tools/console-producer/failures.ts'
 import { pause } from '../../../../src/host/clock.ts'
 import { createTopics } from '../../../../src/protocol/apis/create-topics.ts'
 import { describeConfigs } from '../../../../src/protocol/apis/describe-configs.ts'
@@ -105,11 +106,21 @@ function expectAccounted({ stderr, stored }: { stderr: string; stored: number[] 
     [...stderr.matchAll(new RegExp(`^(?:line|record)s? (.*?) (?:was|were) not ${outcome}`, 'gm'))]
       .flatMap(([, ranges]) => [...ranges!.matchAll(/(\d+)(?: to (\d+))?/g)])
       .flatMap(([, first, last = first]) => countTo(Number(last)).slice(Number(first) - 1))
+  expectResumable({ stderr, stored })
   const [lost, doubtful] = [listNamed('delivered'), listNamed('acknowledged')]
   expect(lost.filter((line) => stored.includes(line))).toEqual([])
-  return {
-    unnamed: countTo(taken).filter((line) => ![...stored, ...lost, ...doubtful].includes(line)),
-  }
+  const named = new Set([...stored, ...lost, ...doubtful])
+  return { unnamed: countTo(taken).filter((line) => !named.has(line)) }
+}
+
+/** Checks the advice on where to resume, if there is any, and returns its two numbers. */
+function expectResumable({ stderr, stored }: { stderr: string; stored: number[] }) {
+  const intact = Number(/Everything up to record (\d+) was stored/.exec(stderr)?.[1] ?? 0)
+  const last = /othing after (?:record (\d+)|it)/.exec(stderr)
+  const reached = last === null ? Number.POSITIVE_INFINITY : Number(last[1] ?? intact)
+  expect(stored.toSorted((a, b) => a - b).slice(0, intact)).toEqual(countTo(intact))
+  expect(stored.filter((line) => line > reached)).toEqual([])
+  return { intact, reached }
 }
 
 describe.each([
@@ -234,16 +245,18 @@ describe('a write that has begun', () => {
     expect(expectAccounted(result, 1000).unnamed).toEqual([])
   })
 
-  test.each(['', '--rate 50'])(
-    'with %j ends if all retries run out for too long',
-    async (options) => {
-      const outage = { fail: refuseWith('NOT_ENOUGH_REPLICAS'), isMidway: true }
-      const result = await write({ ...file, options }, outage)
-      expect(result.stderr).toContain('no record has got through for 10s')
-      expect(result.waitedMs).toBeLessThan(deliveryTimeoutMs + 3500)
-      expect(expectAccounted(result, 1000).unnamed).toEqual([])
-    },
-  )
+  test.each([
+    '',
+    '--rate 50',
+    '--command-property retries=3',
+    '--rate 50 --command-property retries=3',
+  ])('with %j ends if too few replicas are in sync for too long', async (options) => {
+    const outage = { fail: refuseWith('NOT_ENOUGH_REPLICAS'), isMidway: true }
+    const result = await write({ ...file, options }, outage)
+    expect(result.stderr).toContain('no record has got through for 10s')
+    expect(result.waitedMs).toBeLessThan(deliveryTimeoutMs + 3500)
+    expect(expectAccounted(result, 1000).unnamed).toEqual([])
+  })
 
   test('goes on however long its records are refused as invalid', async () => {
     const outage = { fail: refuseWith('INVALID_RECORD'), isMidway: true, repairMs: 20_000 }
@@ -331,6 +344,329 @@ describe('a write that has begun', () => {
     const result = await write(command, { fail: kill, isMidway: true })
     expect(result.stderr).toContain('no record has got through')
     expect(expectAccounted(result, 1000).unnamed).toEqual([])
+  })
+})
+
+describe('with the default buffer', () => {
+  const lineBytes = 10_000
+  const sizes = { bufferBytes: null, lineBytes } as const
+  const countLines = (mebibytes: number) => Math.floor((mebibytes * 1024 * 1024) / lineBytes)
+  /** 500 kB a second, which is more than twice what expires from the buffer. */
+  const stream = { ...sizes, input: 'slow stream', linesPerChunk: 10, gapMs: 200 } as const
+  const gaveUp = 'no record has got through for 10s'
+  const oneWaitMs = deliveryTimeoutMs + 3500
+
+  /** Each outage is a fault, its start, and its end if it has one. */
+  async function writeThrough(command: Command, ...outages: [Break, number, number?][]) {
+    const stage = await Stage.start()
+    for (const [fail, fromMs, toMs] of outages) {
+      stage.after(fromMs, () => {
+        const repair = fail(stage)
+        if (toMs !== undefined) stage.after(toMs - fromMs, repair)
+      })
+    }
+    return { ...(await stage.run(command)), stored: stage.stored, readCount: stage.readCount }
+  }
+
+  describe('a stream that overflows it', () => {
+    test.each([
+      { name: 'killed', fail: kill },
+      { name: 'silent', fail: silence },
+      { name: 'short of replicas', fail: refuseWith('NOT_ENOUGH_REPLICAS') },
+    ])('outlasts a broker that is $name, and keeps the lines that wait', async ({ fail }) => {
+      const result = await writeThrough({ ...stream, count: 2500 }, [fail, 5000, 40_000])
+      expect(result.stderr).not.toContain(gaveUp)
+      // Three buffers have expired, and the lines behind them have waited.
+      expect(result.stored.slice(-1400)).toEqual(countTo(2500).slice(-1400))
+      expect(expectAccounted(result, 2500).unnamed).toEqual([])
+    })
+
+    test('keeps lines that arrive one by one', async () => {
+      const command = { ...stream, count: 6000, lineBytes: 1000, linesPerChunk: 1 }
+      const findArrivalMs = (line: number) =>
+        line <= 300 ? line * 20 : line < 6000 ? 6000 : 30_000
+      const result = await writeThrough({ ...command, findArrivalMs }, [kill, 5000, 24_000])
+      expect(result.stored.slice(-1000)).toEqual(countTo(6000).slice(-1000))
+      expect(expectAccounted(result, 6000).unnamed).toEqual([])
+    })
+
+    test('gives up once 32 MiB are waiting', async () => {
+      const result = await writeThrough({ ...stream, count: 100_000 }, [kill, 5000])
+      expect(result.stderr).toContain(gaveUp)
+      const taken = Number(/ of ([\d,]+) records/.exec(result.stderr)![1]!.replace(',', ''))
+      // Its last chance may take another buffer.
+      expect(result.readCount - taken).toBeGreaterThanOrEqual(countLines(32 - 2))
+      expect(result.readCount - taken).toBeLessThan(countLines(33))
+      expect(expectAccounted(result, 100_000).unnamed).toEqual([])
+    })
+
+    test('gives up if it ends during the outage', async () => {
+      const result = await writeThrough({ ...stream, count: 1500 }, [kill, 5000])
+      expect(result.stderr).toContain(gaveUp)
+      expect(result.endMs).toBeGreaterThan(30_000)
+      expect(result.endMs).toBeLessThan(33_500)
+    })
+
+    test('is stored if it ends just as the broker returns', async () => {
+      const result = await writeThrough({ ...stream, count: 1500 }, [kill, 5000, 30_000])
+      expect(result.stored.at(-1)).toBe(1500)
+    })
+
+    test('waits for the full time in a second outage, after a pause', async () => {
+      const findArrivalMs = (line: number) => (line <= 600 ? line * 20 : 61_000)
+      const command = { ...stream, count: 1200, findArrivalMs }
+      const result = await writeThrough(command, [kill, 5000, 50_000], [kill, 60_000, 68_000])
+      expect(result.stored.slice(-600)).toEqual(countTo(1200).slice(-600))
+    })
+
+    test('stops reading ahead at an acknowledgement', async () => {
+      const stage = await Stage.start()
+      stage.after(5000, () => stage.after(15_000, stage.kill()))
+      stage.after(29_000, () => stage.after(5000, stage.kill()))
+      let readCount = 0
+      stage.after(33_000, () => {
+        readCount = stage.readCount
+      })
+      const findArrivalMs = (line: number) => Math.min(line * 20, 30_000)
+      await stage.run({ ...stream, count: 3000, findArrivalMs })
+      expect(readCount).toBeLessThan(1500 + countLines(7))
+      expect(stage.stored.at(-1)).toBe(3000)
+    })
+
+    test('ends soon after a signal', async () => {
+      const signal: Break = (stage) => {
+        stage.signal('SIGTERM')
+        return () => {}
+      }
+      const command = { ...stream, count: 100_000 }
+      const result = await writeThrough(command, [kill, 5000], [signal, 20_000])
+      expect(result.code).toBe(143)
+      expect(result.endMs).toBeLessThan(30_000)
+      expect(expectAccounted(result, 100_000).unnamed).toEqual([])
+    })
+
+    test.each([
+      '--max-memory-bytes 2097152',
+      '--command-property buffer.memory=2097152',
+      '--rate 1000',
+      '--sync',
+    ])('waits only once with %s', async (options) => {
+      const result = await writeThrough({ ...stream, count: 100_000, options }, [kill, 5000])
+      expect(result.code).toBe(1)
+      expect(result.endMs).toBeLessThan(5000 + oneWaitMs)
+    })
+  })
+
+  test.each([
+    { input: 'file', mebibytes: 10, readMebibytes: 10 },
+    { input: 'pipe', mebibytes: 3, readMebibytes: 3 },
+    { input: 'pipe', mebibytes: 10, readMebibytes: 10 },
+    { input: 'pipe', mebibytes: 1000, readMebibytes: 65 },
+  ] as const)('a $input of $mebibytes MiB waits once', async ({ input, ...row }) => {
+    const command = { ...sizes, input, count: countLines(row.mebibytes) }
+    const stage = await Stage.start()
+    let requestCount = 0
+    stage.cluster.produceFault = () => {
+      if (++requestCount === 2) stage.kill()
+      return null
+    }
+    const { stderr, endMs } = await stage.run(command)
+    expect(stderr).toContain(gaveUp)
+    expect(endMs).toBeLessThan(oneWaitMs)
+    expect(stage.readCount).toBeLessThanOrEqual(countLines(row.readMebibytes))
+  })
+
+  test('an acknowledgement during the last chance cancels giving up', async () => {
+    const command = { ...stream, count: 1000, options: '--rate 50' }
+    const result = await writeThrough(command, [kill, 5000, 5000 + deliveryTimeoutMs + 500])
+    expect(result.stderr).toContain('the time ran out')
+    expect(result.stderr).not.toContain(gaveUp)
+    expect(result.stored.at(-1)).toBe(1000)
+  })
+
+  test("an old failure doesn't shorten the next wait", async () => {
+    // The second chunk fails, and 6 MB follow after a pause.
+    const findArrivalMs = (line: number) => (line <= 10 ? 0 : line <= 20 ? 3000 : 30_000)
+    const command = {
+      ...stream,
+      count: 2000,
+      findArrivalMs,
+      options: '--command-property retries=3',
+    }
+    const refuse = refuseWith('NOT_ENOUGH_REPLICAS')
+    const result = await writeThrough(command, [refuse, 2500, 10_000], [refuse, 29_000, 36_000])
+    expect(result.stderr).toContain('line 11 was not delivered')
+    expect(result.stderr).not.toContain(gaveUp)
+    expect(result.stored.at(-1)).toBe(2000)
+  })
+
+  describe.each(['NOT_ENOUGH_REPLICAS', 'NOT_ENOUGH_REPLICAS_AFTER_APPEND'] as const)(
+    'after %s',
+    (error) => {
+      const refuse = refuseWith(error)
+      const command = { ...stream, lineBytes: 100, count: 1500 }
+      const shortage =
+        't has too few in-sync replicas (min.insync.replicas), so its records wait for up to 10s'
+      const countWarnings = (stderr: string) => stderr.split(shortage).length - 1
+
+      test.each(['', '--rate 100', '--sync'])(
+        'a running write with %j loses nothing',
+        async (options) => {
+          const result = await writeThrough(
+            { ...command, options },
+            [refuse, 5000, 13_000],
+            [refuse, 20_000, 26_000],
+          )
+          expect(result).toMatchObject({ code: 0, stored: countTo(1500) })
+          expect(countWarnings(result.stderr)).toBe(2)
+        },
+      )
+
+      test('a write names the shortage within three seconds, once for all partitions', async () => {
+        const stage = await Stage.start()
+        stage.cluster.addTopic('t', [1, 1, 1])
+        stage.after(5000, () => stage.after(8000, refuse(stage)))
+        let early = ''
+        stage.after(8000, () => {
+          early = stage.readStderr()
+        })
+        const { code, stderr } = await stage.run({ ...command, options: '--key-field text' })
+        expect([code, countWarnings(early), countWarnings(stderr)]).toEqual([0, 1, 1])
+      })
+
+      test("a write doesn't mention a shortage of half a second", async () => {
+        const result = await writeThrough({ ...command, options: '--timeout 0' }, [
+          refuse,
+          5000,
+          5500,
+        ])
+        expect(result).toMatchObject({ code: 0, stderr: '' })
+      })
+
+      test.each([
+        { why: 'begins during the shortage', fromMs: 0 },
+        { why: 'has its own retries', options: '--command-property retries=3' },
+        { why: 'has no idempotence', options: '--command-property enable.idempotence=false' },
+        { why: 'is a script for Kafka', isKafkaTool: true },
+      ])('a write that $why fails its records quickly', async ({ fromMs = 5000, ...given }) => {
+        const stage = await Stage.start()
+        stage.after(fromMs, () => refuse(stage))
+        const count = fromMs / 20 + 50
+        const { stderr, endMs } = await stage.run({ ...command, ...given, count })
+        expect(stderr).toMatch(/the retries ran out|Error when sending message/)
+        expect(stderr).not.toContain(shortage)
+        expect(endMs).toBeLessThan(fromMs + 3000)
+      })
+    },
+  )
+
+  describe('a write that fails', () => {
+    /** The broker stores its tenth request without a response, and is then gone. */
+    async function writeKeys(count: number, options = '') {
+      const stage = await Stage.start()
+      stage.cluster.addTopic('t', [1, 1, 1])
+      let requestCount = 0
+      stage.cluster.produceFault = () => {
+        if (++requestCount !== 10) return null
+        stage.kill()
+        return { kind: 'lose-response' }
+      }
+      const command = { ...sizes, input: 'file', lineBytes: 1000, count } as const
+      const { stderr } = await stage.run({ ...command, options: `--key-field text ${options}` })
+      return { stderr, stored: stage.stored }
+    }
+
+    test.each([
+      { count: 4000, how: 'gives up' },
+      { count: 600, how: 'reaches the end of its input' },
+    ])('says where to resume if it $how', async ({ count, how }) => {
+      const result = await writeKeys(count)
+      expect(result.stderr.includes(gaveUp)).toBe(how === 'gives up')
+      expect(result.stderr).toMatch(
+        /^Wrote at least .*\. Everything up to record \d+ was stored, and nothing after record \d+\.\n$/m,
+      )
+      const { intact, reached } = expectResumable(result)
+      const named = [...result.stderr.matchAll(/^records? (\d+)/gm)].map(([, line]) => Number(line))
+      expect(intact + 1).toBe(Math.min(...named))
+      expect(reached).toBeLessThan(300)
+    })
+
+    test('gives no such advice with acks=0', async () => {
+      const { stderr } = await writeKeys(4000, '--request-required-acks 0')
+      expect(stderr).toMatch(/Any later input wasn't sent\.\n$/)
+    })
+  })
+
+  describe('a denied write', () => {
+    const large = { ...sizes, input: 'pipe', lineBytes: 1000, count: 5000 } as const
+    const denial = { kind: 'error', error: 'TOPIC_AUTHORIZATION_FAILED' } as const
+
+    test('reads the responses under way, however long it takes to fail its other records', async () => {
+      const stage = await Stage.start()
+      stage.delayMs = 200
+      let requestCount = 0
+      stage.cluster.produceFault = () => {
+        requestCount++
+        return denial
+      }
+      const { take } = Failures.prototype
+      vi.spyOn(Failures.prototype, 'take').mockImplementation(function (this: Failures, failure) {
+        stage.suspend(failure.count)
+        take.call(this, failure)
+      })
+      // Requests with larger batches would get a longer timeout.
+      const { stderr } = await stage.run({ ...large, options: '--batch-size 16384' })
+      expect(requestCount).toBe(2)
+      expect(stderr).toMatch(/^Wrote 0 of .* were refused and .* Any later input wasn't sent\.\n$/m)
+    })
+
+    test("doesn't wait long for a silent broker, whose batch stays unknown", async () => {
+      const stage = await Stage.start()
+      let requestCount = 0
+      stage.cluster.produceFault = () => (++requestCount === 1 ? denial : { kind: 'no-response' })
+      const { stderr, endMs } = await stage.run(large)
+      expect(stderr).toContain('may have been stored in t, but none was acknowledged')
+      expect(expectResumable({ stderr, stored: stage.stored }).reached).toBe(stage.stored.at(-1))
+      expect(endMs).toBeLessThan(2000)
+    })
+  })
+
+  describe('a first wait that was suspended', () => {
+    const pipe = { input: 'pipe', count: 3, bufferBytes: null } as const
+    const atTerminal = { machine: { readAnswer: async () => 'y' } }
+
+    describe.each([
+      { name: 'a broker', fail: kill, command: pipe },
+      { name: 'a topic', fail: removeTopic, command: pipe },
+      { name: 'a broker at a terminal', fail: kill, command: { ...pipe, ...atTerminal } },
+      {
+        name: 'a broker in console-producer',
+        fail: kill,
+        command: { ...pipe, isKafkaTool: true, options: '--input plain' },
+      },
+    ])('while it waited for $name', ({ fail, command }) => {
+      test.each([5000, 200_000])('finds what has appeared within %i ms', async (ms) => {
+        const stage = await Stage.start()
+        const repair = fail(stage)
+        stage.after(2000, () => {
+          stage.suspend(ms)
+          // An instant response would overtake the overdue timers.
+          stage.delayMs = 110
+          repair()
+        })
+        const result = await stage.run(command)
+        expect({ ...result, stored: stage.stored }).toMatchObject({ code: 0, stored: [1, 2, 3] })
+      })
+
+      test('tries only once more', async () => {
+        const stage = await Stage.start()
+        fail(stage)
+        stage.after(2000, () => stage.suspend(5000))
+        const { stderr, endMs } = await stage.run(command)
+        expect(stderr).toContain('Nothing was sent.')
+        expect(endMs).toBeLessThan(8500)
+      })
+    })
   })
 })
 

@@ -26,7 +26,7 @@ const stepMs = 100
 const turnsMax = 10_000
 const hasImmediate = () => process.getActiveResourcesInfo().includes('Immediate')
 const runMsMax = 300_000
-const limits = `--batch-size 1000 --command-property max.block.ms=${maxBlockMs} --command-property delivery.timeout.ms=${deliveryTimeoutMs}`
+const limits = `--command-property max.block.ms=${maxBlockMs} --command-property delivery.timeout.ms=${deliveryTimeoutMs}`
 
 export type InputKind = 'file' | 'pipe' | 'slow stream' | 'typed'
 
@@ -37,20 +37,23 @@ export interface Command {
   /** Makes each line a JSON record for this partition. */
   readonly partitionOf?: (line: number) => number
   readonly topic?: string
-  /** By default, the buffer holds about 40 lines. */
-  readonly bufferBytes?: number
+  /** By default, the buffer holds about 40 lines. Null leaves all sizes to the product. */
+  readonly bufferBytes?: number | null
+  readonly lineBytes?: number
   readonly linesPerChunk?: number
   /** The time between two chunks. */
   readonly gapMs?: number
   /** When the first line arrives. */
   readonly firstLineMs?: number
+  /** When the chunk that starts with this line arrives. It replaces `gapMs` and `firstLineMs`. */
+  readonly findArrivalMs?: (line: number) => number
   /** Runs `console-producer` instead of `jackdaw produce`. */
   readonly isKafkaTool?: boolean
   readonly machine?: Partial<Machine>
 }
 
-const formatLine = (number: number): string =>
-  `{"text":"line-${number}-${'x'.repeat(80 - `${number}`.length)}"}\n`
+const formatLine = (number: number, bytes = 98): string =>
+  `${`{"text":"line-${number}-`.padEnd(bytes - 3, 'x')}"}\n`
 
 /** One broker with the topic `t`. */
 export class Stage {
@@ -61,6 +64,11 @@ export class Stage {
   isSilent = false
   configs: Record<string, string> = {}
   signal = (_: Signal): void => {}
+  /** How many lines the command has read. */
+  readCount = 0
+  /** Returns what the command has printed so far. */
+  readStderr = (): string => ''
+  #resumedAtMs = -1
 
   static async start(): Promise<Stage> {
     return new Stage(await ScriptedCluster.start(1))
@@ -103,6 +111,12 @@ export class Stage {
     this.cluster.clock.schedule(ms, run)
   }
 
+  /** Stops the process for a while. As in Node.js, its overdue timers then run before it reads. */
+  suspend(ms: number): void {
+    this.cluster.clock.skip(ms)
+    this.#resumedAtMs = this.cluster.clock.monotonic()
+  }
+
   /** Returns the function that starts the broker again. */
   kill(): () => void {
     this.cluster.net.unreachable.add('b1:9092')
@@ -114,15 +128,17 @@ export class Stage {
     const { clock } = this.cluster
     this.#replaceHost()
     const { topic = 't', bufferBytes = 4000, options = '' } = command
-    const words = `--bootstrap-server /scripted.sock --topic ${topic} --max-memory-bytes ${bufferBytes} ${limits} ${options}`
+    const sizes = bufferBytes === null ? '' : `--max-memory-bytes ${bufferBytes} --batch-size 1000`
+    const words = `--bootstrap-server /scripted.sock --topic ${topic} ${sizes} ${limits} ${options}`
     const { err, ...base } = scriptedMachine({
-      argv: words.trim().split(' '),
+      argv: words.trim().split(/ +/),
       env: {
         HOME: '/nonexistent',
         JACKDAW_HOME: '/nonexistent',
         SCHEMA_REGISTRY_URL: 'http://127.0.0.1:1',
       },
     })
+    this.readStderr = err
     const machine: Machine = {
       ...base,
       ...(!command.isKafkaTool && { verb: 'produce' }),
@@ -161,8 +177,12 @@ export class Stage {
   #replaceHost(): void {
     const { net, clock } = this.cluster
     const connect: Net['connect'] = async (_, events) => {
+      const read = (bytes: Uint8Array) =>
+        clock.monotonic() > this.#resumedAtMs
+          ? events.data(bytes)
+          : this.after(1, () => events.data(bytes))
       const data = (bytes: Uint8Array) =>
-        this.delayMs === 0 ? events.data(bytes) : this.after(this.delayMs, () => events.data(bytes))
+        this.delayMs === 0 ? read(bytes) : this.after(this.delayMs, () => read(bytes))
       if (this.delayMs > 0) await pause(clock, this.delayMs)
       const socket = await net.connect({ host: 'b1', port: 9092 }, { ...events, data })
       const write = socket.write.bind(socket)
@@ -180,33 +200,43 @@ export class Stage {
   #createInput({ input, count, firstLineMs = 0, partitionOf, ...given }: Command): Input {
     const { clock } = this.cluster
     const isSlow = input === 'slow stream' || input === 'typed'
-    const { gapMs = isSlow ? lineGapMs : 0, linesPerChunk = isSlow ? 1 : 10 } = given
+    const { gapMs = isSlow ? lineGapMs : 0, linesPerChunk = isSlow ? 1 : 10, lineBytes } = given
+    const { findArrivalMs = (line) => firstLineMs + ((line - 1) / linesPerChunk) * gapMs } = given
+    /** As with real input, a chunk is overwritten once two more have arrived. */
+    let reused: Buffer[] | null = input === 'typed' ? null : []
     let take: Parameters<Input['start']>[0] | null = null
     let isPaused = false
     let next = 0
     const deliver = () => {
       if (isPaused || take === null || next > count) return
-      const dueMs = firstLineMs + (next / linesPerChunk) * gapMs - clock.monotonic()
+      const dueMs = findArrivalMs(next + 1) - clock.monotonic()
       if (dueMs > 0) return this.after(dueMs, deliver)
       const length = Math.min(linesPerChunk, count - next)
       const lines = Array.from({ length }, (_, index) => next + index + 1).map((line) =>
         partitionOf
           ? `${JSON.stringify({ partition: partitionOf(line), value: formatLine(line) })}\n`
-          : formatLine(line),
+          : formatLine(line, lineBytes),
       )
       next += length || 1
       if (length === 0) return take.end()
-      take.chunk(Buffer.from(lines.join('')))
+      this.readCount = next
+      const chunk = Buffer.from(lines.join(''))
+      if (reused !== null && reused.push(chunk) > 2) reused.shift()!.fill('?')
+      take.chunk(chunk)
       setImmediate(deliver)
     }
     const resume = () => {
       isPaused = false
       setImmediate(deliver)
     }
+    const drain = () => {
+      reused = null
+      resume()
+    }
     return {
       isTerminal: input === 'typed',
-      ...(input === 'file' && { sizeBytes: count * formatLine(1).length }),
-      ...((input === 'pipe' || input === 'slow stream') && { drain: resume }),
+      ...(input === 'file' && { sizeBytes: count * formatLine(1, lineBytes).length }),
+      ...((input === 'pipe' || input === 'slow stream') && { drain }),
       start(receiver) {
         take = receiver
         resume()
