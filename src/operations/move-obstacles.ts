@@ -38,8 +38,10 @@ export async function findMoveObstacles(
   try {
     const { nodes } = await describeCluster(cluster, { timeoutMs })
     const findState = (brokerId: number) => absences.find(({ id }) => id === brokerId)?.state
-    const isRunning = ({ brokerId }: Need) =>
-      nodes.some(({ id }) => id === brokerId) && findState(brokerId) === undefined
+    // An absent leader that is still listed is about to be replaced, so it needs no remedy yet.
+    const isRunning = ({ brokerId, side }: Need) =>
+      nodes.some(({ id }) => id === brokerId) &&
+      (side === 'leader' || findState(brokerId) === undefined)
     const needs = await listNeeds(cluster, running)
     const absent = groupBy(
       needs.filter((need) => !isRunning(need)),
