@@ -12,6 +12,16 @@ const machine = scriptedMachine()
 const suggest = async (line: string) => (await correct(line.split(' '), machine))?.command ?? null
 
 test.each([
+  'groups remove member billing',
+  'groups rm billing Members',
+  'topics remove partition orders',
+  'topics drop replica orders',
+  'remove member from group billing',
+])('`%s` gets no command that deletes, because a noun is not a name', async (line) => {
+  expect(await suggest(line)).toBeNull()
+})
+
+test.each([
   // The words of an introduction to Kafka
   ['rebalance', 'broker balance'],
   ['broker rebalance --dry-run', 'broker balance --dry-run'],
@@ -108,7 +118,7 @@ test.each([
   ["send orders it's", `produce orders 'it'\\''s'`],
   // Names that are also words of the table
   ['create topic users', 'topics create users'],
-  ['delete topic messages', 'topics delete messages'],
+  ['delete topic messages', 'delete-records --topic TOPIC'],
   ['topics size messages', 'topics describe messages'],
   ['create topic new-topic', 'topics create new-topic'],
   // A replaced verb keeps its direction and every repetition, but no confirmation.

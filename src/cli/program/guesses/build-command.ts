@@ -3,7 +3,7 @@ import { expandConfigDurations } from '../../../base/duration.ts'
 import { plainWord } from '../../../base/shell-word.ts'
 import { topicConfigs } from '../../../protocol/configs/topic.ts'
 import { bracketList } from '../../tools/configs/changes.ts'
-import { commonVerbs } from './phrases.ts'
+import { commonNouns, commonVerbs } from './phrases.ts'
 import { fill, listPlaceholders, matchForm } from './placeholders.ts'
 import { type GivenOption, isReplaced, type Respelled } from './respell-flags.ts'
 
@@ -30,6 +30,7 @@ export function buildCommand(template: string, given: Respelled): Built | null {
   const words: string[] = []
   let blanks = 0
   let hasRoom = true
+  const deletes = /\b(delete|remove)\b/.test(template)
 
   /** Binds a placeholder, and returns all of its values. */
   const bind = (name: keyof typeof bindings, isList: boolean, mayUseOption: boolean): string[] => {
@@ -41,9 +42,11 @@ export function buildCommand(template: string, given: Respelled): Built | null {
       return [...new Set(named.map(({ value = name }) => value))]
     }
     // A verb never becomes a name. It stays behind, so the template has no room for it.
-    const isVerb = (word: string) =>
-      ['TOPIC', 'GROUP', 'NAME'].includes(name) && commonVerbs.has(word)
-    const fitting = operands.filter((word) => matchForm(name, word) !== null && !isVerb(word))
+    // Nor does a noun in a deletion: `groups remove member billing` must not delete the group.
+    const isKeyword = (word: string) =>
+      ['TOPIC', 'GROUP', 'NAME'].includes(name) &&
+      (commonVerbs.has(word) || (deletes && commonNouns.has(word.toLowerCase())))
+    const fitting = operands.filter((word) => matchForm(name, word) !== null && !isKeyword(word))
     const taken = isList ? fitting : fitting.slice(0, 1)
     for (const word of taken) operands.splice(operands.indexOf(word), 1)
     return taken

@@ -44,6 +44,14 @@ export const synonyms: ReadonlyMap<string, readonly string[]> = new Map(
 
 export const isNoun = (word: string): boolean => nouns.some((list) => list.split(' ')[0] === word)
 
+/** Every word for a kind of thing, with those that patterns spell out. */
+export const commonNouns: ReadonlySet<string> = new Set([
+  ...nouns.flatMap((list) => list.split(' ')),
+  ...'member members consumer producer producers lag leader leaders isr key keys log logs'.split(
+    ' ',
+  ),
+])
+
 export const commonVerbs: ReadonlySet<string> = new Set(
   verbLists.flatMap((list) => list.split(' ')),
 )
