@@ -39,7 +39,7 @@ export function checkProperties(properties: Properties): string[] {
     const support = supportOfName(name)
     if (support === null) {
       const isMisspelt = resemblesAccessConfig(name) && text.trim() !== ''
-      ;(isMisspelt ? misspelt : unknown).push(name)
+      ;(isMisspelt ? misspelt : unknown).push(describeUnknownConfig(name, text))
     } else if (support.fate !== 'obeyed' && !hasNoEffect(brokerConfig(name), text)) {
       const found = support.fate === 'refused' ? refused : unused
       found.set(support.why, [...(found.get(support.why) ?? []), name])
@@ -49,7 +49,7 @@ export function checkProperties(properties: Properties): string[] {
   // Without `ssl.client.auth` a listener would let everybody in, for example, and without
   // `authorizer.class.name` everybody may do everything.
   if (misspelt.length > 0) {
-    throw new KafkaError('INVALID_CONFIG', misspelt.map(describeUnknownConfig).join('; '))
+    throw new KafkaError('INVALID_CONFIG', misspelt.join('; '))
   }
   const overrides = connectionOverridesFault(configs.get('max.connections.per.ip.overrides'))
   if (overrides !== null) throw new KafkaError('INVALID_CONFIG', overrides)
@@ -60,7 +60,7 @@ export function checkProperties(properties: Properties): string[] {
   return [
     ...authorizerWarnings(properties),
     ...securityWarnings(configs, properties),
-    ...unknown.map(describeUnknownConfig),
+    ...unknown,
     ...[...unused].map(([why, names]) => `ignored configs: ${names.join(', ')} (${why})`),
     ...(contradiction === null ? [] : [`Apache Kafka would not start with this: ${contradiction}`]),
   ]

@@ -1,9 +1,18 @@
 /** Suggests the config that an unknown name is probably a misspelling of. */
 import { nearest } from '../../base/nearest.ts'
 import { brokerConfigs } from '../../protocol/configs/broker.ts'
+import { groupConfigs } from '../../protocol/configs/group.ts'
+import {
+  type ConfigPlace,
+  formatMeantConfig,
+  keepsMeaning,
+  listBrokerSynonyms,
+  suggestConfig,
+} from '../../protocol/configs/suggest.ts'
+import { topicConfigs } from '../../protocol/configs/topic.ts'
 import { authorizerConfigs } from './authorizer-configs.ts'
 import { startWarnings } from './start-warnings.ts'
-import { isPerListener } from './supported-configs.ts'
+import { isPerListener, supportOf } from './supported-configs.ts'
 
 const knownNames: readonly string[] = [...Object.keys(brokerConfigs), ...authorizerConfigs]
 
@@ -24,12 +33,34 @@ const clientOnlyConfigs = ['sasl.mechanism', 'sasl.oauthbearer.header.urlencode'
 /** Whether an unknown name looks like an access control, so that ignoring it would be unsafe. */
 export const resemblesAccessConfig = (name: string): boolean =>
   !clientOnlyConfigs.includes(name) &&
-  (controlsAccess(name) || controlsAccess(suggestConfig(name)?.name ?? ''))
+  (controlsAccess(name) || controlsAccess(findLookalike(name)?.name ?? ''))
 
-export function describeUnknownConfig(name: string): string {
-  const suggestion = suggestConfig(spellVariable(name))
-  const hint = suggestion === null ? '' : `; did you mean ${suggestion.prefix}${suggestion.name}?`
-  return `${startWarnings.unknownConfig}${name}${hint}`
+export function describeUnknownConfig(name: string, value: string): string {
+  const meant = findMeant(spellVariable(name), value)
+  return `${startWarnings.unknownConfig}${name}${meant === null ? '' : `; did you mean ${meant}?`}`
+}
+
+const describeBrokerPlace = (): ConfigPlace => ({
+  names: knownNames,
+  configs: brokerConfigs,
+  synonyms: [topicConfigs, groupConfigs]
+    .flatMap(listBrokerSynonyms)
+    .map(([broker, name]) => [name, broker]),
+  isIgnored,
+  takesDurations: false,
+})
+
+const isIgnored = (name: string): boolean => supportOf('broker', name)?.fate !== 'obeyed'
+
+function findMeant(name: string, value: string): string | null {
+  const [, prefix = '', plain = name] = listenerPrefix.exec(name) ?? []
+  const meant = suggestConfig(plain, value, describeBrokerPlace())
+  if (meant !== null) return (isPerListener(meant.name) ? prefix : '') + formatMeantConfig(meant)
+  // A looser guess explains why the name stops the start, or repairs a listener's prefix.
+  const similar = findLookalike(name)
+  if (similar === null || isIgnored(similar.name) || !keepsMeaning(name, similar.name)) return null
+  const isPrefixed = /^listener/i.test(name) && name.endsWith(`.${similar.name}`)
+  return controlsAccess(similar.name) || isPrefixed ? similar.prefix + similar.name : null
 }
 
 /** Translates an environment variable of Kafka's container images. Other names stay as they are. */
@@ -39,13 +70,14 @@ const spellVariable = (name: string): string =>
     ?.toLowerCase()
     .replace(/_{1,3}/g, ({ length }) => '._-'[length - 1]!) ?? name
 
-interface Suggestion {
+interface Lookalike {
   /** A listener prefix, such as `listener.name.internal.`, or empty. */
   readonly prefix: string
   readonly name: string
 }
 
-function suggestConfig(name: string): Suggestion | null {
+/** Goes by spelling alone, and generously: it decides which names stop a broker's start. */
+function findLookalike(name: string): Lookalike | null {
   const [, prefix = '', plain = name] = listenerPrefix.exec(name) ?? []
   // Environment variables and other formats use capitals, underscores and hyphens.
   const text = plain.toLowerCase().replace(/[_-]/g, '.')

@@ -10,6 +10,13 @@
 import { brokerConfigs, throttleConfigs } from '../../protocol/configs/broker.ts'
 import { groupConfigs } from '../../protocol/configs/group.ts'
 import { topicConfigs } from '../../protocol/configs/topic.ts'
+import {
+  noTieredStorage,
+  type Reason,
+  reasonFor,
+  refusedConfigs,
+  unusedConfigs,
+} from '../../protocol/configs/unsupported.ts'
 import type { Configs } from '../../protocol/configs.ts'
 import { authorizerConfigs } from './authorizer-configs.ts'
 
@@ -20,17 +27,6 @@ export type Support =
   /** The broker does not start with it, and topics and groups cannot have it. */
   | { readonly fate: 'refused'; readonly why: string }
   | { readonly fate: 'unused'; readonly why: string }
-
-/**
- * A name that ends in `*` stands for all configurations of a feature that is missing. If a part of
- * the feature exists, each name is listed, so that a new configuration is noticed.
- */
-interface Reason {
-  readonly why: string
-  readonly names: readonly string[]
-}
-
-const noTieredStorage = 'tiered storage is not supported'
 
 /**
  * Ignoring one of these would be dangerous: the broker would accept clients or requests that it
@@ -68,8 +64,7 @@ const refused: { readonly [K in ConfigKind]: readonly Reason[] } = {
     },
     { why: noTieredStorage, names: ['remote.log.storage.system.enable'] },
   ],
-  topic: [{ why: noTieredStorage, names: ['remote.storage.enable'] }],
-  group: [],
+  ...refusedConfigs,
 }
 
 /** These tune parts that this broker does not have, or that have fixed values here. */
@@ -216,33 +211,7 @@ const unused: { readonly [K in ConfigKind]: readonly Reason[] } = {
       ],
     },
   ],
-  topic: [
-    { why: 'only one LZ4 compression level is supported', names: ['compression.lz4.level'] },
-    { why: 'files are not preallocated', names: ['preallocate'] },
-    {
-      why: noTieredStorage,
-      names: [
-        'local.retention.bytes',
-        'local.retention.ms',
-        'remote.copy.lag.bytes',
-        'remote.copy.lag.ms',
-        'remote.log.copy.disable',
-        'remote.log.delete.on.disable',
-      ],
-    },
-  ],
-  group: [
-    {
-      why: 'the broker has no thread pools',
-      names: [
-        'consumer.assignor.offload.enable',
-        'share.assignor.offload.enable',
-        'streams.assignor.offload.enable',
-      ],
-    },
-    { why: 'no warm-up tasks are assigned', names: ['streams.num.warmup.replicas'] },
-    { why: 'sticky is the only task assignor', names: ['streams.assignor.name'] },
-  ],
+  ...unusedConfigs,
 }
 
 const tables: { readonly [K in ConfigKind]: Configs } = {
@@ -280,10 +249,4 @@ function supportOfDefault(name: string): Support | null {
     }
   }
   return null
-}
-
-function reasonFor(reasons: readonly Reason[], name: string): string | null {
-  const matches = (pattern: string) =>
-    pattern.endsWith('*') ? name.startsWith(pattern.slice(0, -1)) : pattern === name
-  return reasons.find(({ names }) => names.some(matches))?.why ?? null
 }

@@ -21,7 +21,7 @@ import { expandConfigDuration } from '../../base/duration.ts'
 import { nearest } from '../../base/nearest.ts'
 import { ClusterError } from '../../cluster/brokers.ts'
 import { readTextFile } from '../../host/files.ts'
-import { topicConfigs } from '../../protocol/configs/topic.ts'
+import { findMeantConfig } from '../../protocol/configs/meant-config.ts'
 import { topicNameFault } from '../../protocol/names.ts'
 import { readRecordJson, type WrittenRecord } from '../../record-json/record-json.ts'
 import type { SchemaType } from '../../schemas/format.ts'
@@ -459,12 +459,9 @@ const isNumber = (value: unknown): boolean =>
 
 /** For a file with other faults, about which the cluster is not asked. */
 export function misspeltConfigs({ name, configs }: WantedTopic): Fault[] {
-  return [...configs].flatMap(([config, { path }]) => {
-    const meant = meantConfig(config)
+  return [...configs].flatMap(([config, { path, value }]) => {
+    const meant = findMeantConfig('topic', config, value ?? undefined)
     const message = `topic ${name}: Unknown topic config name: ${config}; did you mean "${meant}"?`
     return meant === null ? [] : [{ path, message }]
   })
 }
-
-export const meantConfig = (config: string): string | null =>
-  Object.hasOwn(topicConfigs, config) ? null : nearest(config, Object.keys(topicConfigs))

@@ -1,5 +1,4 @@
 import { expect, test } from 'vitest'
-import { unknownConfigHint } from '../../../src/cli/connect/settings/unknown-config.ts'
 import { escapeHints, settingFaults } from '../../../src/compat/setting-faults.ts'
 import { readerSettingNames } from '../../../src/record-input/reader.ts'
 
@@ -35,15 +34,4 @@ test('a separator of a backslash and a letter gets a hint how to type a tab', ()
   ])
   expect(hints('\t')).toEqual([])
   expect(hints(':')).toEqual([])
-})
-
-test('an unknown configuration gets the most similar name', () => {
-  expect(unknownConfigHint('Unknown topic config name: retention.m')).toBe(
-    'Did you mean retention.ms?',
-  )
-  expect(unknownConfigHint('Unknown topic config name: nonsense')).toBeNull()
-  expect(unknownConfigHint('The topic is gone')).toBeNull()
-  expect(unknownConfigHint('Unknown topic config name: message.format.version')).toBe(
-    'Kafka 4 no longer needs it, so remove it',
-  )
 })

@@ -13,12 +13,13 @@ import type { SchemaRegistry } from '../../../registry/client/schema-registry.ts
 import { withNamedCluster } from '../../connect/cluster.ts'
 import { withRegistryOf } from '../../connect/cluster-registry.ts'
 import { findNamed, listRegistryUrls } from '../../connect/find-registry.ts'
+import { explainIgnored } from '../../connect/ineffective-configs.ts'
 import { warnBeforeMoves } from '../../local/follow-moves.ts'
 import { offerMoreBrokers } from '../../local/needed-brokers.ts'
 import { formatConfigValue } from '../../output/config-value.ts'
 import { warnAboutData } from '../../output/data-warning.ts'
 import { shows } from '../../output/display.ts'
-import { announceLine, printWarning } from '../../output/messages.ts'
+import { announce, announceLine, printWarning } from '../../output/messages.ts'
 import { getWidth, wrapProse } from '../../output/prose.ts'
 import type { Context } from '../../run/context.ts'
 import { commandName } from '../../run/machine.ts'
@@ -69,6 +70,14 @@ export async function apply(
         warnAboutData(machine, commandName('jackdaw', machine), ...lines),
       )
       if (lines.length > 0) announceLine({ machine }, `applied ${path}`)
+      if (lines.length > 0 && shows('layout', machine)) {
+        const set = file.topics.flatMap(({ configs }) =>
+          [...configs].flatMap(([name, { value }]) =>
+            value === null ? [] : [[name, value] as const],
+          ),
+        )
+        for (const note of await explainIgnored(cluster, 'topic', set)) announce({ machine }, note)
+      }
       return exitCodes.done
     }
     return hasSchemas(file)

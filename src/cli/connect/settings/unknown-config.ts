@@ -1,6 +1,4 @@
-import { nearest } from '../../../base/nearest.ts'
-import { groupConfigs } from '../../../protocol/configs/group.ts'
-import { topicConfigs } from '../../../protocol/configs/topic.ts'
+import { findMeantConfig } from '../../../protocol/configs/meant-config.ts'
 
 /** Configurations that Kafka has removed, and their replacements. */
 const former: { readonly [name: string]: string } = {
@@ -9,13 +7,18 @@ const former: { readonly [name: string]: string } = {
     'Use message.timestamp.before.max.ms and message.timestamp.after.max.ms instead',
 }
 
-const tables = { topic: topicConfigs, group: groupConfigs }
-
-/** Suggests a name for an error such as `Unknown topic config name: retention.m`. */
-export function unknownConfigHint(message: string): string | null {
-  const match = /Unknown (topic|group) config name: (\S+)$/.exec(message)
-  if (match === null) return null
-  if (Object.hasOwn(former, match[2]!)) return former[match[2]!]!
-  const meant = nearest(match[2]!, Object.keys(tables[match[1] as keyof typeof tables]))
+/**
+ * Suggests a config for an error such as `Unknown topic config name: retention.m`. `argv` has its
+ * value, unless that came from a file.
+ */
+export function unknownConfigHint(message: string, argv: readonly string[]): string | null {
+  const [, kind, name] = /Unknown (topic|group) config name: (\S+)$/.exec(message) ?? []
+  if (name === undefined) return null
+  if (Object.hasOwn(former, name)) return former[name]!
+  const value = argv
+    .flatMap((word) => word.replace(/^-[\w-]+=/, '').split(','))
+    .map((pair) => pair.split('='))
+    .findLast(([given]) => given!.trim() === name)?.[1]
+  const meant = findMeantConfig(kind as 'topic' | 'group', name, value)
   return meant === null ? null : `Did you mean ${meant}?`
 }

@@ -33,6 +33,8 @@ export function isConfigured(type: EntityType): type is ConfiguredType {
   return Object.hasOwn(resources, type)
 }
 
+export const resourceTypeOf = (type: ConfiguredType): ResourceType => resources[type].type
+
 // The timeout of Kafka's tool for these requests. The others have the timeout of its client.
 const timeoutMs = 30_000
 

@@ -1,4 +1,5 @@
 import { refused } from '../../../compat/tool-error.ts'
+import { explainIgnored } from '../../connect/ineffective-configs.ts'
 import { isScreen } from '../../output/form.ts'
 import { announce } from '../../output/messages.ts'
 import type { Run } from '../../run/admin-tool.ts'
@@ -27,13 +28,16 @@ export function prepareConfigChange(
           )
       }
     }
+    const notes = isScreen(run.form, run.machine)
+      ? await explainIgnored(cluster, 'topic', changes.set)
+      : []
     for (const name of topics) {
       const change = { type: 'topics', name, changes } as const
       const unset = isScreen(run.form, run.machine) ? await listUnset(cluster, change) : []
       await alterResource(cluster, change)
       announce(
         run,
-        describeChanges(changes, name, unset),
+        [describeChanges(changes, name, unset), ...notes].join(' '),
         `Completed updating config for topic ${name}.\n`,
       )
     }
