@@ -1,4 +1,5 @@
 /** Finds the local cluster for a tool without `--bootstrap-server`, and starts it if none runs. */
+import { plainWord } from '../base/shell-word.ts'
 import type { Address } from '../host/net.ts'
 import {
   type BrokerProcess,
@@ -63,7 +64,7 @@ async function findOrStart(home: Home, options: LocalOptions): Promise<Address[]
   assertNotGone(host, home)
   const brokers = statusOf(host, home)
   const paused = brokers.filter(({ state }) => state === 'paused').map(({ id }) => id)
-  if (paused.length > 0) throw allPaused(paused)
+  if (paused.length > 0) throw allPaused(paused, home, options)
   const starting = brokers.some(({ state }) => state === 'starting')
   if (!autoStart && !starting) {
     throw new ClusterError(`no broker is running in ${home.root}; ${advice}`)
@@ -87,8 +88,9 @@ async function findOrStart(home: Home, options: LocalOptions): Promise<Address[]
   return brokerProcesses.map(({ socket }) => ({ path: socket }))
 }
 
-function allPaused(ids: readonly number[]): ClusterError {
+function allPaused(ids: readonly number[], { root }: Home, { env }: LocalOptions): ClusterError {
   const list = ids.join(' ')
   const which = ids.length === 1 ? `broker ${list} is paused` : `brokers ${list} are paused`
-  return new ClusterError(`${which}: jackdaw resume ${list}`)
+  const where = root === findHome(undefined, env).root ? '' : ` --home ${plainWord(root)}`
+  return new ClusterError(`${which}: jackdaw resume ${list}${where}`)
 }

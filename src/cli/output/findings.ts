@@ -4,6 +4,7 @@ import type { Finding } from '../connect/reachability.ts'
 import type { Machine } from '../run/machine.ts'
 import { colours, paint } from './colours.ts'
 import { shows } from './display.ts'
+import { completeAdvice } from './messages.ts'
 import { getWidth, wrapCommand, wrapProse } from './prose.ts'
 
 const marks = {
@@ -20,12 +21,15 @@ export function formatFinding(
   machine: Machine,
   ...more: string[]
 ): string {
-  const { text, advice, command } = finding
+  const { advice, command } = finding
+  const text = completeAdvice(machine, finding.text)
   const commands = command === undefined ? [] : [command]
   const tone = finding.isWarning ? 'warning' : finding.verdict
   const { word, piped } = marks[tone]
   const colour = colours(machine)
-  const details = [...(advice === undefined ? [] : [advice]), ...more]
+  const details = [...(advice === undefined ? [] : [advice]), ...more].map((line) =>
+    completeAdvice(machine, line),
+  )
   if (!shows('layout', machine))
     return `${[`${paint(piped, tone, colour)} ${text}`, ...details, ...commands].join('\n    ')}\n`
   const width = getWidth(machine.stdout)

@@ -33,11 +33,25 @@ export function announce(
   piped = '',
 ): void {
   const { stdout } = machine
-  if (!isScreen(form, machine)) return stdout.write(piped)
-  stdout.write(`${wrapProse(terminalText(sentence), getWidth(stdout)).join('\n')}\n`)
+  if (!isScreen(form, machine)) return stdout.write(completeAdvice(machine, piped))
+  const text = terminalText(completeAdvice(machine, sentence))
+  stdout.write(`${wrapProse(text, getWidth(stdout)).join('\n')}\n`)
 }
 
 /** For a line that begins with a word of ours, which only a terminal gets as a sentence. */
 export function announceLine(at: { readonly machine: Machine }, line: string): void {
   announce(at, `${capitalize(line)}.`, `${terminalText(line)}\n`)
 }
+
+/** Makes the commands that messages suggest act on the cluster of the command line's `--home`. */
+export async function withHomeAdvice(machine: Machine): Promise<Machine> {
+  const { argv } = machine
+  const words = argv.includes('--') ? argv.slice(0, argv.indexOf('--')) : argv
+  const index = words.findLastIndex((word) => /^--?home(=|$)/.test(word))
+  const home = index < 0 ? '' : (/=(.*)/s.exec(words[index]!)?.[1] ?? words[index + 1])
+  return home ? (await import('./home-advice.ts')).adviseForHome(machine, home) : machine
+}
+
+/** For prose on stdout, which also carries data, and so isn't completed as a whole. */
+export const completeAdvice = ({ homeAdvice }: Machine, text: string): string =>
+  homeAdvice?.complete(text) ?? text

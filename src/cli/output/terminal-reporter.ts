@@ -4,6 +4,7 @@ import type { Machine } from '../run/machine.ts'
 import { applies } from '../run/terminal-rules.ts'
 import { confirm } from './confirm.ts'
 import { warnAboutData } from './data-warning.ts'
+import { completeAdvice } from './messages.ts'
 import { getWidth, wrapLines } from './prose.ts'
 import { StatusLine } from './status-line.ts'
 
@@ -22,7 +23,8 @@ export class TerminalReporter implements Reporter {
 
   info(...lines: string[]): void {
     this.progress(null)
-    this.machine.stdout.write(wrapLines(formatLines(lines), getWidth(this.machine.stdout)))
+    const text = completeAdvice(this.machine, formatLines(lines))
+    this.machine.stdout.write(wrapLines(text, getWidth(this.machine.stdout)))
   }
 
   warn(message = '', ...hints: string[]): void {

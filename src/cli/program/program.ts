@@ -6,6 +6,7 @@ import { ignoreHangUpUnderNohup } from '../../host/ending-signals.ts'
 import type { Output } from '../../host/stdio.ts'
 import { type Command, isShorthand, type Shorthand } from '../options/command.ts'
 import { respell } from '../options/words.ts'
+import { withHomeAdvice } from '../output/messages.ts'
 import { context } from '../run/context.ts'
 import type { Machine } from '../run/machine.ts'
 import { runToEnd } from '../run/run-tool.ts'
@@ -17,9 +18,12 @@ import { reportError } from './report-error.ts'
 import { findAction, resolveToolAlias } from './short-forms.ts'
 
 /** Returns the exit code. */
-export async function runProgram(machine: Machine): Promise<number> {
-  const [name, ...words] = machine.argv.filter((word) => word !== '--debug')
+export async function runProgram(original: Machine): Promise<number> {
+  const [name, ...words] = original.argv.filter((word) => word !== '--debug')
   const command = findOwnCommand(name)
+  // The --home of another program is not ours.
+  const passesThrough = command && !isShorthand(command) && command.passesThrough
+  const machine = passesThrough ? original : await withHomeAdvice(original)
   const errorCode = (command && !isShorthand(command) && command.errorExitCode) || (() => 1)
   const report = (error: unknown, given: Machine) =>
     reportError(error, given, command?.name) && errorCode(error)

@@ -27,11 +27,20 @@ export interface Machine {
   readonly commands: CommandNames
   /** The aliases that the user typed, so that errors can use the same names. */
   readonly spellings?: Spellings
+  /** Set if `--home` names another cluster than the default. It already applies to stderr. */
+  readonly homeAdvice?: HomeAdvice
   /**
    * `take` is called once, for the first Ctrl-C, SIGTERM or closed terminal. A second signal ends
    * the process immediately, after a call of `beforeExit`.
    */
   onSignal(take: (signal: Signal) => void, beforeExit?: () => void): void
+}
+
+export interface HomeAdvice {
+  /** Adds `--home` to each suggested command in double quotes. */
+  complete(text: string): string
+  /** Marks a text as the user's, so that no command in it is changed. */
+  keep(text: string): void
 }
 
 /**

@@ -1,4 +1,4 @@
-import { exceptionText } from '../../compat/exceptions.ts'
+import { exceptionText, isException } from '../../compat/exceptions.ts'
 import { isClosedPipe, isFinal, ToolError } from '../../compat/tool-error.ts'
 import { describeError } from '../../protocol/describe-error.ts'
 import { KafkaError } from '../../protocol/errors.ts'
@@ -36,6 +36,8 @@ function printError(thrown: unknown, tool: Tool, machine: Machine): number {
   // The reader has closed the pipe, as `| head` does. That is not an error.
   if (isClosedPipe(thrown)) return 0
   const { argv, stderr } = machine
+  // Kafka's exceptions quote lines of the input. Only the cluster's errors have advice of ours.
+  if (isException(thrown) && !hasKafkaCause(thrown)) machine.homeAdvice?.keep(thrown.message)
   if (argv.includes('--debug') && thrown instanceof Error) stderr.write(`${stacksOf(thrown)}\n`)
   const error = toToolError(isFinal(thrown) ? thrown : (tool.failure?.(thrown, machine) ?? thrown))
   // Some of Kafka's tools print an error and exit with 0, so a script can only tell by the text.
@@ -46,6 +48,9 @@ function printError(thrown: unknown, tool: Tool, machine: Machine): number {
   if (reason !== null) printProblem(reader, commandName(tool.declaration.name, reader), reason)
   return code
 }
+
+const hasKafkaCause = (error: unknown): boolean =>
+  error instanceof KafkaError || (error instanceof Error && hasKafkaCause(error.cause))
 
 /** A client that imitates Kafka's doesn't say why it couldn't connect. */
 function explainTimeout(error: unknown): string | null {

@@ -16,6 +16,7 @@ import { formerName } from '../options/former-names.ts'
 import { isDestructive, refuseAllowWritesValue, refuseStrays } from '../options/strays.ts'
 import { isSafeguard, listSwallowedByTool } from '../options/swallowed.ts'
 import { expandDurations } from '../options/words.ts'
+import { withHomeAdvice } from '../output/messages.ts'
 import { guardTerminal } from '../output/terminal-guard.ts'
 import {
   hideTerminalIfStandingIn,
@@ -38,10 +39,11 @@ export interface Preparation {
 /** Runs a tool and exits with its exit code, even if sockets are open. */
 export async function runTool(
   tool: Tool,
-  machine: Machine = systemMachine(tool.declaration.name),
+  original: Machine = systemMachine(tool.declaration.name),
   { translate = () => ({}), advise }: Preparation = {},
 ): Promise<never> {
   ignoreHangUpUnderNohup()
+  const machine = await withHomeAdvice(original)
   const run = async (given: Machine) => {
     let translated = given
     try {

@@ -1,4 +1,5 @@
 import { capitalize, plural } from '../../base/format.ts'
+import { formatCommand } from '../../inspect/connect-options.ts'
 import { describeNone, explainGroupList } from '../../inspect/hidden.ts'
 import type { GroupView } from '../../inspect/types.ts'
 import { groupColumns } from '../../inspect/watch/columns.ts'
@@ -64,7 +65,10 @@ export class GroupsView extends ListView<GroupView> {
     return [
       ...lines,
       `${lead}, for example:`,
-      `jackdaw console-consumer --topic ${topic} --group GROUP --from-beginning`,
+      formatCommand(
+        ['console-consumer', '--topic', topic, '--group', 'GROUP', '--from-beginning'],
+        this.console.where,
+      ),
     ]
   }
 

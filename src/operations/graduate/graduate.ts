@@ -140,7 +140,7 @@ async function planGraduation(
       from || back
         ? 'the cluster is local, and no migration is in progress'
         : 'specify the new nodes'
-    throw new ClusterError(`${first}: jackdaw graduate --to FILE…\n${sampleFile}`)
+    throw new ClusterError(`${first}: "jackdaw graduate --to FILE…"\n${sampleFile}`)
   }
   if (!from) assertNotGone(host, home)
   if (secure && !graduation.hasTls) {

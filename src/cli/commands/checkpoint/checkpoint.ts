@@ -6,6 +6,7 @@ import { withBrokers, withHome } from '../../../cluster/start.ts'
 import { deleteAllCopies } from '../../../operations/saved-copies.ts'
 import { confirm } from '../../output/confirm.ts'
 import { warnAboutData } from '../../output/data-warning.ts'
+import { completeAdvice } from '../../output/messages.ts'
 import type { Context } from '../../run/context.ts'
 import { applies } from '../../run/terminal-rules.ts'
 
@@ -23,7 +24,10 @@ export async function checkpoint(
     await (await import('./absent-replicas.ts')).refuseAbsentReplicas(context)
   await withBrokers(host, home, (brokers) => takeCheckpoint(brokers))
   machine.stdout.write(
-    'Created a checkpoint. Run "jackdaw revert" or "jackdaw rollback" to restore it.\n',
+    completeAdvice(
+      machine,
+      'Created a checkpoint. Run "jackdaw revert" or "jackdaw rollback" to restore it.\n',
+    ),
   )
 }
 

@@ -9,7 +9,7 @@ import {
 import { answeringBrokers, brokerIds, ClusterError, statusOf } from '../../../cluster/brokers.ts'
 import { brokersNamed } from '../../local/ids.ts'
 import { formatLocalCommand } from '../../local/local-command.ts'
-import { announce, printWarning } from '../../output/messages.ts'
+import { announce, completeAdvice, printWarning } from '../../output/messages.ts'
 import type { Context } from '../../run/context.ts'
 import { durationMs } from '../../time/duration.ts'
 
@@ -55,7 +55,7 @@ export async function fail(context: Context, options: FailOptions): Promise<void
     : requestFailure(id, options)
   let hits = 0
   for (const socket of sockets) hits += (await changeFaults(socket, changes)).get(id)?.hits ?? 0
-  machine.stdout.write(`${describe(hits)}\n`)
+  machine.stdout.write(completeAdvice(machine, `${describe(hits)}\n`))
 }
 
 async function removeFaults(sockets: readonly string[]): Promise<number> {
@@ -88,7 +88,7 @@ function requestFailure(id: string, options: FailOptions): Wanted {
   const { api, error, hold, dropResponse, disconnect, delay, topic, client } = options
   if (api === undefined && disconnect === undefined) {
     throw new ClusterError(
-      'no API and error specified\nFor example: jackdaw fail Produce NOT_ENOUGH_REPLICAS',
+      'no API and error specified\nFor example, run "jackdaw fail Produce NOT_ENOUGH_REPLICAS".',
     )
   }
   if (options.times !== undefined && !/^[1-9]\d{0,8}$/.test(options.times)) {

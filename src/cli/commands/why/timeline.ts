@@ -22,7 +22,7 @@ export async function printTimeline(
   { json = false, ...options }: ConnectOptions & { readonly json?: boolean },
 ): Promise<number> {
   if (group === undefined)
-    throw new UserError('--timeline requires a group: jackdaw why GROUP --timeline')
+    throw new UserError('--timeline requires a group: "jackdaw why GROUP --timeline"')
   const lanes = await withExaminedCluster(machine, options, (cluster) => readLanes(cluster, group))
   const exitCode = lanes.lanes.length === 0 ? 1 : 0
   if (json) {
