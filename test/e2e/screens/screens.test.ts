@@ -53,6 +53,7 @@ describe.skipIf(!hasTerminals)('the screens (needs `script` of util-linux)', () 
       'lag sessionizer',
       'lag sessionizer --members',
       'consumer-groups --describe --group fraud-detector',
+      'consumer-groups --describe --group billing --group fraud-detector',
       'lag warehouse-sync --max-lag 100',
       'lag --topic orders --max-lag 100',
       'lag --topic emails --until-lag 0',

@@ -37,14 +37,21 @@ import type { Machine } from '../../../run/machine.ts'
 /** With more partitions, a brief report only counts those that are caught up. */
 const listedPartitionsMax = 20
 
-export function formatGroupLag(
-  group: GroupLag,
-  { isBrief, mayHide, machine }: { isBrief: boolean; mayHide: boolean; machine: Machine },
-): string {
+interface View {
+  readonly isBrief: boolean
+  /** Whether the group's name heads the screen, because it's one of several. */
+  readonly isNamed?: boolean
+  readonly mayHide: boolean
+  readonly machine: Machine
+}
+
+export function formatGroupLag(group: GroupLag, view: View): string {
+  const { isBrief, isNamed, mayHide, machine } = view
+  const title = isNamed && { title: { name: `Group ${group.group}` } }
   const members = listMemberLags(group)
   const hasMemberTable = isBrief && group.type !== 'share' && members.length > 1
   const blocks = [
-    formatTable(toPartitionSheet(group, members, isBrief), machine),
+    formatTable({ ...toPartitionSheet(group, members, isBrief), ...title }, machine),
     hasMemberTable ? formatTable(toMemberSheet(members), machine) : '',
   ]
   const tables = blocks.filter((block) => block !== '').join('\n')

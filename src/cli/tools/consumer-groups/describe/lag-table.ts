@@ -79,10 +79,10 @@ const isOverview = (scope: LagScope, run: Run): boolean =>
 export function formatLagScreen(groups: readonly GroupLag[], scope: LagScope, run: Run): string {
   const { admin, options, machine } = run
   const mayHide = mayHideNames(admin.cluster)
-  const isBrief = isBriefReport(run)
+  const view = { isBrief: isBriefReport(run), isNamed: groups.length > 1, mayHide, machine }
   return isOverview(scope, run) || (isGate(run) && groups.length > 1)
     ? formatLagOverview(groups, scope, { options, machine, mayHide })
-    : groups.map((group) => formatGroupLag(group, { isBrief, mayHide, machine })).join('\n')
+    : groups.map((group) => formatGroupLag(group, view)).join('\n')
 }
 
 /** The formats for scripts. */
