@@ -14,7 +14,10 @@ export type Reverted = readonly { readonly from: bigint; readonly to: bigint }[]
 
 type Range = TopicPartition & Reverted[number]
 
-/** By partition key. Only local brokers report them, and a failure can only overstate the lag. */
+/**
+ * The reverted ranges of each partition, by `keyOf`. Only local brokers report them. A range that
+ * can't be read or confirmed is left out, and then counts as lag.
+ */
 export async function readReverted(
   cluster: Cluster,
   partitions: readonly TopicPartition[],

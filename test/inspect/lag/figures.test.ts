@@ -63,9 +63,10 @@ function change({ cluster, logs, committed }: Model, random: SeededRandom): stri
       log.entries = log.entries.filter(({ offset }) => offset >= log.start)
     },
     compact() {
+      // Like the real cleaner, this keeps the last batch of the range that it cleans.
       const clean = Math.min(findStable(log), log.end - 1)
       log.entries = log.entries.filter(
-        ({ kind, offset }) => kind !== 'record' || offset >= clean || random.chance(0.3),
+        ({ kind, offset }) => kind !== 'record' || offset >= clean - 1 || random.chance(0.3),
       )
       cluster.clock.advance(rememberedMs)
     },
