@@ -26,7 +26,7 @@ const thorough = [
   'test/e2e/**/*.test.ts',
   'test/groups/streams/random.test.ts',
   'test/host/stdio.test.ts',
-  'test/inspect/lag/{figures,stalls,trend}.test.ts',
+  'test/inspect/lag/{figures,pauses,stalls,trend}.test.ts',
   'test/log/crash/**/*.test.ts',
   'test/log/{restart,reader-in-the-middle,first-segment,interrupted-compaction}.test.ts',
   'test/metadata/placement.test.ts',

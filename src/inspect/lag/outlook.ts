@@ -2,11 +2,15 @@
  * Predicts when a lag will be gone. Producers send bursts and consumers change their speed, so
  * this first finds the marks that describe the present.
  */
+import { jitterFactor } from './commit-period.ts'
 import {
+  buildCourse,
   type Course,
   type Flow,
   getGrowth,
-  hasDirection,
+  getLag,
+  isFalling,
+  isGrowing,
   judgeCourse,
   type Mark,
   measureCourse,
@@ -35,8 +39,6 @@ const leftMinMs = 1000
 const backlogMinCycles = 2
 /** With less to spare, a small error in either rate is a large one in their difference. */
 const readMargin = 1.5
-
-const getLag = ({ endMax, offset }: Mark): number => endMax - offset
 
 /** Whether the lag rose from `before` to `peak`, and far fewer records came until `after`. */
 export function isBurst(before: Mark, peak: Mark, after: Mark): boolean {
@@ -68,15 +70,6 @@ function listBursts(marks: readonly Mark[]): Burst[] {
   return isLong && marks.at(-1)!.at - last.peak.at < cycleMinMs / 2 ? [] : bursts
 }
 
-const isFalling = (flow: Flow): boolean => hasDirection(flow) && getGrowth(flow) < 0
-
-const buildCourse = (flow: Flow, isSettled: boolean): Course => ({
-  recent: flow,
-  whole: flow,
-  halves: [flow, flow],
-  isSettled,
-})
-
 /** Leaves out what the latest commits have made obsolete. */
 function followCommits(marks: readonly Mark[], burst: Burst | undefined): Course | null {
   const last = marks.at(-1)!
@@ -87,7 +80,7 @@ function followCommits(marks: readonly Mark[], burst: Burst | undefined): Course
     return measureCourse(since) ?? buildCourse(measureFlow(peak, last), false)
   }
   const course = measureCourse(marks)
-  if (course === null || judgeCourse(course)?.trend !== 'growing') return course
+  if (course === null || !isGrowing(course)) return course
   const latest = marks.slice(-3, -1).map((mark) => measureFlow(mark, last))
   const falling = latest.find(isFalling)
   return falling === undefined ? course : buildCourse(falling, true)
@@ -132,8 +125,21 @@ export function predictOverCycles(
   return { course: buildCourse({ written, read, error: 0 }, true), drainedInMs }
 }
 
+/**
+ * Counts down from the last mark. The lag is only gone with a commit, so the countdown lasts until
+ * the next one is due. Null if it has run out and that commit is overdue.
+ */
+function countDown(ms: number, last: Mark, { now, commitGapMs }: Timing): number | null {
+  const waitedMs = now - last.at
+  if (waitedMs >= ms && waitedMs > jitterFactor * commitGapMs + 2 * last.spreadMs) return null
+  return Math.max(ms - waitedMs, commitGapMs - waitedMs, Math.min(ms, leftMinMs))
+}
+
+/** `commitGapMs` is the expected time from the last mark to the next commit. */
+type Timing = { readonly now: number; readonly commitGapMs: number }
+
 /** The marks are those of one reader, oldest first. Null if there are too few. */
-export function predict(marks: readonly Mark[], now: number): Outlook | null {
+export function predict(marks: readonly Mark[], timing: Timing): Outlook | null {
   const last = marks.at(-1)
   if (last === undefined) return null
   const bursts = listBursts(marks)
@@ -148,7 +154,5 @@ export function predict(marks: readonly Mark[], now: number): Outlook | null {
     return { course, drainedInMs: isCaughtUp ? 0 : null }
   }
   const ms = estimateWithBursts(last, flow, bursts)
-  // The reader has gone on since its last commit, and the lag is only gone with its next one.
-  const leftMs = ms === null ? null : Math.max(ms - (now - last.at), Math.min(ms, leftMinMs))
-  return { course, drainedInMs: leftMs }
+  return { course, drainedInMs: ms === null ? null : countDown(ms, last, timing) }
 }

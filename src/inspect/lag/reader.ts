@@ -9,7 +9,7 @@ import { offsetAt } from './past-lag.ts'
 import type { LagRow } from './sampler.ts'
 import { Stalls } from './stalls.ts'
 import { type Observation, Trail } from './trail.ts'
-import { judgeCourse, sumCourses } from './trend.ts'
+import { isGrowing, sumCourses } from './trend.ts'
 
 /** A partition with its last sample. */
 export type Part = { readonly trail: Trail; readonly row: LagRow }
@@ -110,10 +110,14 @@ export class Reader {
       if (outlooks.includes(null)) return { outlook: null, isParallel: true }
       const ofParts = sumCourses(outlooks.map((outlook) => outlook!.course))
       // Short turns give each partition an uneven share of the commits, which can look like growth.
-      const isDoubtful =
-        isMember && judgeCourse(ofParts)?.trend === 'growing' && this.#commitsTogether()
+      const isDoubtful = isMember && isGrowing(ofParts) && this.#commitsTogether()
       const course = isDoubtful ? (sum?.course ?? ofParts) : ofParts
       const slowestMs = findLongestMs(outlooks)
+      // Just after a turn, the old rate of one partition and the new rate of the next add up.
+      if (isMember && slowestMs && isGrowing(sum?.course)) {
+        const course = this.#commitsTogether() ? sum!.course : ofParts
+        return { outlook: { course, drainedInMs: null }, isParallel: false }
+      }
       // A member spends the time that one partition no longer needs on the others.
       const drainedInMs = isMember && slowestMs ? (sum?.drainedInMs ?? slowestMs) : slowestMs
       return { outlook: { course, drainedInMs }, isParallel: true }

@@ -3,7 +3,8 @@ import type { OffsetPoint } from '../../client/admin/history.ts'
 import { findPeriodMs, findStallMs, gapsMax, repeats } from './commit-period.ts'
 import { type Cycle, isBurst, type Outlook, predict, predictOverCycles } from './outlook.ts'
 import { manualCommitsMin, offsetAt } from './past-lag.ts'
-import { buildEvenCourse, type Course, judgeCourse, type Mark, recentMs, wholeMs } from './trend.ts'
+import { Pauses } from './pauses.ts'
+import { buildEvenCourse, type Course, isGrowing, type Mark, recentMs, wholeMs } from './trend.ts'
 import { WriteCycle } from './write-cycle.ts'
 
 export type Observation = {
@@ -30,6 +31,8 @@ export class Trail {
   /** Whether the last sample shows a stall, if the member's other partitions decide that. */
   stallVerdict: boolean | null = null
   #marks: Mark[] = []
+  /** Outlasts the marks, which begin anew after each pause. */
+  #pauses = new Pauses()
   #recent: Observation[] = []
   /** The last times between two commits. */
   #gapsMs: number[] = []
@@ -50,7 +53,7 @@ export class Trail {
     let before = this.#recent.at(-1)
     // After an offset reset or a truncation, the earlier marks describe another lag.
     if (before && (now.isReset || hasJumped(before, now))) {
-      this.#marks = []
+      this.#forgetPast()
       this.#recent = [{ ...before, committed: now.committed, end: Math.min(before.end, now.end) }]
       this.#resetAt = now.at
       this.#writes = null
@@ -81,6 +84,11 @@ export class Trail {
     this.stallVerdict = null
   }
 
+  #forgetPast(): void {
+    this.#marks = []
+    this.#pauses = new Pauses()
+  }
+
   /** Drops the past if this commit ends a pause, or may be a reset. */
   #classifyCommit(before: Observation, now: Observation): void {
     const endsPause = this.#isStalled(periodMaxMs)
@@ -101,14 +109,14 @@ export class Trail {
     if (first === undefined || last === undefined || first.committed === null) return
     const findEnd = (at: number) => Number(ends.find((end) => end.at >= at)?.offset ?? first.end)
     const [live, progressAt] = [this.#marks, this.#progressAt]
-    this.#marks = []
+    this.#forgetPast()
     this.#committedAt = null
     // The first point is where the record begins, which need not be a commit.
     this.#progressAt = Math.max(since, commits[0]?.at ?? first.at)
     for (const [index, { at, offset }] of commits.entries()) {
       if (index === 0 || at <= since || at >= first.at) continue
       const endMin = offsetAt(ends, at - historyStepMs)
-      if (endMin === null || offset < commits[index - 1]!.offset) this.#marks = []
+      if (endMin === null || offset < commits[index - 1]!.offset) this.#forgetPast()
       if (endMin === null) this.#progressAt = at
       else {
         const bounds = { endMin: Number(endMin), endMax: findEnd(at) }
@@ -119,8 +127,9 @@ export class Trail {
     const arrivedAt = ends.find(({ offset }) => offset > first.committed!)?.at ?? first.at
     const isUnchanged = live.length === 0 && Number(commits.at(-1)?.offset) === last.committed
     this.#progressAt = isUnchanged ? Math.max(this.#progressAt, arrivedAt) : progressAt
-    if (first.committed < (this.#marks.at(-1)?.offset ?? 0)) this.#marks = []
+    if (first.committed < (this.#marks.at(-1)?.offset ?? 0)) this.#forgetPast()
     this.#marks.push(...live)
+    for (const mark of live) this.#pauses.add(mark)
     const start = ends.findLast(({ at }) => at <= first.at - recentMs) ?? ends[0]
     if (start === undefined || start.at >= first.at) return
     const at = Math.max(start.at, first.at - recentMs)
@@ -157,6 +166,7 @@ export class Trail {
 
   #addMark(mark: Mark): void {
     this.#progressAt = mark.at
+    this.#pauses.add(mark)
     const [before, last] = [this.#marks.at(-2), this.#marks.at(-1)]
     const keepsLast = before !== undefined && isBurst(before, last!, mark)
     append(this.#marks, mark, { keptMs: wholeMs, countMin: marksMin, keepsLast })
@@ -221,7 +231,7 @@ export class Trail {
     return this.stallVerdict ?? this.isOverdue(this.#periodMs ?? groupPeriodMs)
   }
 
-  /** The rates of one short run say nothing about a long wait after it, even if that is usual. */
+  /** Whether records have waited so much longer than the marks span that their rates are stale. */
   #outlastsMarks(): boolean {
     const spanMs = this.#marks.at(-1)!.at - this.#marks[0]!.at
     return this.#periodMs !== null && this.isOverdue(spanMs)
@@ -235,7 +245,9 @@ export class Trail {
     if (last.lag > 0 && (isAbandoned || this.#isStalled(groupPeriodMs))) {
       return { course: buildEvenCourse(rates.written, 0), drainedInMs: null }
     }
-    const outlook = predict(this.#marks, last.at)
+    // The period of a reader that wakes on a timer says nothing about the commits within a run.
+    const commitGapMs = Math.min(this.#periodMs ?? 0, this.#gapsMs.at(-1) ?? 0)
+    const outlook = predict(this.#marks, { now: last.at, commitGapMs })
     if (last.lag === 0) {
       const course = outlook?.course ?? buildEvenCourse(rates.written, rates.written)
       return { course, drainedInMs: 0 }
@@ -245,9 +257,11 @@ export class Trail {
       !isOutdated(outlook.course, this.#marks.at(-1)!, last) &&
       !this.#outlastsMarks()
     const current = isCurrent ? outlook : null
+    if (isGrowing(current?.course)) return current
+    const setback = this.#pauses.findSetback()
+    if (setback !== null) return { course: setback.course, drainedInMs: null }
     const { cycle } = this
     if (cycle === null || current?.drainedInMs != null) return current
-    if (current !== null && judgeCourse(current.course)?.trend === 'growing') return current
     return predictOverCycles(this.#marks, cycle, last) ?? current
   }
 }

@@ -43,6 +43,8 @@ const steadyShare = 0.01
 const getTime = ({ at, spreadMs }: Mark): number => at - spreadMs / 2
 const getEnd = ({ endMin, endMax }: Mark): number => (endMin + endMax) / 2
 
+export const getLag = ({ endMax, offset }: Mark): number => endMax - offset
+
 export function measureFlow(from: Mark, to: Mark): Flow {
   const seconds = (getTime(to) - getTime(from)) / 1000
   if (seconds <= 0) return { written: 0, read: 0, error: 0 }
@@ -76,10 +78,15 @@ export function measureCourse(marks: readonly Mark[]): Course | null {
   }
 }
 
-export function buildEvenCourse(written: number, read: number): Course {
-  const flow = { written, read, error: 0 }
-  return { recent: flow, whole: flow, halves: [flow, flow], isSettled: true }
-}
+export const buildCourse = (flow: Flow, isSettled: boolean): Course => ({
+  recent: flow,
+  whole: flow,
+  halves: [flow, flow],
+  isSettled,
+})
+
+export const buildEvenCourse = (written: number, read: number): Course =>
+  buildCourse({ written, read, error: 0 }, true)
 
 export function sumCourses(courses: readonly Course[]): Course {
   const sum = (getFlow: (course: Course) => Flow): Flow =>
@@ -101,12 +108,18 @@ export function sumCourses(courses: readonly Course[]): Course {
 
 export const getGrowth = ({ written, read }: Flow): number => written - read
 
-export const hasDirection = (flow: Flow): boolean =>
+const hasDirection = (flow: Flow): boolean =>
   Math.abs(getGrowth(flow)) > Math.max(flow.error, steadyShare * flow.written)
+
+export const isRising = (flow: Flow): boolean => hasDirection(flow) && getGrowth(flow) > 0
+export const isFalling = (flow: Flow): boolean => hasDirection(flow) && getGrowth(flow) < 0
 
 /** Whether the lag has moved the same way throughout. A burst moves it in one half only. */
 export const isSustained = ({ whole, halves }: Course): boolean =>
   hasDirection(whole) && halves.every((half) => getGrowth(half) / getGrowth(whole) >= 1 / 3)
+
+export const isGrowing = (course: Course | undefined): boolean =>
+  course !== undefined && judgeCourse(course)?.trend === 'growing'
 
 /** The trend, and the rates that it rests on. Null while it's undecided. */
 export function judgeCourse(course: Course): { trend: Trend; flow: Flow } | null {

@@ -9,7 +9,7 @@ import { findFamily, pickFor, settingNames } from '../../client/libraries.ts'
 import { judgeCourse } from '../lag/trend.ts'
 import { type Finding, secondsText } from './cause.ts'
 import { findAssignmentTime, type GroupCase, type PartitionCase, sumWaiting } from './group-case.ts'
-import { findEnd, lagMinSeconds, measureGrowth, measureProgress } from './progress.ts'
+import { findEnd, findSetbacks, lagMinSeconds, measureGrowth, measureProgress } from './progress.ts'
 import { type Account, isUnreached } from './stages.ts'
 import { describeWaiting } from './start-position.ts'
 import { namesOf } from './why-lag.ts'
@@ -105,8 +105,10 @@ export function findPace(group: GroupCase, partitions: readonly Account[]): Find
   if (growing.length > 0) return growing
   if (!paces.some(({ lag, read }) => lag > Math.max(1, read) * backlogMinSeconds)) return []
   const unfetched = partitions.filter((at) => at.stage !== 'keeping-up' && isUnreached(at))
+  // The rates of the last half minute may be those of one run between two pauses.
+  const isSetBack = findSetbacks(group, known).some((setback) => setback !== null)
   // This is the estimate of `jackdaw lag`, and the rates must be those that it rests on.
-  const leftMs = (unfetched.length === 0 && group.group.drainedInMs) || null
+  const leftMs = (unfetched.length === 0 && !isSetBack && group.group.drainedInMs) || null
   const { read, written } = sumRates(
     leftMs === null ? paces : known.map((at) => ({ read: at.read ?? 0, written: at.written ?? 0 })),
   )
@@ -117,7 +119,7 @@ export function findPace(group: GroupCase, partitions: readonly Account[]): Find
       kind: 'behind',
       stage: 'behind',
       text:
-        leftMs !== null || read * slowShare > written
+        leftMs !== null || (!isSetBack && read * slowShare > written)
           ? `Group ${id} is catching up: ${rates}.${leftMs === null ? '' : ` Estimated time remaining: ${secondsText(leftMs)}.`}`
           : `Group ${id} is working through a backlog: ${rates}.`,
       evidence: [

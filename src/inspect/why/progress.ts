@@ -1,5 +1,6 @@
 /** A group's own history of commits, which is the measure of whether it's stuck or too slow. */
 import { groupBy } from '../../base/group-by.ts'
+import { Pauses, pauseCycleMaxMs, type Setback } from '../lag/pauses.ts'
 import {
   buildEvenCourse,
   type Course,
@@ -104,40 +105,68 @@ function listCommitTimes(
   return kept.reverse()
 }
 
-/** The course of the lag over the commits after `since`. Null if there are too few. */
-export function measureProgress(
-  { clients }: GroupCase,
-  partitions: readonly PartitionCase[],
-  since: number,
-): Progress | null {
-  const spreadMs = clients === null ? lookMs : 0
-  // A replay raises the lag at once, which says nothing about the pace.
-  const rewoundAt = partitions.reduce((last, { commits }) => {
+const sum = (some: readonly PartitionCase[], find: typeof findEnd, time: number): number =>
+  some.reduce((total, at) => total + find(at, time), 0)
+
+/** A member may take its partitions in turn, so only their sum has a rate. */
+const groupByReader = (partitions: readonly PartitionCase[]): PartitionCase[][] => [
+  ...groupBy(partitions, ({ owner }) => owner).values(),
+]
+
+/** A replay raises the lag at once, which says nothing about the pace. */
+const findRewindTime = (partitions: readonly PartitionCase[]): number =>
+  partitions.reduce((last, { commits }) => {
     const rewind = commits.findLast(
       ({ offset }, index) => offset < (commits[index - 1]?.offset ?? 0),
     )
     return Math.max(last, rewind?.at ?? 0)
   }, 0)
-  // A member may take its partitions in turn, so only their sum has a rate.
-  const readers = [...groupBy(partitions, ({ owner }) => owner).values()]
-  const sum = (some: readonly PartitionCase[], find: typeof findEnd, time: number) =>
-    some.reduce((total, at) => total + find(at, time), 0)
-  const trails = readers.map((owned) =>
-    // The first look of `why` finds an offset, but not the moment of its commit.
-    listCommitTimes(owned, Math.max(since, rewoundAt - 1), clients === null ? 1 : 0).map(
-      (at): Mark => ({
-        at,
-        spreadMs,
-        offset: sum(owned, findPosition, at),
-        endMin: sum(owned, findEnd, at - spreadMs),
-        endMax: sum(owned, findEnd, at),
-      }),
-    ),
-  )
-  const courses = trails.map(measureCourse)
-  const measured = trails.filter((_, index) => courses[index] !== null)
+
+function listMarks({ clients }: GroupCase, owned: readonly PartitionCase[], since: number): Mark[] {
+  const spreadMs = clients === null ? lookMs : 0
+  // The first look of `why` finds an offset, but not the moment of its commit.
+  return listCommitTimes(owned, since, clients === null ? 1 : 0).map((at) => ({
+    at,
+    spreadMs,
+    offset: sum(owned, findPosition, at),
+    endMin: sum(owned, findEnd, at - spreadMs),
+    endMax: sum(owned, findEnd, at),
+  }))
+}
+
+/** For each reader, its course over repeated pauses if it hasn't gained ground. */
+export function findSetbacks(
+  group: GroupCase,
+  partitions: readonly PartitionCase[],
+): (Setback | null)[] {
+  const since = Math.max(group.facts.now - pauseCycleMaxMs, findRewindTime(partitions) - 1)
+  return groupByReader(partitions).map((owned) => {
+    const pauses = new Pauses()
+    for (const mark of listMarks(group, owned, since)) pauses.add(mark)
+    return pauses.findSetback()
+  })
+}
+
+/**
+ * The course of the lag over the commits after `since`. Null if there are too few. A reader's
+ * setback replaces its course, and extends the time that is covered.
+ */
+export function measureProgress(
+  group: GroupCase,
+  partitions: readonly PartitionCase[],
+  since: number,
+  setbacks: readonly (Setback | null)[] = [],
+): Progress | null {
+  const readers = groupByReader(partitions)
+  const rewoundAt = findRewindTime(partitions)
+  const trails = readers.map((owned) => listMarks(group, owned, Math.max(since, rewoundAt - 1)))
+  const courses = trails.map((marks, index) => setbacks[index]?.course ?? measureCourse(marks))
+  const measured = trails.filter((marks, index) => marks.length > 0 && courses[index] !== null)
   if (measured.length === 0) return null
-  const from = measured.reduce((first, marks) => Math.min(first, marks[0]!.at), Infinity)
+  const from = Math.min(
+    ...measured.map((marks) => marks[0]!.at),
+    ...setbacks.flatMap((setback) => setback?.since ?? []),
+  )
   const to = measured.reduce((last, marks) => Math.max(last, marks.at(-1)!.at), 0)
   const measureRate = (owned: readonly PartitionCase[], find: typeof findEnd) =>
     (1000 * Math.max(0, sum(owned, find, to) - sum(owned, find, from))) / (to - from)
@@ -166,7 +195,8 @@ export function measureGrowth(
   group: GroupCase,
   partitions: readonly PartitionCase[],
 ): Growth | null {
-  const progress = measureProgress(group, partitions, group.facts.now - wholeMs)
+  const setbacks = findSetbacks(group, partitions)
+  const progress = measureProgress(group, partitions, group.facts.now - wholeMs, setbacks)
   if (progress === null || progress.to - progress.from < growthMinMs) return null
   const { course, lagFrom, lagTo } = progress
   const { written } = course.whole

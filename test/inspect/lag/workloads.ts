@@ -23,6 +23,15 @@ export type Workload = {
   readonly durationMs: number
   /** The members neither read nor commit in this time. */
   readonly pause?: readonly [from: number, to: number]
+  /** The members read for `runMs` of every `cycleMs`, and wait for the rest. */
+  readonly limit?: {
+    readonly cycleMs: number
+    readonly runMs: number
+    readonly phaseMs: number
+    /** Whether a background thread commits during the wait, as in librdkafka. */
+    readonly commitsMeanwhile: boolean
+    readonly liftedAt?: number
+  }
   /** During the pause, the members are gone and a tool skips this share of the lag. */
   readonly resetShare?: number
   /** The members use `assign()`. */
@@ -74,7 +83,7 @@ const sum = (values: readonly number[]) => values.reduce((a, b) => a + b, 0)
 /** Each sample has what the tracker said, and what was true. */
 export function play(workload: Workload, random: SeededRandom) {
   const { periodMs, intervalMs, durationMs, pause = [-1, -1], resetShare, isManual } = workload
-  const { brokers = 1, unreachableId, reportsFetches } = workload
+  const { brokers = 1, unreachableId, reportsFetches, limit } = workload
   const findLeader = (partition: number) => 1 + (partition % brokers)
   const states = workload.members.map((member, index) => {
     const fill = (value: number) => new Array<number>(member.partitions).fill(value)
@@ -96,6 +105,10 @@ export function play(workload: Workload, random: SeededRandom) {
   const samples = []
   for (let at = 0, sampleAt = 0; at < durationMs; at += stepMs) {
     const isPaused = at >= pause[0] && at < pause[1]
+    const isLimited =
+      limit !== undefined &&
+      at < (limit.liftedAt ?? Infinity) &&
+      (at + limit.phaseMs) % limit.cycleMs >= limit.runMs
     const isDue = (everyMs: number, phaseMs: number) => (at + phaseMs) % everyMs < stepMs
     for (const state of states) {
       const { member, positions, ends, isReached } = state
@@ -111,7 +124,8 @@ export function play(workload: Workload, random: SeededRandom) {
         state.committed = [...positions]
         continue
       }
-      let budget = (member.read * stepMs) / 1000
+      if (isLimited && !limit.commitsMeanwhile) continue
+      let budget = isLimited ? 0 : (member.read * stepMs) / 1000
       const countLeft = (p: number) => (isReached[p] ? ends[p]! - positions[p]! : 0)
       while (budget > 1e-6 && sum(ends.map((_, p) => countLeft(p))) > 1e-3) {
         const p = state.current
