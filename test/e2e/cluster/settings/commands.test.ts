@@ -3,6 +3,9 @@ import { existsSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { registryServers } from '../../../../src/cli/connect/find-registry.ts'
+import { stopBrokers } from '../../../../src/cluster/brokers.ts'
+import { findHome } from '../../../../src/cluster/home.ts'
+import { clusterHost } from '../../../../src/cluster/system-host.ts'
 import { isAlive, systemProcesses } from '../../../../src/host/processes.ts'
 import { startKafka } from '../../../../src/library/kafka.ts'
 import { scriptedMachine } from '../../../cli/machine.ts'
@@ -212,6 +215,19 @@ test('doctor names drifted settings, and the commands tell the truth about a pau
   expect(why).not.toContain('jackdaw start')
   expect(await run('jackdaw start 2')).toContain('resumed broker 2')
   expect((await status()).brokers[1]!.state).toBe('running')
+})
+
+test("the hint for a broker that doesn't stop ends that broker", async () => {
+  const { run, status, home, env } = openHome()
+  await run('jackdaw start')
+  // The signal is lost, and a minute passes in a moment.
+  const processes = { ...systemProcesses, signal: () => true }
+  const clock = { ...clusterHost.clock, monotonic: () => clusterHost.clock.monotonic() * 1000 }
+  const host = { ...clusterHost, processes, clock }
+  const said = await stopBrokers(host, findHome(home, env), [1]).catch(String)
+  expect(said).toContain('did not stop within 60 s')
+  await run(/"(jackdaw kill .*)"/.exec(String(said))![1]!)
+  expect((await status()).brokers).toMatchObject([{ state: 'stopped' }])
 })
 
 test('commands at once act as if they had run in turn', async () => {
