@@ -334,3 +334,12 @@ test('an old message is never transactional, whatever its timestamp', () => {
   const run = new RecordRun(fetched, new RecordCursor())
   expect([run.next(), run.isTransactional]).toEqual([true, false])
 })
+
+test('a consumer that seeks during a fetch drops its response', async () => {
+  const { cluster, partitions, consumer, assign, read } = await begin([1], quick)
+  for (const value of 'abc') append(partitions[0]!, [value])
+  cluster.brokers.get(1)!.edit(fetch, (_, { count }) => count === 0 && consumer.seek(at(), 0n))
+  assign()
+  consumer.seek(at(), 2n)
+  expect(await read(4)).toEqual(['a', 'b', 'c'])
+})

@@ -156,6 +156,19 @@ test.each<[string, Partial<LogConfig>, expiredEnd: bigint, start: bigint]>([
   expect(logger.lines.join()).not.toContain('warn')
 })
 
+test.each<[string, Partial<LogConfig>]>([
+  ['time', { retentionMs: 0 }],
+  ['size', { retentionBytes: 0 }],
+])('retention by %s keeps a segment that reaches past the high watermark', async (_, config) => {
+  const log = await createLog({ cleanupPolicies: ['delete'], ...config })
+  append(log, { records: ['replicated=3'], at: 100 })
+  log.advanceHighWatermark(log.logEndOffset)
+  append(log, { records: ['unreplicated=4'], at: 100 })
+  log.roll()
+  Array.from(advanceLogStart(log, { now: 400, logger: listeningLogger() }))
+  expect([log.logStartOffset, log.highWatermark]).toEqual([3n, 4n])
+})
+
 test('an aborted transaction stays indexed until compaction finds no batch of it', async () => {
   const log = await createLog({}, [])
   const producer = { producerId: 1n, producerEpoch: 0, transactional: true }
