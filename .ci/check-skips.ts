@@ -6,7 +6,7 @@ const allowed: readonly (readonly [RegExp, string])[] = [
   [/core\/recorded.test.ts: .* writes the records/, "a client's recording has no topic"],
   [/rollback-kafkajs.test.ts: .* can seek to the beginning/, 'it only applies to one broker'],
   [/disks.test.ts: apache > the best remaining log/, 'it only applies to Jackdaw'],
-  [/\((tagged slow|not in the sample)\)$/, 'run .ci/run all'],
+  [/\((tagged slow|not in the sample|a repeat)\)$/, 'run .ci/run all'],
   [/crash.test.ts: .*the chosen seeds/, 'the thorough tests have run all seeds'],
   [/names.test.ts: before the owner is set/, 'the owner is set'],
   [/powershell.test.ts: PowerShell > /, 'install PowerShell, or micromamba to fetch it'],

@@ -47,7 +47,7 @@ const { packTarball } = await import('./package/tarball.ts')
 const root = join(dirname(fileURLToPath(import.meta.url)), '..')
 const { name: packageName, version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
 // This catches files that are packed by mistake, such as docs/images or dist/compiled. It leaves
-// room for ordinary growth: the tarball has about 2.6 MB.
+// room for ordinary growth: the tarball has about 2.8 MB.
 const tarballBytesMax = 3_000_000
 const archiveBytesMax = 55_000_000
 const imageMegabytesMax = 160

@@ -11,6 +11,11 @@ on:
 permissions:
   contents: read
 
+# A new push to a pull request cancels its earlier run.
+concurrency:
+  group: linux-${{ github.event.pull_request.number || github.run_id }}
+  cancel-in-progress: true
+
 env:
   # Ends each test run with a line for each skipped test. Only .ci/run fails for one.
   JACKDAW_LIST_SKIPS: '1'
@@ -38,6 +43,11 @@ jobs:
   thorough:
     runs-on: ubuntu-24.04
     timeout-minutes: 90
+    # A private repository's runner has two cores.
+    strategy:
+      fail-fast: false
+      matrix:
+        shard: [1, 2, 3]
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
       - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
@@ -49,7 +59,8 @@ jobs:
       - run: sudo apt-get update && sudo apt-get install -y kcat
       - run: npm ci && npm run build
       - run: npm run typecheck && npm run lint
-      - run: npm run test:ci -- --project thorough
+        if: matrix.shard == 1
+      - run: npm run test:ci -- --project thorough --shard ${{ matrix.shard }}/${{ strategy.job-total }}
 
   packages:
     runs-on: ubuntu-24.04

@@ -32,6 +32,10 @@ jobs:
           - npm run test:all -- --project thorough --shard 4/4
           - npm run transcripts -- --tools jackdaw --broker apache --jobs 3
           - npm run transcripts -- --tools apache --broker jackdaw --jobs 3
+          - >-
+            JACKDAW_FILE_RULES=windows JACKDAW_CRASH_SEEDS=1 JACKDAW_SEEDS=10 JACKDAW_WORLDS=2 npm run test:all --
+            test/log/crash/{crash,moves}.test.ts test/sim/logs test/sim/world/{world,rollback}.test.ts
+          - npm run clients -- --only kafkajs
           - npm run kafka-tests
           - npm run compare -- --minutes 5
     steps:

@@ -31,10 +31,10 @@ test.each(bugs)('the code has the rule that this bug removes: $name', (bug) => {
   expect(planted(bug)).toContain(bug.to)
 })
 
-test.each(hunted)(
+test.for(hunted)(
   'a simulation finds this bug: $name',
+  { tags: 'slow', timeout: 900_000 },
   async (bug) => {
     expect(await hunt(bug, bug.sim === 'raft' ? raftSeeds : seeds)).not.toBeNull()
   },
-  900_000,
 )

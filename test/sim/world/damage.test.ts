@@ -3,6 +3,7 @@
  * `JACKDAW_SEED` the first one.
  */
 import { expect, test } from 'vitest'
+import { runsAll } from '../../support/level.ts'
 import { loadPlays } from '../plant.ts'
 
 const {
@@ -11,7 +12,7 @@ const {
   elections: playElectionsSeed,
 } = await loadPlays()
 
-const seeds = Number(process.env.JACKDAW_WORLDS ?? 30)
+const seeds = Number(process.env.JACKDAW_WORLDS ?? (runsAll ? 30 : 10))
 const first = Number(process.env.JACKDAW_SEED ?? 1)
 
 test.each(Array.from({ length: seeds }, (_, i) => first + i))(
