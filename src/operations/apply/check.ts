@@ -10,10 +10,10 @@ import {
   type NewTopic,
 } from '../../client/admin/topics.ts'
 import type { Cluster } from '../../client/cluster.ts'
-import { findMeantConfig } from '../../protocol/configs/meant-config.ts'
 import type { KafkaError } from '../../protocol/errors.ts'
 import { type Change, recordFaults } from './plan.ts'
 import type { Fault, WantedTopic } from './topic-file.ts'
+import { findMeantEntry } from './topic-file.ts'
 
 export interface Judgement {
   readonly faults: readonly Fault[]
@@ -113,8 +113,7 @@ export function configChanges(changes: readonly Change[]): Map<Resource, ConfigC
 function refusal({ name, path, configs }: WantedTopic, { message }: KafkaError): Fault {
   const words = message.split(/[\s:'"]+/)
   const [config, given] = [...configs].find(([each]) => words.includes(each)) ?? []
-  const meant =
-    config === undefined ? null : findMeantConfig('topic', config, given?.value ?? undefined)
+  const meant = config === undefined ? null : findMeantEntry(config, given?.value)
   const advice = meant === null ? '' : `; did you mean "${meant}"?`
   return { path: given?.path ?? path, message: `topic ${name}: ${message}${advice}` }
 }

@@ -460,8 +460,12 @@ const isNumber = (value: unknown): boolean =>
 /** For a file with other faults, about which the cluster is not asked. */
 export function misspeltConfigs({ name, configs }: WantedTopic): Fault[] {
   return [...configs].flatMap(([config, { path, value }]) => {
-    const meant = findMeantConfig('topic', config, value ?? undefined)
+    const meant = findMeantEntry(config, value)
     const message = `topic ${name}: Unknown topic config name: ${config}; did you mean "${meant}"?`
     return meant === null ? [] : [{ path, message }]
   })
 }
+
+/** The config that an unknown name stands for, as a file spells it: `retention.ms: 30d`. */
+export const findMeantEntry = (config: string, value: string | null | undefined): string | null =>
+  findMeantConfig('topic', config, value ?? undefined)?.replace('=', ': ') ?? null

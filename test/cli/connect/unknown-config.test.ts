@@ -9,6 +9,7 @@ import {
 import { supportOf } from '../../../src/broker/configs/supported-configs.ts'
 import { unknownConfigHint } from '../../../src/cli/connect/settings/unknown-config.ts'
 import { formatConfigValue } from '../../../src/cli/output/config-value.ts'
+import { findMeantEntry } from '../../../src/operations/apply/topic-file.ts'
 import { brokerConfigs } from '../../../src/protocol/configs/broker.ts'
 import { consumerConfigs } from '../../../src/protocol/configs/consumer.ts'
 import { groupConfigs } from '../../../src/protocol/configs/group.ts'
@@ -94,6 +95,11 @@ test('a hint reads the value from a list, and says nothing about another unit wi
   expect(unknownConfigHint('Unknown topic config name: message.format.version', [])).toBe(
     'Kafka 4 no longer needs it, so remove it',
   )
+})
+
+test('a topic file gets the converted value in its own syntax', () => {
+  expect(findMeantEntry('retention.days', '30')).toBe('retention.ms: 30d')
+  expect(findMeantEntry('retention.ms', 'many')).toBeNull()
 })
 
 const units: Record<string, readonly [dimension: string, size: number]> = {
