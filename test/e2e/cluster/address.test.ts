@@ -54,7 +54,7 @@ test('a start on a port in use names its owner and a solution', async () => {
   expect(refused.stderr).toMatch(
     new RegExp(
       `^jackdaw start: port ${used} is in use by the Jackdaw cluster in ${a} \\(process \\d+\\): ` +
-        `run "jackdaw stop --home ${a}", or move this cluster to another port with "jackdaw start --port NUMBER"\n$`,
+        `run "jackdaw stop --home ${a}", or move this cluster to another port with "jackdaw start --port NUMBER --home ${join(folder, 'b')}"\n$`,
     ),
   )
   const [free] = await freePorts(1)
