@@ -166,6 +166,19 @@ function findLeader(step: Step): void {
   arm(step, 'retry', node.timing.fetchTimeoutMs / 4)
 }
 
+/**
+ * A voter that was removed during its absence still counts itself as one, and the voters that it
+ * knows may all be gone. Only a node that it doesn't know as a voter can then name the leader.
+ */
+export function askOutsideVoters(step: Step): void {
+  const { node } = step
+  // A negative ID stands for an address, which may be that of a voter or of this node.
+  const others = node.bootstrap.filter((to) => to >= 0 && !node.voters.some(({ id }) => id === to))
+  for (const to of others) {
+    step.effects.push({ kind: 'send', to, request: { ...fetchOf(node), waitMs: 0 } })
+  }
+}
+
 function nextRequest(node: RaftNode): Fetch | FetchSnapshot {
   const snapshot = node.following?.snapshot
   if (snapshot === null || snapshot === undefined) return fetchOf(node)

@@ -90,7 +90,7 @@ export interface RaftNode {
   /** The voters of the last entry of `voterSets`. */
   voters: readonly Voter[]
   voterSets: VoterSet[]
-  /** Nodes to ask for the leader as long as this node does not know the voters. */
+  /** Nodes to ask for the leader if this node doesn't know the voters, or can't reach them. */
   readonly bootstrap: readonly number[]
   role: Role
   epoch: number

@@ -7,10 +7,12 @@ import {
   handleVoteFailure,
   handleVoteRequest,
   handleVoteResponse,
+  hasLostMajority,
   requestMissingVotes,
   startPreVote,
 } from './elect.ts'
 import {
+  askOutsideVoters,
   becomeFollower,
   handleBeginEpochRequest,
   handleEndEpochRequest,
@@ -206,6 +208,7 @@ function handleTimeout(step: Step, timer: Timer): void {
 function handleElectionTimeout(step: Step): void {
   const { node } = step
   if (node.role === 'resigned') return becomeUnattached(step, node.epoch + 1)
+  if (hasLostMajority(node)) askOutsideVoters(step)
   // If the other voters still follow the leader that this node gave up, the leader may be alive.
   // Try it again.
   if (node.role === 'prospective' && node.abandonedLeaderId >= 0) {

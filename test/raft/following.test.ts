@@ -168,6 +168,26 @@ test('a voter without a leader fetches from nobody', () => {
   expect(play(core, { kind: 'timeout', timer: 'retry' })).toEqual([])
 })
 
+test('a voter that reaches no majority asks the nodes outside its voters for the leader', () => {
+  const { core } = follow(node(3, { bootstrap: [1, 2, 4, -2] }))
+  const failPreVote = (unreachable: readonly number[]) => {
+    for (const effect of play(core, { kind: 'timeout', timer: 'fetch' })) {
+      if (effect.kind === 'send' && unreachable.includes(effect.to))
+        play(core, { kind: 'request-failed', to: effect.to, request: effect.request })
+    }
+    return play(core, { kind: 'timeout', timer: 'election' }).filter(
+      (effect) => effect.kind === 'send' && effect.to !== 1,
+    )
+  }
+  expect(failPreVote([1])).toEqual([])
+  const asked = failPreVote([1, 2])
+  expect(asked).toMatchObject([{ to: 4, request: { kind: 'fetch', waitMs: 0 } }])
+  const news = { error: 'FENCED_LEADER_EPOCH', epoch: epoch + 1, leaderId: 4 } as const
+  const response = { ...emptyFetchResponse, ...news }
+  play(core, { kind: 'response', from: 4, request: sent(asked)[0]!, response })
+  expect(core).toMatchObject({ role: 'follower', leaderId: 4 })
+})
+
 test('a rejoining voter neither votes nor writes its state until it has rejoined', () => {
   const { core } = follow(createRejoining())
   const log = { lastEpoch: epoch, lastOffset: 10n }

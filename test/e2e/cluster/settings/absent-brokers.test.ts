@@ -158,6 +158,13 @@ test('of five brokers, the stopped one loses its vote, and no running one', slow
   expect(await describeSize(home)).toMatchObject({ voters: 3, notes: '' })
 })
 
+test('a stopped broker returns after every voter that it knew was removed', slow, async () => {
+  const home = openHome()
+  await home.run(`jackdaw start --brokers 3; jackdaw kill 3; jackdaw broker remove 1
+    jackdaw broker add; jackdaw broker remove 2; jackdaw start`)
+  expect(await describeSize(home)).toMatchObject({ voters: 1, notes: '' })
+})
+
 test("a new broker doesn't inherit the cut that a paused broker has kept", slow, async () => {
   const home = openHome()
   const said = await home.run(`jackdaw start --brokers 5; jackdaw fail --cut-off 5; jackdaw pause 4
