@@ -591,6 +591,17 @@ describe('with the default buffer', () => {
       expect(reached).toBeLessThan(300)
     })
 
+    test.each([
+      { count: 20, end: ' Everything up to record 10 was stored, and nothing after it.\n' },
+      // The last ten lines get through.
+      { count: 30, end: '\n' },
+    ])('says where to resume after a pause only if its last lines failed: $count', async (row) => {
+      const findArrivalMs = (line: number) => (line <= 10 ? 0 : line <= 20 ? 6000 : 40_000)
+      const command = { ...stream, count: row.count, findArrivalMs }
+      const { stderr } = await writeThrough(command, [kill, 5000, 30_000])
+      expect(stderr.split('10 were not sent.').at(-1)).toBe(row.end)
+    })
+
     test('gives no such advice with acks=0', async () => {
       const { stderr } = await writeKeys(4000, '--request-required-acks 0')
       expect(stderr).toMatch(/Any later input wasn't sent\.\n$/)
