@@ -1,4 +1,5 @@
 /** The error message for a port that is taken: which process has it, and what to do. */
+import { plainWord } from '../../base/shell-word.ts'
 import type { PortHolder } from '../../host/ports.ts'
 
 export function portTakenText(
@@ -12,7 +13,7 @@ export function portTakenText(
 /** Names the process that has the port, and says how to free it. */
 export function describeTakenPort(port: number, holder: PortHolder | null): string {
   const home = holder === null ? null : homeOf(holder)
-  const stop = home === null ? 'stop that process' : `run "jackdaw stop --home ${home}"`
+  const stop = home === null ? 'stop that process' : `run "jackdaw stop --home ${plainWord(home)}"`
   return `${portInUseText(port)} by ${nameOf(holder, home)}: ${stop}`
 }
 
