@@ -14,6 +14,7 @@ const suggest = async (line: string) => (await correct(line.split(' '), machine)
 test.each([
   'groups remove member billing',
   'groups rm billing Members',
+  'groups remove instance billing',
   'topics remove partition orders',
   'topics drop replica orders',
   'remove member from group billing',

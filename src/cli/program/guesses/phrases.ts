@@ -47,9 +47,8 @@ export const isNoun = (word: string): boolean => nouns.some((list) => list.split
 /** Every word for a kind of thing, with those that patterns spell out. */
 export const commonNouns: ReadonlySet<string> = new Set([
   ...nouns.flatMap((list) => list.split(' ')),
-  ...'member members consumer producer producers lag leader leaders isr key keys log logs'.split(
-    ' ',
-  ),
+  ...'member members instance instances client clients consumer producer producers'.split(' '),
+  ...'lag leader leaders isr key keys log logs'.split(' '),
 ])
 
 export const commonVerbs: ReadonlySet<string> = new Set(
