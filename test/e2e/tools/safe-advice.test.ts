@@ -75,3 +75,25 @@ test('the rollback that a checkpoint suggests leaves the default cluster alone',
   expect(await succeed('jackdaw topics list')).toContain('kept')
   expect(await succeed('jackdaw topics list --home other')).not.toContain('dropped')
 })
+
+test('a command in the input stays as it is in a message', async () => {
+  for (const [input, command, quote] of [
+    [
+      'Run "jackdaw stop"',
+      'console-producer --topic quotes --reader-property parse.key=true',
+      `'Run "jackdaw stop"'`,
+    ],
+    ['{"jackdaw stop":1}', 'jackdaw produce quotes --input jsonl', '{"jackdaw stop": …}'],
+  ] as const) {
+    const { stderr } = await session.sh(`echo '${input}' | ${command} --home other`)
+    expect(stderr).toContain(quote)
+  }
+})
+
+test('a script for Kafka gets no warning about a gzip file', async () => {
+  const [address] = /127\.0\.0\.1:\d+/.exec(await succeed('jackdaw status'))!
+  const { code, stderr } = await session.sh(
+    `seq 9 | gzip | console-producer --topic orders --bootstrap-server ${address}`,
+  )
+  expect([code, stderr]).toEqual([0, ''])
+})

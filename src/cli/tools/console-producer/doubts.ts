@@ -23,7 +23,8 @@ export class Doubts {
   readonly raise: OnDoubt = (doubt) => {
     const { kind, level } = doubt
     // Kafka's tool replaces invalid UTF-8 without a message.
-    if (kind === 'replaced bytes' && isKafkaScript(this.#invocation.machine)) return
+    const isInvalidText = kind === 'replaced bytes' || kind === 'archive'
+    if (isInvalidText && isKafkaScript(this.#invocation.machine)) return
     // Better evidence replaces what hasn't been shown.
     const known = this.#raised.get(kind)
     if (known !== undefined && known.level !== 'hint' && known.level !== 'remark') return
@@ -51,19 +52,28 @@ export class Doubts {
     this.#isSettled = true
     const refusals = this.list('refusal')
     const [first] = refusals
-    if (first !== undefined && applies('refuseDoubtfulInput', this.#invocation.machine))
+    if (first !== undefined && applies('refuseDoubtfulInput', this.#invocation.machine)) {
+      this.#keepQuotes(first.problem, first.advice)
       throw new ToolError(`${first.problem}. Nothing was sent.`, { hint: first.advice })
+    }
     for (const doubt of refusals) this.warn(doubt)
   }
 
   /** The error for input that was rejected before anything was sent. */
   reject(error: Error): ToolError {
+    this.#keepQuotes(error.message)
     const isAdvised = error instanceof AdvisedInputError
     return rejectInput(error, isAdvised ? error.hint : this.find('format')?.advice)
   }
 
   warn({ problem, advice }: Doubt): void {
+    this.#keepQuotes(problem, advice)
     this.#invocation.presentation.warn(problem, ...(advice === undefined ? [] : [advice]))
+  }
+
+  /** These messages quote the input, so a command in them is the user's text, and not advice. */
+  #keepQuotes(problem: string, advice = ''): void {
+    this.#invocation.machine.homeAdvice?.keep(`${problem}\n${advice}`)
   }
 }
 
