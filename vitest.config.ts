@@ -3,16 +3,19 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node'
 import { level } from './test/support/level.ts'
 import { workerCount } from './test/support/workers.ts'
 
-/**
- * Recorded sessions and downloads wait more than they work: begun last, they would run alone for
- * minutes.
- */
-class WaitingFirst extends BaseSequencer {
+/** Short files with long runs. Vitest starts the largest files first, so these would end last. */
+const longRunning = [
+  /transcripts\/(kafka|reference|at-terminal)\.test\.ts$/,
+  /e2e\/.*\/(clients|connected-writers|guesses|pages|slow|table|upgrades|verdicts|wrong-values)\.test\.ts$/,
+  /sim\/world\/(deletions|transactions)\.test\.ts$/,
+]
+
+class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const sorted = await super.sort(files)
-    const isWaiting = ({ moduleId }: TestSpecification) =>
-      /(transcripts\/(kafka|reference|at-terminal)|clients)\.test\.ts$/.test(moduleId)
-    return [...sorted.filter(isWaiting), ...sorted.filter((file) => !isWaiting(file))]
+    const isLong = ({ moduleId }: TestSpecification) =>
+      longRunning.some((pattern) => pattern.test(moduleId))
+    return [...sorted.filter(isLong), ...sorted.filter((file) => !isLong(file))]
   }
 }
 
@@ -96,7 +99,7 @@ export default defineConfig({
     isolate: false,
     // Transforming the sources takes longer than most test files run.
     experimental: { fsModuleCache: true },
-    sequence: { sequencer: WaitingFirst },
+    sequence: { sequencer: LongestFirst },
     reporters: ['default', ...(process.env.JACKDAW_LIST_SKIPS ? ['./.ci/skip-reporter.ts'] : [])],
   },
 })
