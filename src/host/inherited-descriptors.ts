@@ -39,6 +39,11 @@ export function withoutInherited<T>(
         slots[descriptor] = descriptor
     }
     return start(Array.from(slots, (slot) => slot ?? 'ignore'))
+  } catch (error) {
+    // libuv needs free numbers above the highest slot, which may be at the limit of open files.
+    const isAtLimit = ['EINVAL', 'EMFILE'].includes((error as NodeJS.ErrnoException).code ?? '')
+    if (!isAtLimit || slots.length === stdio.length) throw error
+    return start([...stdio])
   } finally {
     if (nullDescriptor !== undefined) fs.closeSync(nullDescriptor)
   }

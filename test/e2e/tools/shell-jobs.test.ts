@@ -74,6 +74,11 @@ describe.skipIf(!existsSync('/proc/self/fdinfo'))('a background process', () => 
     },
   )
 
+  test('starts if its caller has the last descriptor that the limit allows', async () => {
+    const script = '(ulimit -n 1024; jackdaw start) 1023>lock'
+    expect(await runBash(open(), script)).toMatchObject({ code: 0 })
+  })
+
   test('keeps a descriptor that an override names', async () => {
     const { stdout } = await runBash(
       open(),
