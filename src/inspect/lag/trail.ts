@@ -259,7 +259,7 @@ export class Trail {
     const current = isCurrent ? outlook : null
     if (isGrowing(current?.course)) return current
     const setback = this.#pauses.findSetback()
-    if (setback !== null) return { course: setback.course, drainedInMs: null }
+    if (setback !== null) return setback.course && { course: setback.course, drainedInMs: null }
     const { cycle } = this
     if (cycle === null || current?.drainedInMs != null) return current
     return predictOverCycles(this.#marks, cycle, last) ?? current

@@ -1,6 +1,6 @@
 /** A group's own history of commits, which is the measure of whether it's stuck or too slow. */
 import { groupBy } from '../../base/group-by.ts'
-import { Pauses, pauseCycleMaxMs, type Setback } from '../lag/pauses.ts'
+import { Pauses, type Setback } from '../lag/pauses.ts'
 import {
   buildEvenCourse,
   type Course,
@@ -89,6 +89,8 @@ export type Progress = {
 /** The partitions of one commit request are recorded within this time. */
 const requestMs = 50
 const marksMax = 120
+/** Holds three pauses that are two minutes apart. */
+const pausesWindowMs = 420_000
 
 /** Oldest first. It leaves out each partition's first `skipped` commits. */
 function listCommitTimes(
@@ -139,7 +141,7 @@ export function findSetbacks(
   group: GroupCase,
   partitions: readonly PartitionCase[],
 ): (Setback | null)[] {
-  const since = Math.max(group.facts.now - pauseCycleMaxMs, findRewindTime(partitions) - 1)
+  const since = Math.max(group.facts.now - pausesWindowMs, findRewindTime(partitions) - 1)
   return groupByReader(partitions).map((owned) => {
     const pauses = new Pauses()
     for (const mark of listMarks(group, owned, since)) pauses.add(mark)
@@ -165,7 +167,7 @@ export function measureProgress(
   if (measured.length === 0) return null
   const from = Math.min(
     ...measured.map((marks) => marks[0]!.at),
-    ...setbacks.flatMap((setback) => setback?.since ?? []),
+    ...setbacks.flatMap((setback) => (setback?.course ? setback.since : [])),
   )
   const to = measured.reduce((last, marks) => Math.max(last, marks.at(-1)!.at), 0)
   const measureRate = (owned: readonly PartitionCase[], find: typeof findEnd) =>

@@ -167,3 +167,43 @@ test('a member that falls behind gets no estimate when it turns to another parti
     expect(rated.trend, `at ${second} s`).not.toBe('draining')
   }
 })
+
+/** The reports for each second, with a large backlog, these rates and a commit every 5 seconds. */
+function watchRates(findRates: (second: number) => { written: number; read: number }) {
+  const tracker = new GroupTracker()
+  let [end, position, committed] = [100_000, 0, 0]
+  return Array.from({ length: 400 }, (_, second) => {
+    const { written, read } = findRates(second)
+    end += written
+    position += read
+    if (second % 5 === 2) committed = position
+    const offsets = { currentOffset: BigInt(committed), logEndOffset: BigInt(end) }
+    return tracker.add(1000 * second, buildGroup([buildRow({ ...offsets, consumerId: 'm' })]))
+  })
+}
+
+test.each([
+  { change: 'its producer stops', written: 0, read: 150 },
+  { change: 'it reads twice as fast', written: 100, read: 300 },
+])('a group that has lost ground is draining in its next run once $change', (later) => {
+  const reports = watchRates((second) => {
+    const { written, read } = second < 360 ? { written: 100, read: 150 } : later
+    return { written, read: second % 90 < 45 ? read : 0 }
+  })
+  expect(reports[300]!.trend).toBe('growing')
+  expect(new Set(reports.slice(380).map(({ trend }) => trend))).toEqual(new Set(['draining']))
+})
+
+test.each([
+  { apartSeconds: 70, trend: null },
+  { apartSeconds: 170, trend: 'draining' },
+])(
+  'the trend after two deploys $apartSeconds seconds apart is $trend',
+  ({ apartSeconds, trend }) => {
+    const isDeploying = (second: number) =>
+      [30, 30 + apartSeconds].some((from) => second >= from && second < from + 40)
+    const reports = watchRates((second) => ({ written: 100, read: isDeploying(second) ? 0 : 115 }))
+    expect(reports[apartSeconds + 100]!.trend).toBe(trend)
+    expect(reports.at(-1)!.trend).toBe('draining')
+  },
+)
