@@ -1,6 +1,7 @@
 /** Keeps a background process from holding the locks and pipes of the shell that started us. */
 import fs from 'node:fs'
 import { isWindows } from './platform.ts'
+import { namesIn } from './user.ts'
 
 type Slot = number | 'ignore' | 'inherit' | 'pipe' | 'ipc'
 
@@ -57,8 +58,7 @@ interface Inherited {
 /** Empty except on Linux. On macOS, libuv closes them all (POSIX_SPAWN_CLOEXEC_DEFAULT). */
 function listInherited(): Inherited[] {
   const directory = '/proc/self/fdinfo'
-  if (isWindows || !fs.existsSync(directory)) return []
-  return fs.readdirSync(directory).flatMap((name) => {
+  return (isWindows ? [] : namesIn(directory)).flatMap((name) => {
     const digits = /^flags:\s*(\d+)$/m.exec(readRegularFile(`${directory}/${name}`) ?? '')?.[1]
     if (digits === undefined) return []
     const flags = Number.parseInt(digits, 8)

@@ -68,7 +68,7 @@ describe.skipIf(!existsSync('/proc/self/fdinfo'))('a background process', () => 
   test.each(['jackdaw start', 'jackdaw start --restart', 'jackdaw topics create t'])(
     'of "%s" holds neither a lock nor a pipe of its caller',
     async (command) => {
-      const script = `( flock 200; ${command} && jackdaw schemas list ) 200>lock 17> >(cat >&2) | cat
+      const script = `( flock 200; ${command} && jackdaw schemas list ) 17> >(cat) 200>lock | cat
         flock -n lock echo free`
       expect((await runBash(open(), script)).stdout).toMatch(/^free$/m)
     },
