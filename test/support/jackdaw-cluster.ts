@@ -3,7 +3,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { startKafka } from '../../src/library/kafka.ts'
-import { nextFirstPort } from './ports.ts'
+import { freePortRange, nextFirstPort } from './ports.ts'
 import { type Command, run } from './processes.ts'
 import { projectRoot } from './project.ts'
 
@@ -91,7 +91,10 @@ export async function startJackdaw({
   brokers = 1,
   config = {},
 }: JackdawOptions = {}): Promise<Jackdaw> {
-  const kafka = await startKafka({ brokers, config: { 'jackdaw.early.fetch': 'false', ...config } })
+  // The kernel could give a port of its own choice to another test while the broker is stopped.
+  const port = 'listeners' in config ? 0 : await freePortRange(brokers)
+  const settings = { 'jackdaw.early.fetch': 'false', ...config }
+  const kafka = await startKafka({ brokers, port, config: settings })
   const env = { JACKDAW_HOME: kafka.home }
   // The exit code says whether all brokers run. Here both answers are fine.
   const status = async (): Promise<Status> => {

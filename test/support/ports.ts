@@ -52,6 +52,14 @@ export async function freePorts(count: number): Promise<number[]> {
   return results.map(({ value }) => value)
 }
 
+/** The first of `count` consecutive ports like those of `freePorts`. */
+export async function freePortRange(count: number): Promise<number> {
+  for (;;) {
+    const ports = await freePorts(count)
+    if (ports.at(-1)! - ports[0]! === count - 1) return ports[0]!
+  }
+}
+
 /** Holds a port at which nothing listens, so that nobody else can either. */
 export async function holdPort(): Promise<{ port: number; release(): void }> {
   const server = (await tryListen(0))!
