@@ -6,7 +6,7 @@ import { workerCount } from './test/support/workers.ts'
 /** Short files with long runs. Vitest starts the largest files first, so these would end last. */
 const longRunning = [
   /transcripts\/(kafka|reference|at-terminal)\.test\.ts$/,
-  /e2e\/.*\/(clients|connected-writers|guesses|pages|slow|table|upgrades|verdicts|wrong-values)\.test\.ts$/,
+  /e2e\/.*\/(clients|connected-writers|guesses|pages|slow|table|true-verdicts|upgrades|verdicts|wrong-values)\.test\.ts$/,
   /sim\/world\/(deletions|transactions)\.test\.ts$/,
 ]
 
