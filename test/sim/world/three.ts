@@ -1,6 +1,11 @@
 /**
  * Three brokers for tests that cause the failures themselves, and a topic that all brokers host.
  */
+// Checkpoints load these lazily, and simulated time would keep running until their requests time out.
+import '../../../src/broker/checkpoints/revert.ts'
+import '../../../src/broker/share/groups/checkpoint.ts'
+import '../../../src/broker/share/partitions/share-leader.ts'
+import '../../../src/client/admin/share-groups.ts'
 import { onTestFailed } from 'vitest'
 import { createTopics } from '../../../src/client/admin/topics.ts'
 import { topic } from './topics.ts'
