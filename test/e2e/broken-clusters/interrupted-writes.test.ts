@@ -11,16 +11,20 @@ const lineCount = 200
 
 type Claim = ReturnType<typeof parseClaim>
 
-/** The count that proves that a write has met the row's fault. These rows run in CI. */
-const proofs: Record<string, keyof Claim> = {
+/**
+ * The count that proves that a write has met the row's fault. These rows run in CI. During a
+ * shortage of replicas, a batch is unknown while it's being repeated and refused in between, so the
+ * proof is the write's warning.
+ */
+const proofs: Record<string, keyof Claim | 'shortage'> = {
   'nothing is broken': 'acknowledged',
-  'writes get an error': 'refused',
+  'writes get an error': 'shortage',
   'writes are held': 'unknown',
   'writes get no response': 'unknown',
   'the leader is killed': 'acknowledged',
   'the leader is cut off': 'acknowledged',
   'the only replica is stopped': 'unsent',
-  'too few replicas are in sync': 'refused',
+  'too few replicas are in sync': 'shortage',
   'the majority is killed': 'unknown',
   'the disk is full': 'refused',
 }
@@ -44,6 +48,7 @@ for (const { rows, tags } of splitBreakages(Object.keys(proofs))) {
  */
 async function interruptWrites(row: Breakage, scene: Scene): Promise<void> {
   const { session, topic } = scene
+  const proof = proofs[row.name]
   const start = (options: string) =>
     session.start(
       `exec jackdaw produce ${topic} --input plain --command-property client.id=${clientId} ${options}`,
@@ -66,6 +71,8 @@ async function interruptWrites(row: Breakage, scene: Scene): Promise<void> {
     steady.child.kill('SIGTERM')
     steady.child.kill('SIGINT')
     await until(() => expect(hasEnded(bulk) || /Still waiting/.test(`${bulk.stderr()}`)).toBe(true))
+    if (proof === 'shortage')
+      await until(() => expect(`${bulk.stderr()}`).toContain('too few in-sync replicas'))
     bulk.child.kill('SIGINT')
     await Promise.all([steady.finished, bulk.finished])
   } finally {
@@ -89,9 +96,9 @@ async function interruptWrites(row: Breakage, scene: Scene): Promise<void> {
     if (name === 'steady') continue
     const total = Object.values(claim).reduce((sum, count) => sum + count)
     expect(total, said).toBe(lineCount)
-    const proof = proofs[row.name]
     // The first line was written before the fault.
-    if (proof) expect(claim[proof], said).toBeGreaterThan(proof === 'acknowledged' ? 1 : 0)
+    if (proof === 'shortage') expect(claim.refused + claim.unknown, said).toBeGreaterThan(0)
+    else if (proof) expect(claim[proof], said).toBeGreaterThan(proof === 'acknowledged' ? 1 : 0)
   }
 }
 

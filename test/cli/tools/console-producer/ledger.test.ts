@@ -154,6 +154,17 @@ test('an interrupted write tells the batch in flight from those behind it', asyn
   )
 })
 
+test('an interrupted write counts a refused batch as unknown only while it repeats it', async () => {
+  const { cluster } = await beginCluster()
+  const attempts: (Fault | null)[] = [null, failWith('NOT_ENOUGH_REPLICAS')]
+  cluster.produceFault = () => (attempts.length > 0 ? attempts.shift()! : { kind: 'no-response' })
+  const { feed } = write(cluster, { count: 2, settings: { batchSize: 1, retryBackoffMs: 1000 } })
+  await pass(cluster.clock, 100)
+  expect(feed.describeStop()).toContain('Wrote 1 of 2 records to t; 1 was refused.')
+  await pass(cluster.clock, 2000)
+  expect(feed.describeStop()).toContain('1 more may have been stored.')
+})
+
 test('a write without a leader has sent nothing', async () => {
   const { cluster } = await beginCluster()
   cluster.move('t', 0, -1)
