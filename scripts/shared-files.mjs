@@ -14,14 +14,9 @@ const urgentWeight = 200
  * Each of `urgentStarts` lists the chunks that a process loads one after the other.
  */
 export function sharedFiles(chunks, urgentStarts = []) {
-  const processes = processesOf(chunks, urgentStarts)
-  const words = Math.ceil(processes.length / 32)
-  const loadedBy = new Map(Object.keys(chunks).map((name) => [name, new Int32Array(words)]))
-  for (const [index, loaded] of processes.entries()) {
-    for (const name of loaded) loadedBy.get(name)[index >> 5] |= 1 << (index & 31)
-  }
+  const { ranges, processCount } = numberProcesses(chunks, urgentStarts)
   let files = Object.entries(chunks).map(([name, chunk]) =>
-    fileOf([name], chunk, loadedBy.get(name)),
+    fileOf([name], chunk, toBits(ranges.get(name), processCount)),
   )
   let pairs = files.flatMap((file, index) => pairsOf(file, files.slice(index + 1)))
   while (pairs.length > 0) {
@@ -37,31 +32,53 @@ export function sharedFiles(chunks, urgentStarts = []) {
 }
 
 /**
- * The chunks that processes load: those of each command, alone and with one of the parts that it
- * may load later.
+ * Numbers the processes: each command, alone and with the parts that it may load later. Returns the
+ * ranges of processes that load each chunk. There are tens of thousands of processes, but those
+ * that go on from one point get consecutive numbers.
  */
-function processesOf(chunks, urgentStarts) {
-  const processes = new Map()
-  const visit = (name, before) => {
-    const added = closure(chunks, name, before)
-    const loaded = new Set([...before, ...added])
-    processes.set([...loaded].sort().join(), loaded)
-    for (const later of [...added].flatMap((each) => chunks[each].lazyImports)) {
-      if (!loaded.has(later)) visit(later, loaded)
+function numberProcesses(chunks, urgentStarts) {
+  const names = Object.keys(chunks)
+  const ranges = new Map(names.map((name) => [name, []]))
+  const bitOf = new Map(names.map((name, index) => [name, 1n << BigInt(index)]))
+  const processes = new Set()
+  const loaded = new Set()
+  const visit = (name, bitsBefore) => {
+    const added = [...closure(chunks, name, loaded)]
+    const bits = added.reduce((all, chunk) => all | bitOf.get(chunk), bitsBefore)
+    const first = processes.size
+    // V8 hashes only the lowest 64 bits of a BigInt.
+    processes.add(bits.toString(32))
+    for (const chunk of added) loaded.add(chunk)
+    for (const later of added.flatMap((chunk) => chunks[chunk].lazyImports)) {
+      if (!loaded.has(later)) visit(later, bits)
+    }
+    for (const chunk of added) {
+      loaded.delete(chunk)
+      ranges.get(chunk).push([first, processes.size])
     }
   }
   for (const [name, { isCommand, isVariant }] of Object.entries(chunks)) {
-    if (isCommand && !isVariant) visit(name, new Set())
+    if (isCommand && !isVariant) visit(name, 0n)
   }
-  // Every test run waits for these, so each counts as much as many other commands.
-  const urgent = urgentStarts.flatMap((steps) =>
-    steps.map((_, index) => {
-      const loaded = new Set()
-      for (const name of steps.slice(0, index + 1)) closure(chunks, name, new Set(), loaded)
-      return loaded
-    }),
-  )
-  return [...processes.values(), ...urgent.flatMap((loaded) => Array(urgentWeight).fill(loaded))]
+  // Every test run waits for these, so each step counts as much as many other commands.
+  let processCount = processes.size
+  for (const steps of urgentStarts) {
+    const urgent = new Set()
+    for (const name of steps) {
+      for (const chunk of closure(chunks, name, new Set(), urgent))
+        ranges.get(chunk).push([processCount, processCount + urgentWeight])
+      processCount += urgentWeight
+    }
+  }
+  return { ranges, processCount }
+}
+
+function toBits(ranges, count) {
+  const bits = new Int32Array(Math.ceil(count / 32))
+  for (const [first, end] of ranges) {
+    for (let index = first; index < end; index++) bits[index >> 5] |= 1 << (index & 31)
+  }
+  return bits
 }
 
 /** The chunk and everything that it imports at once, without what the process has loaded before. */
@@ -75,15 +92,23 @@ function closure(chunks, name, before, found = new Set()) {
 /** The pairs that are worth joining. */
 const pairsOf = (one, others) =>
   others
-    .map((other) => ({ one, other, saved: savedBytes(one, other) }))
+    // Counting is slow, and most pairs would save nothing even with the greatest overlap.
+    .filter((other) => savedBytes(one, other, Math.min(one.loads, other.loads)) > 0)
+    .map((other) => ({ one, other, saved: savedBytes(one, other, countCommonLoads(one, other)) }))
     .filter(({ saved }) => saved > 0)
 
-function savedBytes(one, other) {
-  if (one.isCommand && other.isCommand) return -Infinity
-  let both = 0
+function countCommonLoads(one, other) {
+  let count = 0
   for (let index = 0; index < one.isLoadedBy.length; index++) {
-    both += countBits(one.isLoadedBy[index] & other.isLoadedBy[index])
+    const both = one.isLoadedBy[index] & other.isLoadedBy[index]
+    if (both !== 0) count += countBits(both)
   }
+  return count
+}
+
+/** `both` is the number of processes that load both files. */
+function savedBytes(one, other, both) {
+  if (one.isCommand && other.isCommand) return -Infinity
   const wasted = wastedBytes(other, one.loads - both) + wastedBytes(one, other.loads - both)
   return both * bytesPerFile - wasted
 }
