@@ -1,6 +1,7 @@
 /** Runs transcripts as tests, one for each scenario. Scenarios share clusters. */
 
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { describeLanes } from './lanes.ts'
 import { replay, type Tools } from './replay-transcript.ts'
 import { type OwnedCluster, report, type Scenario, type Stage, stageKey } from './scenarios.ts'
 import type { Verdict } from './session-results.ts'
@@ -51,32 +52,24 @@ export function testScenarios(
       })
       afterAll(() => cluster?.close())
       // With several brokers, run one scenario at a time: a stopped broker would affect the others.
-      inLanes(members, brokers > 1 ? 1 : 2, (scenario) => check(scenario, cluster!))
+      testInLanes(members, brokers > 1 ? 1 : 2, (scenario) => check(scenario, cluster!))
     })
   }
 
   if (fresh.length > 0) {
-    describe.concurrent('on a cluster of its own', () => inLanes(fresh, 2, checkAlone))
+    describe.concurrent('on a cluster of its own', () => testInLanes(fresh, 2, checkAlone))
   }
 }
 
-/**
- * Runs several scenarios at once, because they wait more than they work. Each lane runs its
- * scenarios in order. (With Vitest's own limit, an ordered suite would come last, because each of
- * its tests queues behind all others.)
- */
-function inLanes(
+/** Runs several scenarios at once, because they wait more than they work. */
+function testInLanes(
   scenarios: readonly Scenario[],
-  lanes: number,
+  laneCount: number,
   play: (scenario: Scenario) => Promise<void>,
 ): void {
-  for (let lane = 0; lane < lanes; lane++) {
-    const members = scenarios.filter((_, index) => index % lanes === lane)
-    if (members.length === 0) continue
-    describe.concurrent(`lane ${lane + 1}`, () => {
-      test.sequential.each(members)('$name: $transcript.title', { timeout: 300_000 }, play)
-    })
-  }
+  describeLanes(scenarios, laneCount, (lane) =>
+    test.sequential.each(lane)('$name: $transcript.title', { timeout: 300_000 }, play),
+  )
 }
 
 async function differences(

@@ -53,10 +53,23 @@ afterAll(async () => {
 
 const tools = await Promise.all(toolNames.map((name) => findTool(name)!()))
 
-describe.each(tools.map((tool) => ({ name: tool.declaration.name, tool })))('$name', ({ tool }) => {
+const rows = tools.map((tool) => ({ name: tool.declaration.name, tool }))
+/** These change no topic, and wait for records or for a broker. The longest wait comes first. */
+const readers = [/^replica-verification$/, /console-(share-)?consumer$/].flatMap((pattern) =>
+  rows.filter(({ name }) => pattern.test(name)),
+)
+const others = rows.filter((row) => !readers.includes(row))
+/** The readers need their topic, and leave groups for the later tools. */
+const isEarly = ({ name }: { name: string }) => /^topics$|console-producer$/.test(name)
+
+describe.each(others.filter(isEarly))('$name', declareTests)
+describe.concurrent.each(readers)('$name', declareTests)
+describe.each(others.filter((row) => !isEarly(row)))('$name', declareTests)
+
+function declareTests({ tool }: { tool: Tool }): void {
   const { options, commands = [] } = tool.declaration
   const given = options.filter(({ argument, name }) => argument !== undefined && name !== 'home')
-  test.each(given.map((option) => ({ option, name: option.name })))(
+  test.sequential.each(given.map((option) => ({ option, name: option.name })))(
     '--$name gets a readable message for a senseless value',
     { timeout: 240_000 },
     async ({ option }) => {
@@ -81,7 +94,7 @@ describe.each(tools.map((tool) => ({ name: tool.declaration.name, tool })))('$na
       .filter(({ argument }) => argument !== undefined)
       .map(({ name }) => ({ command: command.name, name, all: command.options })),
   )
-  test.each(ofCommands)(
+  test.sequential.each(ofCommands)(
     '$command --$name gets a readable message for a senseless value',
     { timeout: 240_000 },
     async ({ command, name, all }) => {
@@ -106,7 +119,7 @@ describe.each(tools.map((tool) => ({ name: tool.declaration.name, tool })))('$na
   )
 
   const flags = options.filter(({ argument, name }) => argument === undefined && !leftOut.has(name))
-  test('every pair of flags gets a readable message', { timeout: 240_000 }, async () => {
+  test.sequential('every pair of flags gets a readable message', { timeout: 240_000 }, async () => {
     for (const [index, one] of flags.entries()) {
       for (const other of flags.slice(index + 1)) {
         const argv = [
@@ -119,7 +132,7 @@ describe.each(tools.map((tool) => ({ name: tool.declaration.name, tool })))('$na
       }
     }
   })
-})
+}
 
 /** Options that shorten the tool's timeout of a minute. Null if the tool has none. */
 function endsSoon(options: readonly OptionDeclaration[]): string[] | null {
