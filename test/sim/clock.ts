@@ -40,6 +40,10 @@ export class SimClock implements Clock {
     this.#now = Math.max(this.#now, end)
   }
 
+  hasTimerWithin(ms: number): boolean {
+    return this.#next(this.#now + ms) !== null
+  }
+
   /** Moves on without running any timer, as for a suspended process. The next `advance` runs them. */
   skip(ms: number): void {
     this.#now += ms

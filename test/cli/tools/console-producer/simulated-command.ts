@@ -160,6 +160,8 @@ export class Stage {
       })
     for (await this.#settle(); code === undefined; await this.#settle()) {
       if (clock.monotonic() >= runMsMax) throw new Error(`the command is still running:\n${err()}`)
+      // Settling takes real time, and only a timer can start anything.
+      while (!clock.hasTimerWithin(stepMs) && clock.monotonic() < runMsMax) clock.advance(stepMs)
       clock.advance(stepMs)
     }
     return { code, stderr: err(), endMs: clock.monotonic() }
