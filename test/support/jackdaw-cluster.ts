@@ -2,6 +2,7 @@
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { findHome, socketPath } from '../../src/cluster/home.ts'
 import { startKafka } from '../../src/library/kafka.ts'
 import { freePortRange, nextFirstPort } from './ports.ts'
 import { type Command, run } from './processes.ts'
@@ -106,7 +107,7 @@ export async function startJackdaw({
     home: kafka.home,
     env,
     bootstrap: kafka.bootstrapServers,
-    socket: (await status()).brokers[0]!.socket,
+    socket: socketPath(findHome(kafka.home, process.env), 1),
     status,
     kill: (...some) => kafka.kill(...some),
     start: () => kafka.start(),

@@ -7,8 +7,15 @@ import { projectRoot } from './project.ts'
 
 const bundles = join(projectRoot, 'node_modules', '.member')
 
+let bundled: Promise<string> | undefined
+
 /** The names of several assignors are separated by `+`. */
 export async function ownMember(assignors: string): Promise<Command> {
+  bundled ??= bundleMember()
+  return { command: process.execPath, args: [await bundled, assignors] }
+}
+
+async function bundleMember(): Promise<string> {
   mkdirSync(bundles, { recursive: true })
   const outfile = join(bundles, `member-${process.pid}.mjs`)
   await build({
@@ -21,5 +28,5 @@ export async function ownMember(assignors: string): Promise<Command> {
     logLevel: 'silent',
     outfile,
   })
-  return { command: process.execPath, args: [outfile, assignors] }
+  return outfile
 }
