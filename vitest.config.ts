@@ -6,16 +6,41 @@ import { workerCount } from './test/support/workers.ts'
 /** Short files with long runs. Vitest starts the largest files first, so these would end last. */
 const longRunning = [
   /transcripts\/(kafka|reference|at-terminal)\.test\.ts$/,
-  /e2e\/.*\/(clients|connected-writers|guesses|pages|slow|table|true-verdicts|upgrades|verdicts|wrong-values)\.test\.ts$/,
+  /e2e\/.*\/(clients|connected-writers|guesses|pages|slow|upgrades|verdicts)\.test\.ts$/,
   /sim\/world\/(deletions|transactions)\.test\.ts$/,
 ]
 
-class LongestFirst extends BaseSequencer {
+/** Files that mostly wait, longest first. Side by side, they would leave the processor idle. */
+const waiting = [
+  'tools/true-verdicts',
+  'broken-clusters/table',
+  'tools/wrong-values',
+  'groups/groups',
+  'broken-clusters/interrupted-writes',
+  'tools/script-reads',
+  'compose/settings',
+  'compose/one-cluster',
+  'tools/absent-broker',
+  'compose/volumes',
+  'groups/lag-agreement',
+  'tools/produce/giving-up',
+  'broken-clusters/midway',
+].map((name) => `/test/e2e/${name}.test.ts`)
+const filesPerWait = 10
+
+/** Starts the long files first, and spreads the waiting ones among the others. */
+class Sequencer extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const sorted = await super.sort(files)
     const isLong = ({ moduleId }: TestSpecification) =>
       longRunning.some((pattern) => pattern.test(moduleId))
-    return [...sorted.filter(isLong), ...sorted.filter((file) => !isLong(file))]
+    const waits = waiting.flatMap((path) => files.filter(({ moduleId }) => moduleId.endsWith(path)))
+    const order = [
+      ...sorted.filter(isLong),
+      ...sorted.filter((file) => !isLong(file) && !waits.includes(file)),
+    ]
+    for (const [index, file] of waits.entries()) order.splice(index * filesPerWait, 0, file)
+    return order
   }
 }
 
@@ -99,7 +124,7 @@ export default defineConfig({
     isolate: false,
     // Transforming the sources takes longer than most test files run.
     experimental: { fsModuleCache: true },
-    sequence: { sequencer: LongestFirst },
+    sequence: { sequencer: Sequencer },
     reporters: ['default', ...(process.env.JACKDAW_LIST_SKIPS ? ['./.ci/skip-reporter.ts'] : [])],
   },
 })
