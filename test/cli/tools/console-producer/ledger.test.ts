@@ -158,8 +158,8 @@ test('an interrupted write counts a refused batch as unknown only while it repea
   const { cluster } = await beginCluster()
   const attempts: (Fault | null)[] = [null, failWith('NOT_ENOUGH_REPLICAS')]
   cluster.produceFault = () => (attempts.length > 0 ? attempts.shift()! : { kind: 'no-response' })
-  const { feed } = write(cluster, { count: 2, settings: { batchSize: 1, retryBackoffMs: 1000 } })
-  await pass(cluster.clock, 100)
+  const { feed } = write(cluster, { count: 2, settings: { batchSize: 1 } })
+  await pass(cluster.clock, 50)
   expect(feed.describeStop()).toContain('Wrote 1 of 2 records to t; 1 was refused.')
   await pass(cluster.clock, 2000)
   expect(feed.describeStop()).toContain('1 more may have been stored.')
