@@ -54,16 +54,19 @@ afterAll(async () => {
 const tools = await Promise.all(toolNames.map((name) => findTool(name)!()))
 
 const rows = tools.map((tool) => ({ name: tool.declaration.name, tool }))
-/** These change no topic, and wait for records or for a broker. The longest wait comes first. */
-const readers = [/^replica-verification$/, /console-(share-)?consumer$/].flatMap((pattern) =>
-  rows.filter(({ name }) => pattern.test(name)),
-)
-const others = rows.filter((row) => !readers.includes(row))
-/** The readers need their topic, and leave groups for the later tools. */
+const verifiers = rows.filter(({ name }) => name === 'replica-verification')
+const consumers = rows.filter(({ name }) => /console-(share-)?consumer$/.test(name))
+const others = rows.filter((row) => !verifiers.includes(row) && !consumers.includes(row))
+/** The consumers need their topic, and leave groups for the later tools. */
 const isEarly = ({ name }: { name: string }) => /^topics$|console-producer$/.test(name)
 
 describe.each(others.filter(isEarly))('$name', declareTests)
-describe.concurrent.each(readers)('$name', declareTests)
+// These change no topic and mostly wait, so they overlap. The consumers keep their order, because
+// the first one to use a group's name decides its type.
+describe.concurrent.each(verifiers)('$name', declareTests)
+describe.concurrent('consumers', () => {
+  describe.sequential.each(consumers)('$name', declareTests)
+})
 describe.each(others.filter((row) => !isEarly(row)))('$name', declareTests)
 
 function declareTests({ tool }: { tool: Tool }): void {
