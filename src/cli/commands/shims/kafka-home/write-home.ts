@@ -1,17 +1,19 @@
 /** `jackdaw shims --kafka-home`: writes a folder that looks like an installed Kafka. */
+
 import { dirname, join, resolve } from 'node:path'
 import { shellWord, thisCommand } from '../../../../base/shell-word.ts'
 import { ClusterError } from '../../../../cluster/brokers.ts'
+import { findKind } from '../../../../host/files.ts'
 import { canRunShellScripts, type LauncherScript } from '../../../../host/launcher-scripts.ts'
 import type { Context } from '../../../run/context.ts'
 import { toolNames } from '../../../tools.ts'
+import { installScripts } from '../install-scripts.ts'
 import { configFiles } from './config-files.ts'
 import { stopClass } from './run-class.ts'
 
-/**
- * Replaces all commands. Keeps existing files in `config`, because the user may have changed them.
- */
-export function writeKafkaHome({ machine, host: { disk } }: Context, folder: string): void {
+/** Keeps existing files in `config` and `libs`, because the user may have changed them. */
+export function writeKafkaHome({ machine, host }: Context, folder: string): void {
+  const { disk } = host
   if (!canRunShellScripts)
     throw new ClusterError(
       "--kafka-home isn't supported on Windows, because it writes shell scripts\nUse `jackdaw shims <directory>` for the tools, or run it in WSL 2.",
@@ -30,16 +32,18 @@ export function writeKafkaHome({ machine, host: { disk } }: Context, folder: str
   const toolScripts = toolNames.flatMap((tool) =>
     listScripts(`kafka-${tool}`, `JACKDAW_KAFKA_LAUNCHER=1 exec ${command} ${tool}`),
   )
-  disk.makeDirectory(join(home, 'bin'))
-  for (const { fileName, text } of [...toolScripts, ...listServerScripts(command, home)])
-    disk.replaceFile(join(home, 'bin', fileName), Buffer.from(text), 0o755)
-  for (const [name, text] of Object.entries(configFiles)) {
-    const path = join(home, 'config', name)
+  const scripts = [...toolScripts, ...listServerScripts(command, home)]
+  installScripts({ machine, host }, join(home, 'bin'), scripts)
+  const files = [
+    ...Object.entries(configFiles).map(
+      ([name, text]) => [join(home, 'config', name), text] as const,
+    ),
+    [join(libraries, 'README'), 'Jackdaw has no Java libraries.\n'] as const,
+  ]
+  for (const [path, text] of files) {
     disk.makeDirectory(dirname(path))
-    if (disk.stat(path) === null) disk.writeFile(path, Buffer.from(text))
+    if (findKind(path) === null) disk.writeFile(path, Buffer.from(text))
   }
-  disk.makeDirectory(libraries)
-  disk.writeFile(join(libraries, 'README'), Buffer.from('Jackdaw has no Java libraries.\n'))
   machine.stdout.write(`wrote ${home} with the scripts and config files of a Kafka installation\n`)
 }
 

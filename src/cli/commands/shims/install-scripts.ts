@@ -1,0 +1,81 @@
+/** Puts scripts into a directory that has other programs too, and loses none of those. */
+import { basename, dirname, join, sep } from 'node:path'
+import { joinSome } from '../../../base/format.ts'
+import { terminalText } from '../../../base/terminal-text.ts'
+import { UserError } from '../../../base/user-error.ts'
+import { bundle } from '../../../cluster/start.ts'
+import { findKind, findRealPath, readStart } from '../../../host/files.ts'
+import type { LauncherScript } from '../../../host/launcher-scripts.ts'
+import { printProblem } from '../../output/messages.ts'
+import type { Context } from '../../run/context.ts'
+import { isOwnScript } from './own-scripts.ts'
+
+/** A script has at most three paths. */
+const scriptBytesMax = 16_384
+const namesShownMax = 3
+
+/** Returns the number of scripts that it has written. */
+export function installScripts(
+  { machine, host }: Pick<Context, 'machine' | 'host'>,
+  directory: string,
+  scripts: readonly LauncherScript[],
+): number {
+  const { disk } = host
+  const tell = (text: string) => printProblem(machine, 'jackdaw shims', terminalText(text))
+  const blocked = scripts.find(
+    ({ fileName }) => findKind(join(directory, fileName)) === 'directory',
+  )
+  if (blocked !== undefined) {
+    throw new UserError(
+      `${join(directory, blocked.fileName)} is a directory, so nothing was written\nMove it, or specify another directory.`,
+    )
+  }
+  disk.makeDirectory(directory)
+  const installation = listInstallation(host)
+  // `replaceFile` would delete a user's NAME.tmp.
+  const staged = join(directory, `.jackdaw-${Buffer.from(host.random.bytes(8)).toString('hex')}`)
+  const kept: string[] = []
+  for (const script of scripts) {
+    const path = join(directory, script.fileName)
+    const isForeign = findKind(path) !== null && !isReplaceable(path, script)
+    if (isForeign && installation.some((root) => findRealPath(path).startsWith(root + sep))) {
+      kept.push(script.fileName)
+      continue
+    }
+    try {
+      disk.replaceFile(staged, Buffer.from(script.text), 0o755)
+      if (isForeign) {
+        const backup = chooseBackupPath(path)
+        disk.rename(path, backup)
+        tell(`renamed the existing ${path} to ${basename(backup)}`)
+      }
+      disk.rename(staged, path)
+    } finally {
+      for (const rest of [staged, `${staged}.tmp`]) disk.remove(rest)
+    }
+  }
+  if (kept.length > 0) {
+    const which = kept.length === 1 ? 'which is' : 'which are'
+    tell(`kept ${joinSome(kept, namesShownMax)}, ${which} part of this installation`)
+  }
+  return scripts.length - kept.length
+}
+
+function isReplaceable(path: string, { fileName, text }: LauncherScript): boolean {
+  const existing = findKind(path) === 'file' ? readStart(path, scriptBytesMax) : null
+  return existing !== null && (existing === text || isOwnScript(fileName, existing))
+}
+
+/** The package, and in a standalone archive, the launchers beside it. */
+function listInstallation(host: Context['host']): string[] {
+  const root = findRealPath(dirname(dirname(bundle(host, 'jackdaw'))))
+  const isArchive = dirname(findRealPath(process.execPath)) === root && basename(root) === 'lib'
+  return isArchive ? [root, join(dirname(root), 'bin')] : [root]
+}
+
+function chooseBackupPath(path: string): string {
+  for (let count = 0; ; count++) {
+    const backup = count === 0 ? `${path}.bak` : `${path}.bak.${count}`
+    if (findKind(backup) === null) return backup
+  }
+}
