@@ -3,7 +3,7 @@
  * broker.
  */
 
-import { chmodSync, chownSync, mkdirSync } from 'node:fs'
+import { chmodSync, chownSync, mkdirSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { gone } from '../../support/jackdaw-cluster.ts'
@@ -103,6 +103,32 @@ test.skipIf(!isRoot)('after a start with sudo, the error names the owner and the
   }
   await sh(`rm -rf /tmp/jackdaw-${strangerId}*`)
 })
+
+test.skipIf(!isRoot)(
+  'after the advised chown, a user can reset what sudo has started',
+  async () => {
+    const { sh, folder, home } = session
+    chmodSync(folder, 0o755)
+    const asUser = `setpriv --reuid ${strangerId} --regid ${strangerId} --clear-groups`
+    await sh('jackdaw start && jackdaw stop')
+    const { stderr } = await sh(`${asUser} jackdaw start`)
+    await sh(`chown -R ${strangerId} ${/chown -R "\$\(id -un\)" (.*)/.exec(stderr)?.[1]}`)
+    expect(await sh(`${asUser} jackdaw start`)).toMatchObject({ code: 0 })
+    const { brokers } = await session.status()
+    for (const line of ['jackdaw restart', 'jackdaw broker add']) {
+      expect(await sh(line), line).toMatchObject({
+        code: 1,
+        stderr: expect.stringContaining('Run the command as that user, without sudo.'),
+      })
+    }
+    expect((await session.status()).brokers).toMatchObject([
+      { state: 'running', pid: brokers[0]!.pid },
+    ])
+    expect(await sh('jackdaw stop')).toMatchObject({ code: 0, stdout: 'broker 1 stopped\n' })
+    expect(await sh(`${asUser} jackdaw reset --yes`)).toMatchObject({ code: 0, stderr: '' })
+    expect(readdirSync(home)).toEqual([])
+  },
+)
 
 test('run exits with 125 if TMPDIR does not exist', async () => {
   const { code, stderr } = await session.sh('TMPDIR=/no/such/directory jackdaw run -- true')

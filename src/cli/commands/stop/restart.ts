@@ -8,6 +8,7 @@ import {
 } from '../../../cluster/brokers.ts'
 import { withForeground } from '../../../cluster/foreground-link.ts'
 import { assertRestartable, listRestartAdvice } from '../../../cluster/other-builds.ts'
+import { assertOwner } from '../../../cluster/ownership.ts'
 import {
   checkVariables,
   loginFileOverride,
@@ -54,12 +55,12 @@ async function stopAndStart(
   const { machine, host, home } = context
   const inherited = new Map<number, Overrides>()
   const warn = (text: string) => printWarning(machine, text)
-  for (const { id, brokerProcess } of statusOf(host, home)) {
-    if (brokerProcess === null) continue
-    inherited.set(id, await recoverOverrides(context, brokerProcess, { warn, appliesEdits: true }))
-  }
+  const running = statusOf(host, home).flatMap(({ brokerProcess }) => brokerProcess ?? [])
+  if (running.length === 0) return []
+  assertOwner(home)
+  for (const broker of running)
+    inherited.set(broker.id, await recoverOverrides(context, broker, { warn, appliesEdits: true }))
   const ids = [...inherited.keys()]
-  if (ids.length === 0) return []
   // The brokers of `start --foreground` get that process's environment.
   for (const [id, overrides] of isForeground ? [] : inherited) {
     await checkVariables(readSettings(host, home, id, overrides), overrides, machine.env).catch(
