@@ -2,8 +2,9 @@
  * Limits the size of a local broker's log. The file is the standard output of the broker, of its
  * supervisor and of the registry, which can't reopen it. So it's copied and truncated, not renamed.
  */
+
 import type { Disk } from '../host/disk.ts'
-import { olderOf } from './groups/line-file.ts'
+import { olderOf } from './history-files.ts'
 import type { LogOutput } from './logger.ts'
 
 export const logBytesMax = 10 << 20

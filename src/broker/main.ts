@@ -191,6 +191,7 @@ async function serve(
   writeStatus('starting')
   node.onStatusChange = () => updateStatus(state)
   const bootFile = isTemporary ? null : checkBootFile(node, { disk, properties, logger })
+  if (!isTemporary) await rememberDirectories(disk, properties)
   // Before it has a leader, a broker has no open port, and between two attempts no connection.
   const mayEnd = systemClock.schedule(Number.POSITIVE_INFINITY, () => {}, { keepAlive: true })
   try {
@@ -271,11 +272,23 @@ function storesOnlyIn(
   properties: Properties,
   locate: (path: string) => string = resolve,
 ): boolean {
-  const directories = ['log.dirs', 'log.dir', 'metadata.log.dir'].flatMap(
-    (name) => properties.get(name)?.split(',') ?? [],
-  )
-  const isInside = (directory: string) => locate(directory.trim()).startsWith(resolve(home) + sep)
+  const directories = listDirectories(properties)
+  const isInside = (directory: string) => locate(directory).startsWith(resolve(home) + sep)
   return directories.length > 0 && directories.every(isInside)
+}
+
+const listDirectories = (properties: Properties): string[] =>
+  ['log.dirs', 'log.dir', 'metadata.log.dir']
+    .flatMap((name) => properties.get(name)?.split(',') ?? [])
+    .map((directory) => directory.trim())
+
+async function rememberDirectories(disk: Disk, properties: Properties): Promise<void> {
+  const historyPath = own(properties, 'jackdaw.history.file')
+  const home = own(properties, 'jackdaw.registry.home')
+  if (historyPath === null || home === null || storesOnlyIn(join(home, 'data'), properties)) return
+  const { noteOutsideDirectories } = await import('./outside-directories.ts')
+  const used = listDirectories(properties).flatMap((path) => (path === '' ? [] : resolve(path)))
+  noteOutsideDirectories(disk, historyPath, used)
 }
 
 /** `jackdaw reset` leaves the data that an override or a link has put elsewhere. */

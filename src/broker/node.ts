@@ -43,7 +43,13 @@ import { EarlyFetches } from './fetching/early-fetches.ts'
 import { FetchSessions } from './fetching/fetch-sessions.ts'
 import { GroupCoordinator } from './groups/group-coordinator.ts'
 import { historyFile } from './groups/history-file.ts'
-import { givenUpPath } from './groups/line-file.ts'
+import {
+  deletionsPath,
+  givenUpPath,
+  incidentsPath,
+  lastRunPath,
+  orderPath,
+} from './history-files.ts'
 import type { Logger } from './logger.ts'
 import type { Loggers } from './loggers.ts'
 import { applyAll, applyChanges } from './metadata/apply-changes.ts'
@@ -79,11 +85,9 @@ import { diskFiles } from './quorum/quorum-files.ts'
 import { WaitNotice } from './quorum/wait-notice.ts'
 import { ClientQuotas } from './quotas/client-quotas.ts'
 import { IncidentLog } from './recovery/incident-log.ts'
-import { incidentsPath } from './recovery/incidents.ts'
 import { LogEndsFile } from './recovery/last-run.ts'
 import { LeaderWatch } from './recovery/leader-watch.ts'
 import { MetadataRecovery } from './recovery/metadata-recovery.ts'
-import { orderPath } from './recovery/quorum-order.ts'
 import { ReplicaRecovery } from './recovery/replica-recovery.ts'
 import { EarlierRollbacks } from './recovery/rollback-epochs.ts'
 import { describeRegistration } from './registration.ts'
@@ -284,11 +288,11 @@ export class BrokerNode implements Broker {
     this.expiry = new ExpiryGuard({
       ...files,
       clock,
-      path: historyPath && `${historyPath}.last-run`,
+      path: historyPath && lastRunPath(historyPath),
       keepBefore: () => configsOf(image(), 'broker', '').get(keepBeforeConfig),
     })
     this.deletions =
-      historyPath === null ? null : new DeletionFile({ ...files, path: `${historyPath}.deleted` })
+      historyPath === null ? null : new DeletionFile({ ...files, path: deletionsPath(historyPath) })
     this.groups = new GroupCoordinator({
       keeps: this.expiry.keeps,
       journal: coordinatorJournal(this, {

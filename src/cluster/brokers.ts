@@ -23,7 +23,7 @@ import {
   isDisplaced,
   probeBroker,
 } from './broker-identity.ts'
-import { dataPath, type Home, statusFilePath, supervisorPath } from './home.ts'
+import { dataPath, type Home, parseBrokerFileName, statusFilePath, supervisorPath } from './home.ts'
 import { awaitPreviousBrokers } from './previous-brokers.ts'
 
 export interface ClusterHost {
@@ -65,8 +65,7 @@ export function brokerIds({ disk }: Pick<ClusterHost, 'disk'>, home: Pick<Home, 
   if (disk.stat(home.root) === null) return []
   return disk
     .list(home.root)
-    .flatMap(({ name }) => /^broker-(\d+)\.properties$/.exec(name)?.[1] ?? [])
-    .map(Number)
+    .flatMap(({ name }) => parseBrokerFileName(name) ?? [])
     .sort((a, b) => a - b)
 }
 

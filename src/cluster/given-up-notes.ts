@@ -1,5 +1,5 @@
 /** The list of archived records in the files of a broker that isn't running. */
-import { givenUpPath, olderOf } from '../broker/groups/line-file.ts'
+import { givenUpPath, olderOf } from '../broker/history-files.ts'
 import { type GivenUpNote, GivenUpNotes } from '../broker/share/partitions/given-up-notes.ts'
 import { ClusterError } from './brokers.ts'
 import { historyPath } from './home.ts'

@@ -3,9 +3,17 @@
  * (docs/concepts/graduation.md). It only holds the user's choices; progress is read from the
  * cluster itself.
  */
+
 import { hostAndPort } from '../broker/network/listener-addresses.ts'
-import { ClusterError, type ClusterHost } from './brokers.ts'
-import { graduationPath, type Home, ownerOnly } from './home.ts'
+import { removeFiles, removeIfEmpty } from '../host/files.ts'
+import { brokerIds, ClusterError, type ClusterHost } from './brokers.ts'
+import {
+  graduationNotePath,
+  graduationPath,
+  type Home,
+  listGraduationFiles,
+  ownerOnly,
+} from './home.ts'
 
 export interface NodeListener {
   readonly name: string
@@ -62,11 +70,9 @@ export interface Graduation {
 
 type DiskHost = Pick<ClusterHost, 'disk'>
 
-const notePath = (home: Home): string => graduationPath(home, 'note.json')
-
 /** Null if the cluster is in its home and does not move. */
 export function readGraduation({ disk }: DiskHost, home: Home): Graduation | null {
-  const path = notePath(home)
+  const path = graduationNotePath(home)
   if (disk.stat(path) === null) return null
   try {
     return JSON.parse(Buffer.from(disk.readFile(path)).toString())
@@ -77,12 +83,12 @@ export function readGraduation({ disk }: DiskHost, home: Home): Graduation | nul
 
 export function writeGraduation({ disk }: DiskHost, home: Home, graduation: Graduation): void {
   const text = `${JSON.stringify(graduation, null, 2)}\n`
-  disk.replaceFile(notePath(home), Buffer.from(text), ownerOnly)
+  disk.replaceFile(graduationNotePath(home), Buffer.from(text), ownerOnly)
 }
 
 export function removeGraduation({ disk }: DiskHost, home: Home): void {
-  disk.remove(notePath(home))
-  disk.removeTree(graduationPath(home))
+  removeFiles(disk, listGraduationFiles(home, brokerIds({ disk }, home)))
+  removeIfEmpty(graduationPath(home))
 }
 
 /** The bootstrap servers of the other nodes. */

@@ -21,10 +21,19 @@
  *   <run>/registry-ids             the highest ids that it has given out
  *   <sockets>/1.sock               the socket for clients; the status file has its path
  */
+
 import { createHash } from 'node:crypto'
 import { tmpdir } from 'node:os'
-import { isAbsolute, join, resolve } from 'node:path'
+import { dirname, isAbsolute, join, resolve } from 'node:path'
+import { overridesPath } from '../broker/configs/overrides-file.ts'
+import { listHistoryFiles } from '../broker/history-files.ts'
+import { ownerTokenPath } from '../broker/registry-holder.ts'
+import { discardMarkerPath, pauseMarkerPath } from '../broker/status-file.ts'
+import { lockFileName } from '../host/lock-mark.ts'
 import { makeTemporaryFolder } from '../host/private-folder.ts'
+import { socketLockPath } from '../host/socket-files.ts'
+import { listingPath } from '../host/unix-sockets.ts'
+import { updateLockPath } from '../host/update-file.ts'
 import {
   canExist,
   entryHomeFolder,
@@ -95,14 +104,21 @@ export const supervisorPath = (home: Home, id: number): string => join(home.run,
 export const foregroundSocketPath = (home: Home): string => join(home.run, 'start.sock')
 export const registryPath = (home: Home): string => join(home.run, 'registry')
 export const registryIdsPath = (home: Home): string => join(home.run, 'registry-ids')
+export const registryJournalPath = (idsPath: string): string => `${idsPath}.schemas`
 /** The properties file and others may hold passwords, so no other user may read them. */
 export const ownerOnly = 0o600
 export const propertiesPath = (home: Pick<Home, 'root'>, id: number): string =>
   join(home.root, `broker-${id}.properties`)
+/** The ID in the name of a properties file. Null for other names, such as `broker-01.properties`. */
+export function parseBrokerFileName(name: string): number | null {
+  const digits = /^broker-(0|[1-9]\d*)\.properties$/.exec(name)?.[1]
+  return digits === undefined ? null : Number(digits)
+}
 /** {id} stands for the id of a broker. */
 export const propertiesPattern = (home: Home): string => join(home.root, 'broker-{id}.properties')
+export const dataRoot = (home: Pick<Home, 'root'>): string => join(home.root, 'data')
 export const dataPath = (home: Pick<Home, 'root'>, id: number): string =>
-  join(home.root, 'data', String(id))
+  join(dataRoot(home), String(id))
 export const logPath = (home: Home, id: number): string =>
   join(home.root, 'logs', `broker-${id}.log`)
 export const olderLogPath = (home: Home, id: number): string => `${logPath(home, id)}.1`
@@ -119,6 +135,15 @@ export const additionPath = (home: Home, id: number): string =>
 
 export const securityPath = (home: Pick<Home, 'root'>, name: string): string =>
   join(home.root, 'security', name)
+/** The certificate that clients have to trust. */
+export const authorityPath = (home: Pick<Home, 'root'>): string =>
+  securityPath(home, 'authority.pem')
+export const authorityKeyPath = (home: Home): string => securityPath(home, 'authority.key')
+export const certificatePath = (home: Home, id: number): string =>
+  securityPath(home, `broker-${id}.pem`)
+export const passwordsPath = (home: Pick<Home, 'root'>): string => securityPath(home, 'users.json')
+/** Begins the name of a home's certificate authority. */
+export const authorityPrefix = 'Jackdaw on '
 
 /** Outside of the data directory, too: Apache Kafka accepts only partitions there. */
 export const checkpointPath = (home: Home, id: number): string =>
@@ -135,6 +160,59 @@ export const graduationPath = (home: Pick<Home, 'root'>, name = ''): string =>
 /** The listeners of a broker for nodes outside of the home. */
 export const remoteAccessPath = (home: Home, id: number): string =>
   graduationPath(home, `listeners-${id}.properties`)
+export const graduationNotePath = (home: Home): string => graduationPath(home, 'note.json')
+export const nodeCertificatePath = (home: Home): string => graduationPath(home, 'certificate.json')
+
+export const listGraduationFiles = (home: Home, ids: readonly number[]): string[] => [
+  graduationNotePath(home),
+  nodeCertificatePath(home),
+  ...ids.map((id) => remoteAccessPath(home, id)),
+]
+
+const listLockedFiles = (home: Home): string[] => [passwordsPath(home), madeTopicsPath(home)]
+
+/**
+ * Every file of a home with these brokers, except for its properties files, log directories and
+ * checkpoints. `jackdaw reset` deletes only what is listed here.
+ */
+export function listHomeFiles(home: Home, ids: readonly number[]): string[] {
+  const listSocketFiles = (path: string) => [path, socketLockPath(path), listingPath(path)]
+  const listBrokerFiles = (id: number) => [
+    ...[logPath, olderLogPath, additionPath, revertedPath, certificatePath].map((findPath) =>
+      findPath(home, id),
+    ),
+    ...listHistoryFiles(historyPath(home, id)),
+    ...[overridesPath, pauseMarkerPath, discardMarkerPath].map((findPath) =>
+      findPath(statusFilePath(home, id)),
+    ),
+    statusFilePath(home, id),
+    supervisorPath(home, id),
+    // A session without XDG_RUNTIME_DIR has put the socket into `run`.
+    ...[home.sockets, home.run].flatMap((sockets) =>
+      listSocketFiles(socketPath({ ...home, sockets }, id)),
+    ),
+    ...listSocketFiles(quorumSocketPattern(home).replace(/\{id\}(?=\.quorum$)/, `${id}`)),
+  ]
+  const locks = [...listLockedFiles(home).map(updateLockPath), graduationPath(home)]
+  return [
+    ...listGraduationFiles(home, ids),
+    ...[missingVotersPath(home), authorityPath(home), authorityKeyPath(home)],
+    ...[registryPath(home), ownerTokenPath(registryPath(home))],
+    ...[registryIdsPath(home), registryJournalPath(registryIdsPath(home))],
+    ...listSocketFiles(foregroundSocketPath(home)),
+    ...listLockedFiles(home),
+    ...locks.map((directory) => join(directory, lockFileName)),
+    ...ids.flatMap(listBrokerFiles),
+  ]
+}
+
+/** The directories that Jackdaw creates for a home, innermost first. */
+export const listHomeDirectories = (home: Home): string[] => [
+  ...listLockedFiles(home).map(updateLockPath),
+  dataRoot(home),
+  ...[logPath, historyPath, checkpointPath].map((findPath) => dirname(findPath(home, 0))),
+  ...[securityPath(home, ''), graduationPath(home), home.run],
+]
 
 const fits = (folder: string): boolean =>
   Buffer.byteLength(folder + longestSocketName) <= socketPathBytesMax

@@ -1,8 +1,9 @@
 /** What `start`, `status` and `why` report about the brokers' data and their last exit. */
+
 import { isDiskFull } from '../broker/full-disk.ts'
+import { dismissedPath, incidentsPath, orderPath } from '../broker/history-files.ts'
 import { readLog } from '../broker/log-rotation.ts'
-import { type Incident, incidentsPath, readIncidents } from '../broker/recovery/incidents.ts'
-import { orderPath } from '../broker/recovery/quorum-order.ts'
+import { type Incident, readIncidents } from '../broker/recovery/incidents.ts'
 import type { Disk } from '../host/disk.ts'
 import type { BrokerStatus } from './brokers.ts'
 import { type Home, historyPath, logPath } from './home.ts'
@@ -59,7 +60,7 @@ export function removeIncidents(disk: Disk, home: Home, id: number): void {
 }
 
 const findIncidents = (home: Home, id: number): string => incidentsPath(historyPath(home, id))
-const findDismissed = (home: Home, id: number): string => `${findIncidents(home, id)}.dismissed`
+const findDismissed = (home: Home, id: number): string => dismissedPath(historyPath(home, id))
 
 function readDismissed(disk: Disk, home: Home, id: number): Set<string> {
   const path = findDismissed(home, id)

@@ -1,7 +1,8 @@
 import type { ClusterHost } from './brokers.ts'
 import type { Home } from './home.ts'
+import { authorityPath } from './home.ts'
 import { keepPassword, knownPasswords, newPassword } from './passwords.ts'
-import { authorityPath, securedAddresses } from './secure.ts'
+import { securedAddresses } from './secure.ts'
 
 /** What a client needs for the listeners with TLS and a login. */
 export interface Login {

@@ -4,6 +4,7 @@
  * them would find no topics, or those of the other home.
  */
 
+import { isSameFile } from '../host/files.ts'
 import type { ClusterHost } from './brokers.ts'
 import { dataPath, type Home, propertiesPath } from './home.ts'
 import { editFile, readFileText, readWritten, withProperty } from './settings/file.ts'
@@ -42,6 +43,18 @@ export function followMove({ disk }: Pick<ClusterHost, 'disk'>, home: Home, id: 
     text = withProperty(text, name, followed.join(','))
   }
   editFile({ disk }, home, id, () => text)
+}
+
+/** The home of which this one is a copy that hasn't been started yet. */
+export function findOriginal(
+  { disk }: Pick<ClusterHost, 'disk'>,
+  home: Home,
+  id: number,
+  properties: ReadonlyMap<string, string>,
+): string | null {
+  const root = formerRoot(properties, id)
+  if (root === null || isSameFile(root, home.root)) return null
+  return disk.stat(propertiesPath({ root }, id)) === null ? null : root
 }
 
 /** The home for which this file was written, according to its data directory. */

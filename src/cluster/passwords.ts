@@ -5,10 +5,8 @@
 import type { Random } from '../host/random.ts'
 import { updateFile } from '../host/update-file.ts'
 import type { ClusterHost } from './brokers.ts'
-import { type Home, ownerOnly, securityPath } from './home.ts'
+import { type Home, ownerOnly, passwordsPath } from './home.ts'
 import { keepPrivate } from './secure.ts'
-
-const pathOf = (home: Pick<Home, 'root'>): string => securityPath(home, 'users.json')
 
 const passwordBytes = 18
 
@@ -19,7 +17,7 @@ export function knownPasswords(
   { disk }: Pick<ClusterHost, 'disk'>,
   home: Pick<Home, 'root'>,
 ): Map<string, string> {
-  const path = pathOf(home)
+  const path = passwordsPath(home)
   if (disk.stat(path) === null) return new Map()
   return new Map(Object.entries(JSON.parse(Buffer.from(disk.readFile(path)).toString())))
 }
@@ -37,5 +35,5 @@ export function keepPassword(
     else passwords.set(user, password)
     return `${JSON.stringify(Object.fromEntries(passwords), null, 2)}\n`
   }
-  return updateFile(host.disk, pathOf(home), change, ownerOnly)
+  return updateFile(host.disk, passwordsPath(home), change, ownerOnly)
 }

@@ -2,7 +2,8 @@
 
 import { nameBrokers } from '../base/format.ts'
 import { plainWord } from '../base/shell-word.ts'
-import { orderPath, readOrder, writeOrder } from '../broker/recovery/quorum-order.ts'
+import { orderPath } from '../broker/history-files.ts'
+import { readOrder, writeOrder } from '../broker/recovery/quorum-order.ts'
 import { planQuorum, type QuorumPlan } from '../broker/recovery/quorum-plan.ts'
 import { pollUntil } from '../host/clock.ts'
 import {

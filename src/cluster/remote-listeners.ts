@@ -14,7 +14,7 @@ import {
   signalBroker,
 } from './brokers.ts'
 import type { Graduation, NodeListener } from './graduation.ts'
-import { graduationPath, type Home, logPath, ownerOnly, remoteAccessPath } from './home.ts'
+import { type Home, logPath, nodeCertificatePath, ownerOnly, remoteAccessPath } from './home.ts'
 import { nodePrincipal } from './node-access.ts'
 import { controllerName, type NodeCertificate, tlsConfigs } from './node-files.ts'
 import { readWritten } from './settings/file.ts'
@@ -22,14 +22,12 @@ import { readWritten } from './settings/file.ts'
 /** A broker gives up after half a minute for each of its registrations. */
 const reloadTimeoutMs = 120_000
 
-const certificatePath = (home: Home): string => graduationPath(home, 'certificate.json')
-
 export function keepCertificate({ disk }: ClusterHost, home: Home, kept: NodeCertificate): void {
-  disk.replaceFile(certificatePath(home), Buffer.from(JSON.stringify(kept)), ownerOnly)
+  disk.replaceFile(nodeCertificatePath(home), Buffer.from(JSON.stringify(kept)), ownerOnly)
 }
 
 export const keptCertificate = ({ disk }: ClusterHost, home: Home): NodeCertificate =>
-  JSON.parse(Buffer.from(disk.readFile(certificatePath(home))).toString())
+  JSON.parse(Buffer.from(disk.readFile(nodeCertificatePath(home))).toString())
 
 /** The TCP listeners of a running broker, that of its controller last. */
 export function listenersOf({ addresses = {}, controllerAddress }: BrokerProcess): NodeListener[] {

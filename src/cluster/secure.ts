@@ -3,7 +3,6 @@
  * of its own, which signs the certificates of its brokers.
  */
 import { createPrivateKey, X509Certificate } from 'node:crypto'
-import { join } from 'node:path'
 import {
   advertisedAddress,
   hostAndPort,
@@ -13,7 +12,17 @@ import { findHostName } from '../host/machine-facts.ts'
 import { makePrivateFolder } from '../host/private-folder.ts'
 import { type Issued, isAddress, issueCertificate } from '../security/authority.ts'
 import { brokerIds, ClusterError, type ClusterHost, runningProcess } from './brokers.ts'
-import { type Home, ownerOnly, propertiesPath, securityPath } from './home.ts'
+import {
+  authorityKeyPath,
+  authorityPath,
+  authorityPrefix,
+  certificatePath,
+  dataRoot,
+  type Home,
+  ownerOnly,
+  propertiesPath,
+  securityPath,
+} from './home.ts'
 import { choosePort } from './ports.ts'
 import { readFileText, readWritten, withProperty } from './settings/file.ts'
 
@@ -32,13 +41,6 @@ const renewalMs = 30 * 86_400_000
 const serialBytes = 15
 
 type SecureHost = Pick<ClusterHost, 'disk' | 'clock' | 'random' | 'ports' | 'processes'>
-
-/** The certificate that clients have to trust. */
-export const authorityPath = (home: Pick<Home, 'root'>): string =>
-  securityPath(home, 'authority.pem')
-const authorityKeyPath = (home: Home): string => securityPath(home, 'authority.key')
-export const certificatePath = (home: Home, id: number): string =>
-  securityPath(home, `broker-${id}.pem`)
 
 /** Adds the listener to the properties files of brokers that do not have it. */
 export async function secureBrokers(
@@ -177,7 +179,7 @@ function securedText(
  */
 export function keepPrivate(home: Pick<Home, 'root'>): void {
   makePrivateFolder(securityPath(home, ''))
-  makePrivateFolder(join(home.root, 'data'))
+  makePrivateFolder(dataRoot(home))
 }
 
 /**
@@ -242,7 +244,7 @@ function authorityOf(host: SecureHost, home: Home): Issued {
     return { certificate: read(authorityPath(home)), key: read(authorityKeyPath(home)) }
   }
   const made = issueCertificate({
-    name: `Jackdaw on ${findHostName()}`,
+    name: authorityPrefix + findHostName(),
     hosts: [],
     issuer: null,
     days: authorityDays,

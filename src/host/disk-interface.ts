@@ -46,6 +46,8 @@ export interface Disk {
   open(path: string, mode: OpenMode): File
   /** Null if the path does not exist. */
   stat(path: string): Stat | null
+  /** Whether the path is a symbolic link, which `stat` follows. */
+  isLink(path: string): boolean
   list(path: string): DirectoryEntry[]
   /** Only the names, which takes a third less time than `list`. */
   names(path: string): string[]

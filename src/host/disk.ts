@@ -36,6 +36,7 @@ const nativeDisk: Disk = {
       changedMs: stat.ctimeMs,
     }
   },
+  isLink: (path) => fs.lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() ?? false,
   list: (path) =>
     fs
       .readdirSync(path, { withFileTypes: true })

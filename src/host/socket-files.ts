@@ -44,7 +44,7 @@ export class SocketFile {
   /** Removes the file if it's still ours. */
   remove(): void {
     if (this.#isOwn) {
-      if (this.#lock !== null) fs.rmSync(lockPath(this.path), { force: true })
+      if (this.#lock !== null) fs.rmSync(socketLockPath(this.path), { force: true })
       fs.rmSync(this.path, { force: true })
     }
     this.#unlock()
@@ -67,7 +67,7 @@ export class SocketFile {
   #claim(): void {
     fs.chmodSync(this.path, 0o600)
     this.#inode = identify(this.path)
-    const lock = takeFileLock(lockPath(this.path))
+    const lock = takeFileLock(socketLockPath(this.path))
     if (typeof lock !== 'number') return
     this.#lock = lock
     fs.writeSync(lock, `${process.pid}\n`)
@@ -79,7 +79,7 @@ export class SocketFile {
   }
 }
 
-const lockPath = (path: string): string => `${path}.lock`
+export const socketLockPath = (path: string): string => `${path}.lock`
 
 function identify(path: string): string | null {
   try {
@@ -109,7 +109,7 @@ export function removeOwnSockets(): void {
  */
 export function correctRefusal(error: NodeJS.ErrnoException, path: string): Error {
   if (!isMacOs || error.code !== 'ECONNREFUSED') return error
-  const pid = Number.parseInt(readText(lockPath(path)), 10)
-  if (!(pid > 0) || !exists(pid) || probeFileLock(lockPath(path)) !== 'held') return error
+  const pid = Number.parseInt(readText(socketLockPath(path)), 10)
+  if (!(pid > 0) || !exists(pid) || probeFileLock(socketLockPath(path)) !== 'held') return error
   return Object.assign(error, { code: 'EAGAIN', message: `connect EAGAIN ${path}` })
 }

@@ -14,7 +14,6 @@ export interface EpochStart {
   readonly startOffset: bigint
 }
 
-export const leaderEpochFile = 'leader-epoch-checkpoint'
 const undefinedEpoch = -1
 const undefinedOffset = -1n
 

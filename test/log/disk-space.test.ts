@@ -1,7 +1,9 @@
 /** The room that a log directory leaves on its disk. */
+
 import { setImmediate } from 'node:timers/promises'
 import { expect, test, vi } from 'vitest'
-import { DiskSpace, reserveFile } from '../../src/log/directories/disk-space.ts'
+import { DiskSpace } from '../../src/log/directories/disk-space.ts'
+import { reserveFile } from '../../src/log/directories/names.ts'
 import { SimDisk } from '../sim/disk.ts'
 import { SeededRandom } from '../sim/random.ts'
 import { append, batch, defaults, topicId, world } from './support.ts'

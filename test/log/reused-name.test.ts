@@ -1,9 +1,10 @@
 /**
  * A topic is deleted and created again. Checkpoints of the old topic must not apply to the new one.
  */
+
 import { expect, test } from 'vitest'
 import { deferred } from '../../src/base/deferred.ts'
-import { checkpointFiles } from '../../src/log/directories/checkpoints.ts'
+import { checkpointFiles } from '../../src/log/directories/names.ts'
 import { SimDisk } from '../sim/disk.ts'
 import { append, contents, defaults, listeningLogger, topicId, world } from './support.ts'
 

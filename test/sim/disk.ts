@@ -198,6 +198,10 @@ export class SimDisk implements Disk {
       : { size: node.content.size, isDirectory: false, modifiedMs: node.modifiedMs, changedMs }
   }
 
+  isLink(): boolean {
+    return false
+  }
+
   list(path: string): DirectoryEntry[] {
     const { entries } = this.#folder(path)
     return [...entries].map(([name, node]) => ({ name, isDirectory: node instanceof FolderNode }))

@@ -106,6 +106,7 @@ export function enforceWindowsRules(disk: Disk): Disk {
     open,
     rename,
     stat: (path) => disk.stat(resolve(path)),
+    isLink: (path) => disk.isLink(resolve(path)),
     list: (path) => disk.list(resolve(path)),
     names: (path) => disk.names(resolve(path)),
     readFile: (path) => disk.readFile(resolve(path)),

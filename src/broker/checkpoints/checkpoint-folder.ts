@@ -10,12 +10,15 @@
  * Invariant: a checkpoint is only removed once its successor is flushed. Sizes and checksums show
  * whether a file has been damaged since.
  */
+
 import { dirname } from 'node:path'
 import type { Disk } from '../../host/disk.ts'
+import { parseFolder } from '../../log/directories/names.ts'
 import { syncsAtOnce } from '../../log/flushing/flush-rounds.ts'
 import { isRestorable, type SavedLog } from '../../log/saved-log.ts'
 import { savedMetadata } from '../../protocol/apis/prepare-rollback.ts'
 import { savedGroups, savedShareGroups } from '../../protocol/apis/save-checkpoint.ts'
+import { magicAt } from '../../protocol/batch/layout.ts'
 import { decodeFrom, encodeInto } from '../../protocol/codec.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import { Reader } from '../../protocol/reader.ts'
@@ -64,6 +67,36 @@ function encodeIndex(value: Checkpoint): Uint8Array {
   return writer.toBuffer()
 }
 
+/** An interrupted save or removal leaves the files of partitions without their index. */
+function isForeign(disk: Disk, path: string): boolean {
+  try {
+    const stat = disk.stat(path)
+    if (!stat?.isDirectory) return stat !== null
+    const entries = disk.list(path)
+    if (entries.some(({ name }) => name === indexFile)) return false
+    return entries.some(
+      ({ name, isDirectory }) =>
+        isDirectory || parseFolder(name) === null || !mayHoldBatches(disk, `${path}/${name}`),
+    )
+  } catch {
+    // What can't be read can't be proved to be a checkpoint.
+    return true
+  }
+}
+
+/** Names such as `epoch-3` are common. Bytes that a power failure has lost read as zeros. */
+function mayHoldBatches(disk: Disk, path: string): boolean {
+  const start = new Uint8Array(magicAt + 1)
+  const file = disk.open(path, 'read')
+  try {
+    file.read(start, 0)
+  } finally {
+    file.close()
+  }
+  // A batch begins with its base offset, which is far below 2^48.
+  return start[0] === 0 && start[1] === 0 && start[magicAt]! <= 2
+}
+
 export class CheckpointFolder {
   readonly #disk: Disk
   readonly #usualPath: string
@@ -100,11 +133,20 @@ export class CheckpointFolder {
     return `${this.#usualPath}.old`
   }
 
+  get #paths(): string[] {
+    return [this.#nextPath, this.#oldPath, this.#usualPath]
+  }
+
   /**
    * Saves and flushes the next checkpoint, and keeps the latest one. `batchesOf` returns the records
    * of a partition. If this throws, nothing is left of the next checkpoint.
    */
   async save(next: NewCheckpoint, batchesOf: BatchesOf): Promise<void> {
+    const foreign = this.#paths.find((path) => isForeign(this.#disk, path))
+    if (foreign !== undefined) {
+      const text = `the checkpoint cannot be saved, because ${foreign} isn't one of Jackdaw's; move it away`
+      throw new KafkaError('KAFKA_STORAGE_ERROR', text)
+    }
     const save = ++this.#saves
     this.#next = null
     try {
@@ -174,9 +216,9 @@ export class CheckpointFolder {
   }
 
   delete(): void {
-    this.#disk.removeTree(this.#oldPath)
-    this.#disk.removeTree(this.#usualPath)
+    for (const path of this.#paths) if (!isForeign(this.#disk, path)) this.#disk.removeTree(path)
     this.#latest = null
+    this.#next = null
   }
 
   /** Removes what was saved at this time and is not used. */

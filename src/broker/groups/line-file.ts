@@ -5,7 +5,9 @@
  * Lines are not flushed to disk. A power failure can lose the last ones, a crash of the process
  * cannot.
  */
+
 import type { Disk, File } from '../../host/disk.ts'
+import { olderOf } from '../history-files.ts'
 import type { Logger } from '../logger.ts'
 
 export interface LineFileOptions {
@@ -103,8 +105,3 @@ export class LineFile<Line> {
 }
 
 const newline = 10
-
-export const olderOf = (path: string): string => `${path}.1`
-
-/** The list of archived records is stored next to the history of groups. */
-export const givenUpPath = (historyPath: string): string => `${historyPath}.given-up`

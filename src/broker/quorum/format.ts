@@ -6,17 +6,17 @@
  * (KIP-853). It is missing if the voters are static or if the directory is to join a quorum.
  * Kafka 4.4 writes the first records into that snapshot instead (KIP-1170).
  */
+
 import type { Clock } from '../../host/clock.ts'
 import type { Disk } from '../../host/disk.ts'
-import { formatMetaProperties, metaPropertiesFile } from '../../log/directories/directory-files.ts'
+import { formatMetaProperties } from '../../log/directories/directory-files.ts'
+import { bootstrapFile, metaPropertiesFile } from '../../log/directories/names.ts'
 import { initialRecords } from '../../metadata/features.ts'
 import type { MetadataRecord } from '../../metadata/records.ts'
 import type { Voter } from '../../raft/voters.ts'
 import { socketVoterEndpoint } from './node-addresses.ts'
 import { diskFiles, type QuorumFiles } from './quorum-files.ts'
 import { readSnapshot, readWholeSnapshot, snapshotBytes, snapshotName } from './snapshots.ts'
-
-const bootstrapFile = 'bootstrap.checkpoint'
 
 /** The levels of kraft.version that this software supports. */
 export const kraftVersions = { min: 0, max: 1 }

@@ -1,6 +1,8 @@
 /** Inspects log directories without loading the code that formats them, which is large. */
+
 import type { Disk } from '../../host/disk.ts'
-import { metaPropertiesFile, readMetaProperties } from '../../log/directories/directory-files.ts'
+import { readMetaProperties } from '../../log/directories/directory-files.ts'
+import { metaPropertiesFile } from '../../log/directories/names.ts'
 
 /** Whether the directory belongs to a node already. */
 export function isFormatted(disk: Disk, directory: string): boolean {

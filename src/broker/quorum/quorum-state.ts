@@ -2,14 +2,14 @@
  * The quorum-state file with the epoch, the leader and the vote (KIP-595). Version 0 also has
  * static voters. Version 1 is for voters in the log (KIP-853).
  */
+
 import { zeroUuid } from '../../base/uuid.ts'
+import { quorumStateFile } from '../../log/directories/names.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import { formatQuorumState, parseQuorumState } from '../../protocol/records/files.ts'
 import type { QuorumState } from '../../raft/messages.ts'
 import type { VoterSet } from '../../raft/voters.ts'
 import type { QuorumFiles } from './quorum-files.ts'
-
-const name = 'quorum-state'
 
 /** Null if the file is missing or damaged. */
 export function readQuorumState(files: QuorumFiles): QuorumState | null {
@@ -26,7 +26,7 @@ export function staticVoterIds(files: QuorumFiles): number[] {
 }
 
 function readState(files: QuorumFiles): ReturnType<typeof parseQuorumState>['value'] | null {
-  const bytes = files.read(name)
+  const bytes = files.read(quorumStateFile)
   if (bytes === null) return null
   const text = Buffer.from(bytes).toString()
   try {
@@ -37,7 +37,7 @@ function readState(files: QuorumFiles): ReturnType<typeof parseQuorumState>['val
     if (!isNewer) return null
     throw new KafkaError(
       'KAFKA_STORAGE_ERROR',
-      `__cluster_metadata-0/${name} in the metadata log directory cannot be read: ${cause.message}; restore the file from a backup, or move it away`,
+      `__cluster_metadata-0/${quorumStateFile} in the metadata log directory cannot be read: ${cause.message}; restore the file from a backup, or move it away`,
       { cause },
     )
   }
@@ -59,5 +59,5 @@ export function writeQuorumState(
           votedId,
           currentVoters: voters.map(({ id }) => ({ voterId: id })),
         })
-  files.replace(name, Buffer.from(text))
+  files.replace(quorumStateFile, Buffer.from(text))
 }

@@ -2,10 +2,12 @@
  * Records in which boot of the machine a broker has last served. After an unclean stop, that tells
  * a crash of the machine, which takes the page cache, from one of the process, which doesn't.
  */
+
 import { dirname } from 'node:path'
 import { type Boot, hasRestarted } from '../../host/boot.ts'
 import type { Disk } from '../../host/disk.ts'
 import { formatChecked, readChecked } from '../../log/directories/checked-json.ts'
+import { bootPath } from '../history-files.ts'
 
 interface Content {
   readonly boot: Boot
@@ -24,7 +26,7 @@ export class BootFile {
   /** `historyPath` is `jackdaw.history.file`, or any path beside which the file may be. */
   constructor(disk: Disk, historyPath: string) {
     this.#disk = disk
-    this.#path = `${historyPath}.boot`
+    this.#path = bootPath(historyPath)
   }
 
   /**

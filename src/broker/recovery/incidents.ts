@@ -47,8 +47,6 @@ export interface MissingRange {
   readonly foundStart?: string
 }
 
-export const incidentsPath = (historyPath: string): string => `${historyPath}.incidents`
-
 export function readIncidents(disk: Disk, path: string): Incident[] {
   const stat = disk.stat(path)
   if (stat === null) return []

@@ -1,6 +1,7 @@
 /** Compares a replica at startup with what the metadata and the last run say that it had. */
+
 import { larger, smaller } from '../../base/bigint.ts'
-import { partitionMetadataFile } from '../../log/directories/directory-files.ts'
+import { partitionMetadataFile } from '../../log/directories/names.ts'
 import type { LogConfig } from '../../log/log-config.ts'
 import type { LogManager } from '../../log/log-manager.ts'
 import type { PartitionLog } from '../../log/partition-log.ts'

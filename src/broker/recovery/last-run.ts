@@ -2,6 +2,7 @@
  * Where this broker's logs ended when it last shut down. A copy of that lies outside the log
  * directories, so it's still known if one of them is deleted or replaced by an older copy.
  */
+
 import { dirname } from 'node:path'
 import type { Disk } from '../../host/disk.ts'
 import { formatChecked, readChecked } from '../../log/directories/checked-json.ts'
@@ -9,6 +10,7 @@ import { parseEpochs } from '../../log/leader-epochs.ts'
 import type { LogManager } from '../../log/log-manager.ts'
 import { formatLogKey } from '../../metadata/controller-state.ts'
 import type { BrokerImage } from '../../metadata/image.ts'
+import { logEndsPath } from '../history-files.ts'
 import type { ReplicaId } from './incidents.ts'
 import { findLogEnd, type LogEnd } from './rollback-epochs.ts'
 
@@ -37,7 +39,7 @@ export class LogEndsFile {
   constructor(disk: Disk, logs: LogManager, historyPath: string | null) {
     this.#disk = disk
     this.#logs = logs
-    this.#path = historyPath && `${historyPath}.log-ends`
+    this.#path = historyPath && logEndsPath(historyPath)
   }
 
   read(registration: BrokerImage | undefined): LastRun {

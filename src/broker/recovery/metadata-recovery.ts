@@ -12,8 +12,13 @@ import { smaller } from '../../base/bigint.ts'
 import { zeroUuid } from '../../base/uuid.ts'
 import type { Clock } from '../../host/clock.ts'
 import type { Disk } from '../../host/disk.ts'
-import { cleanShutdownFile, metaPropertiesFile } from '../../log/directories/directory-files.ts'
-import { metadataTopic, parseFolder } from '../../log/directories/names.ts'
+import {
+  cleanShutdownFile,
+  metadataTopic,
+  metaPropertiesFile,
+  parseFolder,
+  witnessFile,
+} from '../../log/directories/names.ts'
 import type { LogManager } from '../../log/log-manager.ts'
 import type { PartitionLog } from '../../log/partition-log.ts'
 import { DamagedMetadata } from '../../log/segments/damage.ts'
@@ -41,7 +46,7 @@ import {
   type Standing,
   writeOrder,
 } from './quorum-order.ts'
-import { formatWitness, readWitness, type Witness, witnessFile } from './witness.ts'
+import { formatWitness, readWitness, type Witness } from './witness.ts'
 
 export interface MetadataRecoveryOptions {
   readonly disk: Disk

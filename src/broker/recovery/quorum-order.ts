@@ -55,8 +55,6 @@ export interface RejoinOrder {
 
 export type QuorumOrder = LeadOrder | RejoinOrder
 
-export const orderPath = (historyPath: string): string => `${historyPath}.quorum`
-
 export const readOrder = (disk: Disk, path: string): QuorumOrder | null =>
   readChecked<QuorumOrder>(disk, path)
 

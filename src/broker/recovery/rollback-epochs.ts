@@ -1,6 +1,8 @@
 /** Tells from leader epochs which records a rollback has removed. */
+
 import type { Disk } from '../../host/disk.ts'
 import { readChecked } from '../../log/directories/checked-json.ts'
+import { earlierRollbacksFile } from '../../log/directories/names.ts'
 import type { PartitionLog } from '../../log/partition-log.ts'
 import type { PartitionImage, PartitionRollback } from '../../metadata/image.ts'
 
@@ -48,7 +50,7 @@ export class EarlierRollbacks {
   #logs: Rollbacks | null = null
 
   constructor(disk: Disk, directory: string) {
-    const path = `${directory}/.jackdaw_rollbacks`
+    const path = `${directory}/${earlierRollbacksFile}`
     this.#read = () => readChecked<{ logs?: Rollbacks }>(disk, path)?.logs ?? {}
   }
 

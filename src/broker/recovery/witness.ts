@@ -1,6 +1,8 @@
 /** The file that records how far the metadata log was flushed, and in which epoch. */
+
 import type { Disk } from '../../host/disk.ts'
 import { formatChecked, readChecked } from '../../log/directories/checked-json.ts'
+import { witnessFile } from '../../log/directories/names.ts'
 
 export interface Witness {
   readonly directoryId?: string | undefined
@@ -18,7 +20,6 @@ export interface Witness {
   readonly isRejoining: boolean
 }
 
-export const witnessFile = '.jackdaw_quorum'
 /** The file is padded, so that one write in place replaces it, even on a full disk. */
 const witnessBytes = 256
 

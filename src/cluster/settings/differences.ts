@@ -1,9 +1,10 @@
 /** Compares the settings of a home's brokers with each other, and with their files. */
+
 import { withDefaults } from '../../broker/configs/jackdaw-configs.ts'
 import { findWrittenSize } from '../../broker/configs/sized-configs.ts'
 import { runningProcess } from '../brokers.ts'
+import { certificatePath } from '../home.ts'
 import type { LocalCluster } from '../local-cluster.ts'
-import { certificatePath } from '../secure.ts'
 import type { Settings } from './file.ts'
 import { isIdentifying } from './new-broker.ts'
 import {

@@ -1,8 +1,10 @@
 /** The first start of a broker whose addition was interrupted before it ran. */
+
 import { listAbandoned } from '../addition-notes.ts'
 import { isSupervised, runningProcess } from '../brokers.ts'
+import { certificatePath } from '../home.ts'
 import type { LocalCluster } from '../local-cluster.ts'
-import { certificatePath, inheritCertificate } from '../secure.ts'
+import { inheritCertificate } from '../secure.ts'
 import {
   formatOverrides,
   type Overrides,

@@ -2,10 +2,10 @@
 import { type ListenerAddress, listenerText } from '../../broker/network/listener-addresses.ts'
 import { defaultListeners, listListeners } from '../addresses.ts'
 import { type BrokerProcess, brokerIds } from '../brokers.ts'
-import { dataPath, ownerOnly, propertiesPath } from '../home.ts'
+import { certificatePath, dataPath, ownerOnly, propertiesPath } from '../home.ts'
 import type { LocalCluster } from '../local-cluster.ts'
 import { choosePort } from '../ports.ts'
-import { certificatePath, inheritCertificate } from '../secure.ts'
+import { inheritCertificate } from '../secure.ts'
 import { readFileText, readWritten, type Settings, withProperty } from './file.ts'
 import {
   findOverrides,

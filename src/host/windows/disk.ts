@@ -88,6 +88,7 @@ export function adaptToWindows(disk: Disk, wait: (ms: number) => void = block): 
     syncDirectory,
     isReservedName,
     stat: (path) => patiently(() => disk.stat(path)),
+    isLink: (path) => patiently(() => disk.isLink(path)),
     list: (path) => disk.list(path),
     names: (path) => disk.names(path),
     readFile: (path) => patiently(() => disk.readFile(path)),

@@ -4,11 +4,11 @@
  *
  * A mismatch only rebuilds the index, so outdated checksums do no harm.
  */
+
 import type { Disk } from '../../host/disk.ts'
 import type { PartitionLog } from '../partition-log.ts'
 import { formatChecked, readChecked } from './checked-json.ts'
-
-const fileName = '.jackdaw_txnindexes'
+import { abortedChecksumsFile } from './names.ts'
 
 /** By the base offset of the segment. */
 export type IndexChecksums = Readonly<Record<string, number>>
@@ -21,7 +21,7 @@ export class AbortedChecksums {
 
   constructor(disk: Disk, directory: string) {
     this.#disk = disk
-    this.#path = `${directory}/${fileName}`
+    this.#path = `${directory}/${abortedChecksumsFile}`
   }
 
   read(): void {

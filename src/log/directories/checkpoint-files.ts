@@ -1,20 +1,15 @@
 /** The checkpoint files of one log directory, with a copy of their content in memory. */
+
 import type { Disk } from '../../host/disk.ts'
 import type { FlushRounds } from '../flushing/flush-rounds.ts'
 import {
   type Checkpoint,
   type CheckpointEntry,
   type CheckpointName,
-  checkpointFiles,
   formatCheckpoint,
   parseCheckpoint,
 } from './checkpoints.ts'
-
-/**
- * Exists while `log-start-offset-checkpoint` may name segments that retention has removed. It's
- * empty, so a full disk has room for it.
- */
-const outdatedStartsFile = '.jackdaw_outdated_starts'
+import { checkpointFiles, outdatedStartsFile } from './names.ts'
 
 export class CheckpointFiles {
   readonly #disk: Disk

@@ -3,15 +3,11 @@
  *
  *   "0" LF, number of entries LF, then a line "topic partition offset" each
  */
+
 import type { Disk } from '../../host/disk.ts'
 import { KafkaError } from '../../protocol/errors.ts'
+import { checkpointFiles } from './names.ts'
 
-export const checkpointFiles = {
-  recoveryPoint: 'recovery-point-offset-checkpoint',
-  highWatermark: 'replication-offset-checkpoint',
-  logStart: 'log-start-offset-checkpoint',
-  cleaner: 'cleaner-offset-checkpoint',
-} as const
 export type CheckpointName = keyof typeof checkpointFiles
 
 /**

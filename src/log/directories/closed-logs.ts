@@ -4,15 +4,15 @@
  * The file is ours, and Apache Kafka ignores it. It only counts with the mark of the same stop, and
  * only for a log whose files have not changed since. After a crash there is no mark.
  */
+
 import type { Disk, Stat } from '../../host/disk.ts'
-import { formatEpochs, leaderEpochFile } from '../leader-epochs.ts'
+import { formatEpochs } from '../leader-epochs.ts'
 import type { PartitionLog } from '../partition-log.ts'
 import type { Segment } from '../segments/segment.ts'
 import { formatChecked, readChecked } from './checked-json.ts'
-import { partitionMetadataFile } from './directory-files.ts'
 import * as names from './names.ts'
+import { closedLogsFile, leaderEpochFile, partitionMetadataFile } from './names.ts'
 
-const closedLogsFile = '.jackdaw_cleanshutdown'
 const version = 2
 
 /** Offsets are texts, because JSON has no 64-bit integers. */

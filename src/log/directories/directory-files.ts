@@ -2,14 +2,12 @@
  * The small files that identify the owner of a log directory and the topic of a partition, and that
  * mark a clean stop.
  */
+
 import { formatProperties, parseProperties } from '../../base/properties.ts'
 import { uuidText, writeUuid } from '../../base/uuid.ts'
 import type { Disk } from '../../host/disk.ts'
 import { KafkaError } from '../../protocol/errors.ts'
-
-export const metaPropertiesFile = 'meta.properties'
-export const cleanShutdownFile = '.kafka_cleanshutdown'
-export const partitionMetadataFile = 'partition.metadata'
+import { cleanShutdownFile, metaPropertiesFile, partitionMetadataFile } from './names.ts'
 
 export interface MetaProperties {
   readonly clusterId: string

@@ -3,9 +3,8 @@
  * and one cluster, or be new.
  */
 import { KafkaError } from '../../protocol/errors.ts'
-import { metaPropertiesFile } from './directory-files.ts'
 import type { LogDirectory } from './log-directory.ts'
-import { logSuffix, metadataTopic } from './names.ts'
+import { logSuffix, metadataTopic, metaPropertiesFile } from './names.ts'
 
 const metadataFolder = `${metadataTopic}-0`
 

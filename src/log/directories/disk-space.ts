@@ -3,8 +3,10 @@
  * deleting a topic is a record in the metadata log. So records are refused while there's still
  * room, and a reserve file holds some space back from other programs.
  */
+
 import type { Disk } from '../../host/disk.ts'
 import type { Random } from '../../host/random.ts'
+import { reserveFile } from './names.ts'
 
 /** `copies` are a follower's records. `state` is the coordinators' records and new partitions. */
 export type SpaceUse = 'records' | 'copies' | 'state'
@@ -19,8 +21,6 @@ const fullScaleBytes = 64 * mebibyte
 const creditBytesMax = 16 * mebibyte
 /** So many brokers can spend their credit at once without going below the floor. */
 const creditShares = 16
-
-export const reserveFile = '.jackdaw_reserve'
 
 type Space = { readonly totalBytes: bigint; readonly usableBytes: bigint }
 

@@ -201,6 +201,7 @@ export class FutureLogs {
   #promote({ directory, log: future }: Place, like: Offsets, cleanedUpTo: bigint | null) {
     const { disk, folders } = this.#options
     const { name, topic, partition, topicId } = future
+    folders.freeName(directory, name)
     moveFolder(disk, directory.path, { from: basename(future.directory), to: name })
     disk.syncDirectory(directory.path)
     directory.futures.delete(name)

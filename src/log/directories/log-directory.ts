@@ -21,23 +21,20 @@ import {
   type Checkpoint,
   type CheckpointEntry,
   type CheckpointName,
-  checkpointFiles,
   readCheckpoint,
   withoutCheckpoint,
 } from './checkpoints.ts'
 import { ClosedLogs, writeClosedLogs } from './closed-logs.ts'
 import {
-  cleanShutdownFile,
   formatCleanShutdown,
   formatMetaProperties,
   type MetaProperties,
-  metaPropertiesFile,
   readCleanShutdown,
   readMetaProperties,
 } from './directory-files.ts'
 import { adviceOn } from './disk-error-advice.ts'
 import { DiskSpace, type SpaceUse } from './disk-space.ts'
-import { metadataTopic } from './names.ts'
+import { checkpointFiles, cleanShutdownFile, metadataTopic, metaPropertiesFile } from './names.ts'
 import { Trash } from './trash.ts'
 
 export type DirectoryHost = Omit<

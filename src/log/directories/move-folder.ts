@@ -6,9 +6,11 @@
  * before it opens a log, so the broker never uses half a directory. Moves are synchronous, so one
  * record for each log directory is enough.
  */
+
 import { dirname } from 'node:path'
 import type { Disk } from '../../host/disk.ts'
 import { formatChecked, readChecked } from './checked-json.ts'
+import { moveFile } from './names.ts'
 
 /** Both are names in the same log directory, which may be moved itself before the next start. */
 export interface FolderMove {
@@ -17,8 +19,6 @@ export interface FolderMove {
   /** Moving a file copies it out of the lower layer, so unwanted files are removed in place. */
   readonly isDiscarded?: boolean
 }
-
-const moveFile = '.jackdaw_move'
 
 export function moveFolder(disk: Disk, directory: string, move: FolderMove): void {
   try {

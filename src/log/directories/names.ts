@@ -1,4 +1,42 @@
-/** Kafka's names for the files and folders of a log directory. */
+/** The names of the files and folders of a log directory. */
+
+export const metaPropertiesFile = 'meta.properties'
+export const bootstrapFile = 'bootstrap.checkpoint'
+export const cleanShutdownFile = '.kafka_cleanshutdown'
+export const checkpointFiles = {
+  recoveryPoint: 'recovery-point-offset-checkpoint',
+  highWatermark: 'replication-offset-checkpoint',
+  logStart: 'log-start-offset-checkpoint',
+  cleaner: 'cleaner-offset-checkpoint',
+} as const
+
+export const closedLogsFile = '.jackdaw_cleanshutdown'
+export const moveFile = '.jackdaw_move'
+/**
+ * Exists while `log-start-offset-checkpoint` may name segments that retention has removed. It's
+ * empty, so a full disk has room for it.
+ */
+export const outdatedStartsFile = '.jackdaw_outdated_starts'
+export const witnessFile = '.jackdaw_quorum'
+export const reserveFile = '.jackdaw_reserve'
+export const abortedChecksumsFile = '.jackdaw_txnindexes'
+export const earlierRollbacksFile = '.jackdaw_rollbacks'
+
+/** `jackdaw reset` deletes only the files in these two lists, and in this order. */
+export const kafkaFiles: readonly string[] = [
+  ...Object.values(checkpointFiles),
+  ...[cleanShutdownFile, bootstrapFile, metaPropertiesFile],
+]
+export const jackdawFiles: readonly string[] = [
+  ...[closedLogsFile, moveFile, outdatedStartsFile, witnessFile, reserveFile],
+  ...[abortedChecksumsFile, earlierRollbacksFile],
+]
+
+export const partitionMetadataFile = 'partition.metadata'
+export const leaderEpochFile = 'leader-epoch-checkpoint'
+export const quorumStateFile = 'quorum-state'
+/** Tells a copy of cut records from other `-stray` directories. */
+export const setAsideFile = 'set-aside'
 
 export const logSuffix = '.log'
 export const offsetIndexSuffix = '.index'

@@ -1,4 +1,5 @@
 /** The partition folders of a log directory: opens, creates and renames them. */
+
 import type { Disk } from '../../host/disk.ts'
 import type { Random } from '../../host/random.ts'
 import { KafkaError } from '../../protocol/errors.ts'
@@ -10,6 +11,7 @@ import { writeTopicId } from './directory-files.ts'
 import type { LogDirectory } from './log-directory.ts'
 import { type FolderMove, moveFolder } from './move-folder.ts'
 import { type FolderState, markedFolder, metadataTopic, parseFolder } from './names.ts'
+import { isForeignDirectory } from './partition-proof.ts'
 
 export interface LoadOptions {
   readonly config: (topic: string) => LogConfig
@@ -50,7 +52,13 @@ export class PartitionFolders {
       }
       const { topic, partition, state } = found
       if (topic === metadataTopic && state === 'live') continue
-      if (state === 'delete') {
+      if (
+        state !== 'stray' &&
+        !directory.closedLogs?.find(name) &&
+        isForeignDirectory(disk, path)
+      ) {
+        logger.warn({ path }, "skipped a directory that has none of a partition's files")
+      } else if (state === 'delete') {
         directory.trash.removeLater([path], options.config(topic).fileDeleteDelayMs)
       } else if (state === 'future') {
         yield () => this.#openFuture(directory, name, { topic, partition }, options)
@@ -178,6 +186,7 @@ export class PartitionFolders {
         )
       }
       directory.forget(name)
+      if (!asFuture) this.freeName(directory, name)
       disk.makeDirectory(folder)
       writeTopicId(disk, folder, at.topicId)
       const { context } = directory
@@ -195,6 +204,15 @@ export class PartitionFolders {
     } catch (error) {
       throw directory.handleDiskError(error)
     }
+  }
+
+  /** A user's directory must not become part of a partition, with which it would be deleted. */
+  freeName(directory: LogDirectory, name: string): void {
+    const { disk, logger } = this.#host
+    const taken = `${directory.path}/${name}`
+    if (!disk.stat(taken)?.isDirectory || !isForeignDirectory(disk, taken)) return
+    const path = this.renameTo(directory, name, 'stray')
+    logger.warn({ path }, 'renamed a directory whose name a partition needs')
   }
 
   /** Renames the folder for its new state and returns the new path. */

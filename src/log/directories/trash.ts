@@ -60,9 +60,9 @@ export class Trash {
   async #remove(path: string): Promise<void> {
     const { disk, logger } = this.#host
     try {
-      const stat = this.#closed ? null : disk.stat(path)
-      if (stat === null) return
-      if (stat.isDirectory) {
+      if (this.#closed) return
+      // Like Kafka, this removes a symbolic link, and not what it leads to.
+      if (!disk.isLink(path) && disk.stat(path)?.isDirectory) {
         for (const name of disk.names(path)) await this.#remove(`${path}/${name}`)
       }
       if (!this.#closed) await disk.removeTreeLater(path)

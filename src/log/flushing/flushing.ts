@@ -4,10 +4,12 @@
  * Callers that arrive during a flush share the next one, so one fdatasync serves all writes that
  * wait for it. `flush-rounds.ts` does the same across the partitions of a directory.
  */
+
 import { dirname } from 'node:path'
 import { smaller } from '../../base/bigint.ts'
 import { KafkaError } from '../../protocol/errors.ts'
-import { formatTopicId, partitionMetadataFile } from '../directories/directory-files.ts'
+import { formatTopicId } from '../directories/directory-files.ts'
+import { partitionMetadataFile } from '../directories/names.ts'
 import type { LeaderEpochs } from '../leader-epochs.ts'
 import type { PooledFile } from '../segments/open-files.ts'
 import type { SegmentStore } from '../segments/segment-store.ts'

@@ -6,9 +6,10 @@
  * The marker's name ends in `.deleted`, so Apache Kafka removes the file at its start. Otherwise
  * the marker could empty a log that Apache Kafka has written to in the meantime.
  */
+
 import type { LogContext } from '../context.ts'
 import * as names from '../directories/names.ts'
-import { leaderEpochFile } from '../leader-epochs.ts'
+import { leaderEpochFile } from '../directories/names.ts'
 
 interface Folder {
   readonly context: Pick<LogContext, 'disk' | 'logger'>

@@ -4,14 +4,16 @@
  * After a clean stop only the batches after the last index entry of each segment are read, and none
  * of a log whose files have not changed since.
  */
+
 import { basename } from 'node:path'
 import { larger, smaller } from '../../base/bigint.ts'
 import type { LogContext } from '../context.ts'
 import type { IndexChecksums } from '../directories/aborted-checksums.ts'
 import type { ClosedLog } from '../directories/closed-logs.ts'
-import { partitionMetadataFile, readTopicId } from '../directories/directory-files.ts'
+import { readTopicId } from '../directories/directory-files.ts'
 import * as names from '../directories/names.ts'
-import { type EpochStart, LeaderEpochs, leaderEpochFile, parseEpochs } from '../leader-epochs.ts'
+import { leaderEpochFile, partitionMetadataFile } from '../directories/names.ts'
+import { type EpochStart, LeaderEpochs, parseEpochs } from '../leader-epochs.ts'
 import type { LogConfig } from '../log-config.ts'
 import { PartitionLog } from '../partition-log.ts'
 import { ProducerState } from '../producers/producer-state.ts'

@@ -2,10 +2,11 @@
  * Compares a log with what other files say that it had. This only gathers evidence: whether records
  * are lost also depends on the metadata and on the other replicas.
  */
+
 import { larger } from '../../base/bigint.ts'
-import { checkpointFiles } from '../directories/checkpoints.ts'
 import { type ClosedLog, listSegmentSizes } from '../directories/closed-logs.ts'
 import * as names from '../directories/names.ts'
+import { checkpointFiles } from '../directories/names.ts'
 import type { Segment } from '../segments/segment.ts'
 import type { Segments } from '../segments/segments.ts'
 import type { MissingRecords } from './log-damage.ts'

@@ -15,8 +15,6 @@ import type { SegmentStore } from '../segments/segment-store.ts'
 /** For all copies in a log directory together. No copy is ever deleted to make room. */
 export const setAsideBytesMax = 250_000_000
 const pieceBytesMax = 1 << 20
-/** Tells these directories from other strays, which don't count towards the limit. */
-const markerFile = 'set-aside'
 
 /** The end of a log, from a batch boundary on. */
 export interface Tail {
@@ -45,7 +43,7 @@ export function setAside(store: SegmentStore, tail: Tail): string | null {
   const folder = `${root}/${names.markedFolder(topic, partition, { state: 'stray', uniqueHex })}`
   try {
     disk.makeDirectory(folder)
-    disk.writeFile(`${folder}/${markerFile}`, new Uint8Array(0))
+    disk.writeFile(`${folder}/${names.setAsideFile}`, new Uint8Array(0))
     for (const part of parts) if (room > 0) room -= copy(disk, part, { folder, bytesMax: room })
   } catch (error) {
     if (!isDiskFull(error)) throw error
@@ -82,7 +80,7 @@ function copy(
 function measureCopies(disk: Disk, root: string): number {
   return disk
     .names(root)
-    .filter((name) => name.endsWith('-stray') && disk.stat(`${root}/${name}/${markerFile}`))
+    .filter((name) => name.endsWith('-stray') && disk.stat(`${root}/${name}/${names.setAsideFile}`))
     .flatMap((name) => disk.names(`${root}/${name}`).map((file) => `${root}/${name}/${file}`))
     .reduce((sum, path) => sum + (disk.stat(path)?.size ?? 0), 0)
 }

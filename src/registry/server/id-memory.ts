@@ -1,3 +1,4 @@
+import { registryJournalPath } from '../../cluster/home.ts'
 import type { Disk } from '../../host/disk.ts'
 import {
   emptyState,
@@ -26,7 +27,7 @@ export class IdMemory {
   constructor(disk: Disk, path: string) {
     this.#disk = disk
     this.#path = path
-    this.#journalPath = `${path}.schemas`
+    this.#journalPath = registryJournalPath(path)
   }
 
   /** Returns the state of an empty topic. Call this once, before `write`. */

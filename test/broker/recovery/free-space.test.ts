@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { freeSpace } from '../../../src/broker/recovery/free-space.ts'
-import { reserveFile } from '../../../src/log/directories/disk-space.ts'
+import { reserveFile } from '../../../src/log/directories/names.ts'
 import { SimDisk } from '../../sim/disk.ts'
 
 test('a start on a full disk only removes deleted partitions and the reserve', () => {

@@ -1,4 +1,5 @@
 /** A controller's files, which a test writes, damages and opens as a starting node does. */
+
 import { controlBatch } from '../../../src/broker/quorum/metadata-batches.ts'
 import { snapshotBytes, snapshotName } from '../../../src/broker/quorum/snapshots.ts'
 import { voterSetRecords } from '../../../src/broker/quorum/voter-records.ts'
@@ -12,12 +13,8 @@ import {
   readOrder,
   writeOrder,
 } from '../../../src/broker/recovery/quorum-order.ts'
-import {
-  formatWitness,
-  readWitness,
-  type Witness,
-  witnessFile,
-} from '../../../src/broker/recovery/witness.ts'
+import { formatWitness, readWitness, type Witness } from '../../../src/broker/recovery/witness.ts'
+import { witnessFile } from '../../../src/log/directories/names.ts'
 import type { PartitionLog } from '../../../src/log/partition-log.ts'
 import { append, listeningLogger, topicId, world } from '../../log/support.ts'
 import { voters as threeVoters } from '../../raft/nodes.ts'

@@ -1,11 +1,13 @@
 /** How a local cluster goes on when no majority of its voters can vote. */
+
 import { expect, test } from 'vitest'
 import { diskFiles } from '../../../src/broker/quorum/quorum-files.ts'
 import { writeQuorumState } from '../../../src/broker/quorum/quorum-state.ts'
 import { holdBackOutdated } from '../../../src/broker/recovery/outdated-voters.ts'
 import { readOrder, type Standing, writeOrder } from '../../../src/broker/recovery/quorum-order.ts'
 import { planQuorum } from '../../../src/broker/recovery/quorum-plan.ts'
-import { formatWitness, type Witness, witnessFile } from '../../../src/broker/recovery/witness.ts'
+import { formatWitness, type Witness } from '../../../src/broker/recovery/witness.ts'
+import { witnessFile } from '../../../src/log/directories/names.ts'
 import { key } from '../../raft/nodes.ts'
 import { SimDisk } from '../../sim/disk.ts'
 import { addSnapshot, createFiles, cutAt, folder as metadataFolder } from './metadata-files.ts'

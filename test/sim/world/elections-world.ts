@@ -2,10 +2,12 @@
  * A local cluster with a random history of elections, rollbacks and deletions, and an operator who
  * starts it as `jackdaw start` does. What must survive is known from the leaders' high watermarks.
  */
+
 import { uuidFrom } from '../../../src/base/uuid.ts'
+import { orderPath } from '../../../src/broker/history-files.ts'
 import { formatNewNode } from '../../../src/broker/quorum/format.ts'
 import { holdBackOutdated } from '../../../src/broker/recovery/outdated-voters.ts'
-import { orderPath, readOrder, writeOrder } from '../../../src/broker/recovery/quorum-order.ts'
+import { readOrder, writeOrder } from '../../../src/broker/recovery/quorum-order.ts'
 import { planQuorum } from '../../../src/broker/recovery/quorum-plan.ts'
 import { deleteRecords } from '../../../src/client/admin/offsets.ts'
 import { rollBack, takeCheckpoint } from '../../../src/client/checkpoints/checkpoints.ts'

@@ -7,8 +7,9 @@ import {
   type ClientListener,
   listClientListeners,
 } from '../../../cluster/client-listeners.ts'
+import { authorityPath } from '../../../cluster/home.ts'
 import { findOwnerToken, type RunningRegistry } from '../../../cluster/registry.ts'
-import { authorityPath, securedAddresses } from '../../../cluster/secure.ts'
+import { securedAddresses } from '../../../cluster/secure.ts'
 import type { ClusterAccess, RegistryLogin } from '../../../registry/server/callers.ts'
 import { connect } from '../../connect/cluster.ts'
 import { formatJaasConfig, javaSettings } from '../../local/client-settings.ts'

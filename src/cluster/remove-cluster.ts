@@ -1,0 +1,144 @@
+/** Deletes a stopped cluster from its directory, and finds out what that leaves. */
+
+import { dirname, join, resolve, sep } from 'node:path'
+import {
+  hasPartitions,
+  isLogDirectory,
+  listForeignDirectories,
+} from '../broker/log-directory-files.ts'
+import { readOutsideDirectories } from '../broker/outside-directories.ts'
+import {
+  fileExists,
+  findKind,
+  findLinkTarget,
+  listFiles,
+  removeFiles,
+  removeIfEmpty,
+} from '../host/files.ts'
+import { brokerIds } from './brokers.ts'
+import { readCheckpoint, removeCheckpointFiles } from './checkpoint-time.ts'
+import {
+  checkpointPath,
+  dataPath,
+  dataRoot,
+  historyPath,
+  listHomeDirectories,
+  listHomeFiles,
+  propertiesPath,
+  securityPath,
+} from './home.ts'
+import type { LocalCluster } from './local-cluster.ts'
+import { findOriginal } from './moved-home.ts'
+import { mayHoldRecords, removeLogDirectory } from './own-files.ts'
+import { skimWritten } from './settings/file.ts'
+import { parseOverrides, readRecord } from './settings/overrides.ts'
+
+export interface Removal {
+  readonly ids: readonly number[]
+  /** Those in `data`. */
+  readonly logDirectories: readonly string[]
+  /** The result of `listNamedDirectories`. */
+  readonly named: readonly string[]
+}
+
+export interface Remains {
+  /** Where records remain or may remain, by real path. */
+  readonly records: readonly string[]
+  /** The removed links in place of `checkpoints` or `security`. */
+  readonly links: readonly { readonly path: string; readonly target: string }[]
+  /** What is left in the cluster's subdirectories. A log directory is listed by its entries. */
+  readonly left: readonly string[]
+  /** What the next cluster can't start beside, or would take for its own. */
+  readonly obstacles: readonly string[]
+}
+
+/** The log directories that the brokers use or have used. A stop ends the overrides, so call it before. */
+export function listNamedDirectories(local: LocalCluster, ids: readonly number[]): string[] {
+  const { host, home } = local
+  const listNamed = (id: number) => {
+    const written = fileExists(propertiesPath(home, id)) ? skimWritten(host, home, id) : new Map()
+    const layers = [written, parseOverrides(readRecord(home, id)?.overrides ?? [])]
+    const values = layers.flatMap((settings) =>
+      ['log.dirs', 'log.dir', 'metadata.log.dir'].flatMap((name) => settings.get(name) ?? []),
+    )
+    const paths = [
+      ...values.join(',').split(','),
+      ...readOutsideDirectories(host.disk, historyPath(home, id)),
+    ]
+    // Until its first start, a copy's files name the original's directories.
+    const original = findOriginal(host, home, id, written)
+    return paths
+      .flatMap((path) => (path.trim() === '' ? [] : resolve(home.root, path.trim())))
+      .filter((path) => original === null || !path.startsWith(original + sep))
+  }
+  return ids.flatMap(listNamed).map(findLinkTarget)
+}
+
+/** The home is locked. The properties files go last, so that an interrupted removal can be repeated. */
+export function removeCluster(
+  local: LocalCluster,
+  { ids, logDirectories, named }: Removal,
+): Remains {
+  const { host, home } = local
+  const { disk } = host
+  const ownDirectories = ids.map((id) => dataPath(home, id))
+  const cleared = [...new Set([...logDirectories, ...ownDirectories])]
+  const linked = removeData(local, cleared)
+  const files = listHomeFiles(home, ids)
+  const saved = ids.filter((id) => readCheckpoint(local, id) !== null)
+  const links = removeSharedLinks(local, [...files, ...saved.map((id) => checkpointPath(home, id))])
+  for (const id of ids) removeCheckpointFiles(local, id)
+  removeFiles(disk, files)
+  for (const directory of [...listHomeDirectories(home)]) removeIfEmpty(directory)
+  removeFiles(
+    disk,
+    ids.map((id) => propertiesPath(home, id)),
+  )
+  const records = [
+    ...linked.filter((path) => mayHoldRecords(disk, path)),
+    ...named.filter((path) => hasPartitions(disk, path)),
+  ]
+  return {
+    records: [...new Set(records)],
+    links,
+    left: listHomeDirectories(home).flatMap((directory) => listLeft(directory, cleared)),
+    obstacles: listObstacles(local, [...new Set([...cleared, dataPath(home, 1)])]),
+  }
+}
+
+/** Returns where the removed links led. */
+function removeData({ host: { disk }, home }: LocalCluster, directories: string[]): string[] {
+  const data = dataRoot(home)
+  if (findKind(data) !== 'link')
+    return directories.flatMap((path) => removeLogDirectory(disk, home, path))
+  const behind = listFiles(data).map((name) => join(data, name))
+  const isOwn = (path: string) => directories.includes(path) || isLogDirectory(disk, path)
+  const linked = (fileExists(data) ? behind.filter(isOwn) : [data]).map(findLinkTarget)
+  disk.remove(data)
+  return linked
+}
+
+/** Checkpoints and keys can't be made again, and a link to them may be shared with another cluster. */
+function removeSharedLinks({ host, home }: LocalCluster, own: readonly string[]): Remains['links'] {
+  const isUsed = (path: string) => own.some((file) => dirname(file) === path && fileExists(file))
+  const links = [dirname(checkpointPath(home, 0)), securityPath(home, '')]
+    .filter((path) => findKind(path) === 'link' && isUsed(path))
+    .map((path) => ({ path, target: findLinkTarget(path) }))
+  for (const { path } of links) host.disk.remove(path)
+  return links
+}
+
+const listLeft = (directory: string, cleared: readonly string[]): string[] =>
+  listFiles(directory).flatMap((name) => {
+    const path = join(directory, name)
+    const isOpened = cleared.some((other) => `${other}${sep}`.startsWith(path + sep))
+    return isOpened && findKind(path) === 'directory' ? listLeft(path, cleared) : [path]
+  })
+
+function listObstacles({ host, home }: LocalCluster, directories: readonly string[]): string[] {
+  const inDirectories = directories.flatMap((directory) => {
+    if (findKind(directory) === 'file') return [directory]
+    return listForeignDirectories(host.disk, directory).map((name) => join(directory, name))
+  })
+  return [...inDirectories, ...brokerIds(host, home).map((id) => propertiesPath(home, id))]
+}
