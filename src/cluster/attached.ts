@@ -74,7 +74,8 @@ export class AttachedCluster {
     const cluster = new AttachedCluster(host, options)
     try {
       if (cluster.#isTemporary) await exemptIfDenied(cluster.home.root)
-      await explainingFullDisk(cluster.home, cluster.#startFirstTime(options))
+      const home = { ...cluster.home, isTemporary: cluster.#isTemporary }
+      await explainingFullDisk(home, cluster.#startFirstTime(options))
     } catch (error) {
       await cluster.end()
       if (!cluster.#isTemporary) throw error

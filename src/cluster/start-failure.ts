@@ -1,18 +1,31 @@
 /** The messages of a failed start. */
 
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
+import { stripVTControlCharacters } from 'node:util'
 import { joinWords, nameBrokers } from '../base/format.ts'
 import { groupBy } from '../base/group-by.ts'
 import { plainWord } from '../base/shell-word.ts'
+import { terminalText } from '../base/terminal-text.ts'
 import { ClusterError } from './brokers.ts'
-import type { Home } from './home.ts'
+import type { Exit } from './foreground-link.ts'
+import { type Home, logPath } from './home.ts'
+
+export interface FailedHome extends Home {
+  /** A temporary home is deleted before the user reads the message, so it names no file there. */
+  readonly isTemporary?: boolean | undefined
+}
 
 /** The system's error codes for a full disk. A broker's last message also contains them. */
 const noSpace = /\b(ENOSPC|EDQUOT)\b/
 
 /** Returns any other error as it is. */
-export function explainFullDisk(error: unknown, { root }: Home): unknown {
+export function explainFullDisk(error: unknown, { root, isTemporary }: FailedHome): unknown {
   if (!noSpace.test(String(error))) return error
+  if (isTemporary) {
+    return new ClusterError(
+      `the disk of ${dirname(root)} is full, and starting requires about 1 MB`,
+    )
+  }
   return new ClusterError(
     `the disk of ${root} is full, and starting requires about 1 MB. While no broker is ` +
       `running, you can delete ${join(root, 'logs')}, and the ` +
@@ -20,17 +33,77 @@ export function explainFullDisk(error: unknown, { root }: Home): unknown {
   )
 }
 
+const reasonPrefix = 'jackdaw broker: '
+const quotedLinesMax = 3
+const quotedCharactersMax = 500
+
+/** `log` is the output of this start. `exit` is unknown if another process launched the broker. */
+export function explainExit(home: FailedHome, id: number, log: string, exit?: Exit): ClusterError {
+  const lines = log.trimEnd().split(/\r?\n/)
+  const reason = lines.findLast((line) => line.startsWith(reasonPrefix))
+  if (reason !== undefined) return new ClusterError(reason.slice(reasonPrefix.length))
+  const cause = outsideSignals.includes(exit?.signal ?? '') ? '' : findCause(lines).join(' ')
+  const status = exit?.signal ?? (exit?.code && cause === '' ? `code ${exit.code}` : null)
+  const ending = `broker ${id} exited${status === null ? '' : ` with ${status}`} during startup`
+  return new ClusterError(ending + (cause && `: ${quote(cause)}`) + referToLog(home, id))
+}
+
+/** Another process sends these, so the broker's last output isn't their cause. */
+const outsideSignals = ['SIGKILL', 'SIGTERM', 'SIGINT', 'SIGHUP']
+/** The first line of what Node.js prints for an uncaught error, or when it runs out of memory. */
+const errorHeading = /^(FATAL ERROR|\w*(Error|Exception)( \[\w+\])?): /
+/** Node.js prints the source line that threw, and underlines it. */
+const underline = /^\s*\^+$/
+/** The broker's own log entries, stack frames, and the frame of Node's crash reports. */
+const noise = /^(\{"level":|\s+at |\s*\d+: |-----|#?\s*$|\(Use `|Node\.js v\d)/
+
+/** The last error's message, or else the last output: a preload may print a complaint and exit. */
+function findCause(lines: readonly string[]): string[] {
+  const heading = lines.findLastIndex((line) => errorHeading.test(line))
+  if (heading < 0) {
+    const output = lines.slice(lines.findLastIndex((line) => underline.test(line)) + 1)
+    return output.filter((line) => !noise.test(line)).slice(-quotedLinesMax)
+  }
+  const end = lines.findIndex((line, index) => index > heading && noise.test(line))
+  return lines.slice(heading, end < 0 ? undefined : end)
+}
+
+const quote = (text: string): string =>
+  terminalText(stripVTControlCharacters(text).replace(/\s+/g, ' ').slice(0, quotedCharactersMax))
+
+const referToLog = (home: FailedHome, id: number): string =>
+  home.isTemporary ? '' : `; see ${logPath(home, id)}`
+
+/** `log` is the output since the broker last reported progress. */
+export function explainSilence(
+  home: FailedHome,
+  id: number,
+  log: string,
+  timeoutMs: number,
+): ClusterError {
+  const lastLine = log.trimEnd().split('\n').at(-1)!
+  const evidence =
+    home.isTemporary && lastLine !== '' ? `; its log ends with: ${quote(lastLine)}` : ''
+  return new ClusterError(
+    `broker ${id} did not respond within ${timeoutMs / 1000} s${evidence}${referToLog(home, id)}` +
+      explainElections(log, home),
+  )
+}
+
 /** A healthy start takes one or two. */
 const usualEpochsMax = 4
 
 /** Advice to append if a broker's log shows one leader of the quorum after another. */
-export function explainElections(log: string, { root }: Home): string {
+function explainElections(log: string, { root, isTemporary }: FailedHome): string {
   const epochs = new Set(log.match(/(?<="leaderId":-?\d+,"epoch":)\d+/g))
   if (epochs.size <= usualEpochsMax) return ''
+  const place = isTemporary
+    ? "with --override, or with a test library's broker settings"
+    : `in ${join(root, 'broker-*.properties')}, or with --override`
   return (
     '\nElections of the metadata quorum keep timing out, as they do on a very slow machine. Raise ' +
     'controller.quorum.election.timeout.ms, controller.quorum.fetch.timeout.ms and ' +
-    `broker.session.timeout.ms in ${join(root, 'broker-*.properties')}, or with --override.`
+    `broker.session.timeout.ms ${place}.`
   )
 }
 
@@ -43,7 +116,7 @@ export interface BrokerFailure {
 export function explainFailures(
   failures: readonly BrokerFailure[],
   leftRunning: readonly number[],
-  home: Home,
+  home: FailedHome,
   advice: string | null = null,
 ): ClusterError {
   const byReason = groupBy(

@@ -60,7 +60,7 @@ import {
   recordOverrides,
   recordPath,
 } from './settings/overrides.ts'
-import type { BrokerFailure } from './start-failure.ts'
+import type { BrokerFailure, FailedHome } from './start-failure.ts'
 import { readPlan } from './unfinished-home.ts'
 import { assertUsablePath, isUsablePath } from './usable-path.ts'
 
@@ -113,7 +113,6 @@ const killWaitMs = 10_000
 /** How long a failed start waits for its other brokers. Without a quorum, they never get ready. */
 const othersWaitMs = 3000
 const lockTimeoutMs = 90_000
-const logTailCharacters = 4096
 const startBytes = 1024 * 1024
 
 /** Starts the brokers that do not run, and waits until all of them answer. */
@@ -135,7 +134,7 @@ export function withStartLock<T>(
   )
 }
 
-export const explainingFullDisk = <T>(home: Home, work: Promise<T>): Promise<T> =>
+export const explainingFullDisk = <T>(home: FailedHome, work: Promise<T>): Promise<T> =>
   work.catch(async (error) => {
     throw (await import('./start-failure.ts')).explainFullDisk(error, home)
   })
@@ -185,8 +184,9 @@ export function startLocked(host: ClusterHost, home: Home, start: Start): Promis
       if (attached !== undefined) {
         withFolders(host, home)
         for (const id of starting) {
+          const logStart = beginLog(host, home, id)
           const child = await launchAttached(host, home, id, attached, overridesOf(id))
-          waiting.set(id, child)
+          waiting.set(id, { child, logStart })
           launched.push(child)
         }
       }
@@ -262,11 +262,13 @@ export function startLocked(host: ClusterHost, home: Home, start: Start): Promis
       if (all.length === 1 || starts.length === 0 || !isExpected) throw error
       // Attached brokers end with this process, but others outlive a failed start.
       const detached = attached === undefined && !start.isForeground ? starting : []
-      throw await describeFailedStart(host, home, { ids, starts, detached })
+      const failed = { ...home, isTemporary: attached?.removesHome }
+      throw await describeFailedStart(host, failed, { ids, starts, detached })
     } finally {
       // A process that never got its arguments would wait forever. A temporary home is deleted
       // after a failure, and a broker that is still loading would create it again.
-      const unwanted = hasFailed && isUnknown ? launched : [...waiting.values()]
+      const unused = [...waiting.values()].map(({ child }) => child)
+      const unwanted = hasFailed && isUnknown ? launched : unused
       await Promise.all(unwanted.map((child) => killChild(host, child)))
     }
   }
@@ -293,7 +295,7 @@ export const unlessInterrupted = <T>(work: Promise<T>, interrupted?: Promise<nev
 
 async function describeFailedStart(
   host: ClusterHost,
-  home: Home,
+  home: FailedHome,
   {
     ids,
     starts,
@@ -479,14 +481,16 @@ async function startBroker(
   if (there?.state === 'running') return there
   // A stopping broker cannot be used. Wait for its end, and start a new one.
   if (there?.state === 'stopping') await waitForEnd(host, home, id)
-  if (there?.state !== 'starting') rotateLog(host.disk, logPath(home, id))
-  const logStart = host.disk.stat(logPath(home, id))?.size ?? 0
-  if (there?.state === 'starting')
-    return waitUntilRunning(host, home, { id, child: null, logStart, abandoned })
+  const kept = readKeptOverrides(home, id)
+  const watched = { ...home, isTemporary: attached?.removesHome || Boolean(kept) }
+  if (there?.state === 'starting') {
+    const logStart = measureLog(host, home, id)
+    return waitUntilRunning(host, watched, { id, child: null, logStart, abandoned })
+  }
+  const logStart = waiting.get(id)?.logStart ?? beginLog(host, home, id)
   // A supervisor that waits before its next attempt must not start the broker, too.
   leaveAlone(host, home, id)
   const previous = readStatus(host, home, id)
-  const kept = readKeptOverrides(home, id)
   const temporary = attached?.removesHome
     ? { home: home.root, owner: describeThisProcess() }
     : undefined
@@ -499,7 +503,7 @@ async function startBroker(
     child = await (link?.launch(id, overrides) ??
       host.processes.startDetached(brokerCommand(host, home, id)))
   } else {
-    child = waiting.get(id) ?? (await launchAttached(host, home, id, attached))
+    child = waiting.get(id)?.child ?? (await launchAttached(host, home, id, attached))
     waiting.delete(id)
     const args = brokerArguments(host, home, id)
     const node = newQuorum?.nodes.find((voter) => voter.id === id)
@@ -507,7 +511,7 @@ async function startBroker(
     child.send(`${JSON.stringify(order)}\n`)
   }
   onLaunched?.(id)
-  const broker = await waitUntilRunning(host, home, {
+  const broker = await waitUntilRunning(host, watched, {
     id,
     child,
     logStart,
@@ -544,7 +548,7 @@ async function waitForEnd(host: ClusterHost, home: Home, id: number): Promise<vo
 
 async function waitUntilRunning(
   host: ClusterHost,
-  home: Home,
+  home: FailedHome,
   {
     id,
     child,
@@ -577,7 +581,9 @@ async function waitUntilRunning(
     if (brokerProcess?.state === 'running') return brokerProcess
     // Another process started this broker. It has failed if its status file is gone.
     if (brokerProcess === null && (ended || child === null)) {
-      throw new ClusterError(failure(host, home, { id, logStart }))
+      const log = logSince(host, home, { id, logStart })
+      const { explainExit } = await import('./start-failure.ts')
+      throw explainExit(home, id, log, await child?.ended)
     }
     if (host.clock.monotonic() > deadline) {
       const news = logSince(host, home, { id, logStart: readUpTo })
@@ -586,11 +592,8 @@ async function waitUntilRunning(
         deadline += startTimeoutMs
         continue
       }
-      const { explainElections } = await import('./start-failure.ts')
-      throw new ClusterError(
-        `broker ${id} did not respond within ${startTimeoutMs / 1000} s; see ${logPath(home, id)}` +
-          explainElections(news, home),
-      )
+      const { explainSilence } = await import('./start-failure.ts')
+      throw explainSilence(home, id, news, startTimeoutMs)
     }
     await pause(host.clock, nextPollMs(host.clock.monotonic() - began))
   }
@@ -607,6 +610,15 @@ function waitAtMost(
   })
 }
 
+const measureLog = ({ disk }: ClusterHost, home: Home, id: number): number =>
+  disk.stat(logPath(home, id))?.size ?? 0
+
+/** Returns where the next process's output begins. Call it first: a process may fail at once. */
+function beginLog(host: ClusterHost, home: Home, id: number): number {
+  rotateLog(host.disk, logPath(home, id))
+  return measureLog(host, home, id)
+}
+
 /** What the broker wrote to its log in this start. */
 function logSince(
   { disk }: ClusterHost,
@@ -616,25 +628,12 @@ function logSince(
   return readLog(disk, logPath(home, id), logStart).toString()
 }
 
-/** The reason that the broker gave at its end. Ignores the messages of earlier starts. */
-function failure(
-  host: ClusterHost,
-  home: Home,
-  { id, logStart }: { id: number; logStart: number },
-): string {
-  const path = logPath(home, id)
-  const text = logSince(host, home, { id, logStart }).slice(-logTailCharacters)
-  const lines = text.trimEnd().split('\n')
-  const told = [...lines].reverse().find((line) => line.startsWith('jackdaw broker:'))
-  return told?.replace('jackdaw broker: ', '') ?? `broker ${id} exited during startup; see ${path}`
-}
-
 export function brokerCommand(host: ClusterHost, home: Home, id: number): Detached {
   return command(home, id, [bundle(host, 'broker'), ...brokerArguments(host, home, id)])
 }
 
 /** The processes of attached brokers that do not have their arguments yet, by broker. */
-type WaitingProcesses = Map<number, DetachedProcess>
+type WaitingProcesses = Map<number, { child: DetachedProcess; logStart: number }>
 
 /**
  * Starts the process of an attached broker, which loads its code and then waits for its arguments.

@@ -3,7 +3,9 @@ import { appendFileSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
+import { deferred } from '../../src/base/deferred.ts'
 import { openingPartitions } from '../../src/broker/status-file.ts'
+import { AttachedCluster } from '../../src/cluster/attached.ts'
 import { findHome, logPath } from '../../src/cluster/home.ts'
 import { startBrokers } from '../../src/cluster/start.ts'
 import { clusterHost } from '../../src/cluster/system-host.ts'
@@ -55,4 +57,23 @@ test.each([
   } finally {
     rmSync(folder, { recursive: true })
   }
+})
+
+test('a temporary cluster that gives up quotes its log, and names none of its files', async () => {
+  const ended = deferred<{ code: null; signal: string }>()
+  const processes: Processes = {
+    ...clusterHost.processes,
+    async startDetached({ outputFile }) {
+      appendFileSync(outputFile, `${logElections(9)}\n`)
+      return { pid: 4711, ended: ended.promise, send: () => {} }
+    },
+    signal(_, signal) {
+      ended.resolve({ code: null, signal })
+      return true
+    },
+  }
+  const host = { ...clusterHost, clock: fastClock, processes }
+  await expect(AttachedCluster.start(host, { brokers: 1, overrides: [] })).rejects.toThrow(
+    /^broker 1 did not respond within 60 s; its log ends with: \S+"epoch":8}\nElections [^/]+$/,
+  )
 })
