@@ -3,6 +3,7 @@
  * each server of a list, and repeats the requests that are safe to repeat.
  */
 import http, { type IncomingHttpHeaders, type OutgoingHttpHeaders } from 'node:http'
+import type { Duplex } from 'node:stream'
 import { jackdawVersion } from '../base/version.ts'
 import { pause, systemClock } from './clock.ts'
 import { readBody } from './http.ts'
@@ -12,6 +13,7 @@ import {
   HttpTimeout,
   ProxyAndDirectFailed,
 } from './http-connector.ts'
+import { PendingStream } from './pending-stream.ts'
 
 export interface HttpEndpoint extends HttpAccess {
   /** A request's path is appended to this. */
@@ -233,6 +235,8 @@ class Server {
     const { url, readTimeoutMs } = this.#endpoint
     const request = http.request({
       agent,
+      // The agent ignores the address, but an HTTP mock matches its rules against it.
+      ...this.#connector.address,
       method,
       path: target.pathname + target.search,
       headers: {
@@ -254,10 +258,14 @@ class Server {
         )
         request.destroy()
       }
-      request.once('socket', (socket) => {
-        proxy = this.#connector.findProxy(socket)
+      const begin = (stream: Duplex) => {
+        proxy = this.#connector.findProxy(stream)
         timer = setTimeout(() => fail(new HttpTimeout(readTimeoutMs)), readTimeoutMs)
-      })
+      }
+      // An HTTP mock supplies a socket of its own.
+      request.once('socket', (socket: Duplex) =>
+        socket instanceof PendingStream ? socket.whenOpen(begin) : begin(socket),
+      )
       request.on('error', fail).on('response', (response) => {
         const { statusCode: status = 0, headers } = response
         if (proxy !== undefined && !request.reusedSocket && mayBeFromProxy(target, response)) {

@@ -11,6 +11,7 @@ import { createFetchText } from '../../src/host/fetch-text.ts'
 import { HttpClient } from '../../src/host/http-client.ts'
 import { findEnvironmentProxy } from '../../src/host/routes/proxy-settings.ts'
 import { issue } from '../support/certificates.ts'
+import { freePorts } from '../support/ports.ts'
 import { httpProxy, listenOnLoopback } from '../support/private-network.ts'
 
 type Reply = [status: number, headers?: OutgoingHttpHeaders, body?: string]
@@ -74,6 +75,25 @@ test('requests stay with the second server after the first has failed', async ()
   await Promise.all(Array.from({ length: 100 }, () => client.send(get)))
   expect([down.seen.requests, up.seen.requests]).toEqual([1, 101])
   expect(up.seen.connections).toBeLessThanOrEqual(8)
+})
+
+test("a deletion goes to the second server if the first one doesn't listen", async () => {
+  const [[closedPort], up] = [await freePorts(1), await serve([200])]
+  const client = connect(`http://127.0.0.1:${closedPort}`, up.url)
+  expect((await client.send({ method: 'DELETE', path: '/', isRepeatable: false })).url).toBe(up.url)
+})
+
+test('a pooled connection that the server has closed is replaced', async () => {
+  const server = http.createServer((_, response) => response.end('a'.repeat(1 << 20)))
+  const { port, close } = await listenOnLoopback(server)
+  onTestFinished(close)
+  const limits = { connectTimeoutMs: 60_000, readTimeoutMs: 60_000 }
+  const client = new HttpClient([{ url: `http://127.0.0.1:${port}`, ...limits }], {
+    bytesMax: 1 << 20,
+  })
+  await client.send(get)
+  server.closeAllConnections()
+  expect((await client.send(get)).text).toHaveLength(1 << 20)
 })
 
 test("a provider's error is quoted without the client's secret", async () => {
