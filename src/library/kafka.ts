@@ -28,6 +28,7 @@ import type {
   ReadOptions,
 } from './types.ts'
 import { describeUnknownOptions } from './unknown-options.ts'
+import { emitWarning, warnOnce } from './warnings.ts'
 
 export async function startKafka(options: KafkaOptions = {}): Promise<Kafka> {
   requireNodeJs()
@@ -231,18 +232,6 @@ const clientId = 'jackdaw-test'
 
 /** Resets run in a test framework's hook, which Jest fails after 5 seconds by default. */
 const hookWaitMaxMs = 4000
-
-const emitWarning = (warning: string): void => process.emitWarning(warning, 'JackdawWarning')
-
-const warned = new Set<string>()
-
-/** A suite may start a cluster with the same options for each test. */
-function warnOnce(warnings: Iterable<string>): void {
-  for (const warning of warnings) {
-    if (!warned.has(warning)) emitWarning(warning)
-    warned.add(warning)
-  }
-}
 
 const isList = (records: unknown): records is readonly (string | NewRecord)[] =>
   Array.isArray(records)

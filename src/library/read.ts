@@ -14,6 +14,7 @@ import { recordHeaders, recordKey, recordValue } from '../protocol/batch/reader.
 import { KafkaError } from '../protocol/errors.ts'
 import { mayHaveSchema, type RecordDecoder, type RecordView } from '../record-json/record-view.ts'
 import type { KafkaRecord, ReadOptions } from './types.ts'
+import { warnOnce } from './warnings.ts'
 
 /** Called for the first record that may have a schema. Null: there is no registry. */
 export type NewDecoder = () => Promise<RecordDecoder | null>
@@ -126,6 +127,9 @@ export async function readTopic(
       }
     }
   } finally {
+    // Not an error, because a binary value may merely look as if it had a schema.
+    const failure = decoder?.findFailure?.()
+    if (failure) warnOnce([describeRegistryFailure(topic, failure)])
     await consumer.close()
     cluster.close()
   }
@@ -133,6 +137,10 @@ export async function readTopic(
     ofTopic.sort((a, b) => a.partition - b.partition || a.offset - b.offset),
   )
 }
+
+const describeRegistryFailure = (topic: string, failure: string): string =>
+  `records of ${topic} weren't decoded, because the schema registry failed: ${failure}\n` +
+  'If the test uses an HTTP mock, such as nock or msw, let requests to the registry through.'
 
 function explainDeletion(consumer: Consumer, unread: readonly TopicPartition[]): TopicDeleted {
   const { topic } = unread[0]!
@@ -183,14 +191,28 @@ export async function recordOf(run: RecordRun, decoder: RecordDecoder | null): P
     valueBytes,
     ...(decoded.schema !== undefined && { schema: decoded.schema.title }),
   }
+  const failure = decoded.schema === undefined ? decoder?.findFailure?.() : null
   // Not enumerable, so that tests can compare a record with a plain object.
-  const json = () => JSON.parse(record.value ?? 'null')
+  const json = () => parseValue(record, failure)
   const hidden = {
     json: { value: json },
     headerBytes: { value: Object.fromEntries(headers) },
     headerList: { value: headers },
   }
   return Object.defineProperties(record, hidden) as ReadRecord
+}
+
+function parseValue(
+  { topic, value }: Pick<KafkaRecord, 'topic' | 'value'>,
+  registryFailure: string | null | undefined,
+): unknown {
+  try {
+    return JSON.parse(value ?? 'null')
+  } catch (cause) {
+    if (!registryFailure) throw cause
+    const reason = describeRegistryFailure(topic, registryFailure)
+    throw new SyntaxError(`the value is not valid JSON, and ${reason}`, { cause })
+  }
 }
 
 /** The consumer reuses its buffers, so the bytes must be copied. */
