@@ -6,11 +6,11 @@ export { addressOf, addressText } from '../wire/address.ts'
 
 // A listener's name may come before the host, as in `advertised.listeners`.
 const hostAndPort =
-  /^(?:[0-9a-zA-Z\-%._]*:\/\/)?(?:\[([0-9a-fA-F:.%]+)\]|([0-9a-zA-Z\-%._]+)):([0-9]+)$/
+  /^(?:[0-9a-zA-Z\-%._]*:\/\/)?(?:\[([0-9a-fA-F:.%]*)\]|([0-9a-zA-Z\-%._]*)):([0-9]+)$/
 const relativePath = /^\.{1,2}[/\\]/
 const portMax = 65535
 
-/** Parses `host:port`, `[::1]:port` and paths of unix sockets, separated by commas. */
+/** Parses `host:port`, `:port`, `[::1]:port` and paths of unix sockets, separated by commas. */
 export function parseBootstrap(text: string): Address[] {
   const servers = text
     .split(',')
@@ -35,5 +35,6 @@ function parseServer(text: string): Address {
   if (port > portMax) {
     throw new KafkaError('INVALID_CONFIG', `Invalid port in bootstrap.servers: ${text}`)
   }
-  return { host: match[1] ?? match[2]!, port }
+  // Java resolves an empty host to the loopback address, so Kafka's clients accept `:9092`.
+  return { host: match[1] || match[2] || 'localhost', port }
 }

@@ -14,12 +14,12 @@ import type { Machine } from '../run/machine.ts'
 
 /** Asks whether to start the local cluster, if it's stopped and these addresses lead to it. */
 export async function offerStart(
-  list: string,
+  given: readonly string[],
   { options, machine }: { options: Options; machine: Machine },
 ): Promise<boolean> {
   const local = context(machine, { home: options.text('home') })
   const { host, home } = local
-  const addresses = list.split(',').map((address) => normalizeAddress(address.trim()))
+  const addresses = given.map(normalizeAddress)
   const ports = addresses.map((address) => Number(/^127\.0\.0\.1:(\d+)$/.exec(address)?.[1]))
   const own = addresses.find((address) => wouldListenOn(address, local))
   if (own === undefined || ports.some(Number.isNaN)) return false

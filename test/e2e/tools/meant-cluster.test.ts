@@ -63,6 +63,17 @@ test.each(['topics list', 'doctor'])(
   },
 )
 
+test('an address without a host leads to that port on localhost, in options and properties', async () => {
+  const address = otherAddress.replace('127.0.0.1', '')
+  await run(`echo one | console-producer --bootstrap-server ${address} --topic hostless &&
+    producer-perf-test --topic hostless --num-records 1 --record-size 1 --throughput -1 \
+      --command-property bootstrap.servers=${address}`)
+  expect(await run(`get-offsets --topic hostless --bootstrap-server ${address}`)).toBe(
+    'hostless:0:2\n',
+  )
+  expect(await run('jackdaw topics')).not.toContain('hostless')
+})
+
 test.each([
   ['orders,0,', 'line 1: the offset is missing'],
   ['orders,0,"1,500"', 'line 1: "1,500" is not an offset'],
@@ -135,13 +146,17 @@ describe.runIf(hasTerminals)('at a terminal', () => {
     expect(text).toMatch(/한글 {2}one[\s\S]*ab {4}two/)
   })
 
-  test("a stopped cluster's address gets an offer to start it, which leaves piped input alone", async () => {
-    await run('jackdaw stop', other)
-    const line = `echo y1 | jackdaw produce late -b ${otherAddress}`
-    const { code } = await atTerminal(other, line, [
-      { prompt: 'Start the local cluster', keys: 'y\n' },
-    ])
-    expect(code).toBe(0)
-    expect(await run('jackdaw consume late -e --output plain', other)).toBe('y1\n')
-  })
+  test.each(['127.0.0.1', ''])(
+    'a stopped cluster at "%s:PORT" gets an offer to start it, which leaves piped input alone',
+    async (host) => {
+      await run('jackdaw stop', other)
+      const topic = host === '' ? 'delayed' : 'late'
+      const line = `echo y1 | jackdaw produce ${topic} -b ${otherAddress.replace('127.0.0.1', host)}`
+      const { code } = await atTerminal(other, line, [
+        { prompt: 'Start the local cluster', keys: 'y\n' },
+      ])
+      expect(code).toBe(0)
+      expect(await run(`jackdaw consume ${topic} -e --output plain`, other)).toBe('y1\n')
+    },
+  )
 })
