@@ -23,10 +23,11 @@ export interface Swallowed {
   readonly next: KnownOption
 }
 
-/** The options that choose the cluster. A command that loses one acts on another cluster. */
+/** The options that choose the cluster or its registry. A command that loses one acts on another. */
 const clusterOptions = [
   ...['--bootstrap-server', '--bootstrap-controller', '--cluster', '--profile', '--home'],
   ...['--from-cluster', '--from-bootstrap-server', '--to-cluster', '--to-bootstrap-server'],
+  ...['--registry', '--from-registry', '--to-registry'],
 ]
 /** The options that prevent a change. */
 const previewOptions = ['--dry-run', '--plan', '--verify', '--read-only']

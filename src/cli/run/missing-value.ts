@@ -37,7 +37,8 @@ export async function refuseLostSafeguard(
   throw rejectSwallowed(lost[0]!)
 }
 
-const isKafkas = (name: string): boolean => !['--cluster', '--profile', '--home'].includes(name)
+const isKafkas = (name: string): boolean =>
+  !['--cluster', '--profile', '--home', '--registry'].includes(name)
 
 /** Whether the line lacks an address that Kafka's tool requires, or that its author gave. */
 function needsAddress(

@@ -37,6 +37,7 @@ const split = (line: string) => line.split(' ').map((word) => (word === "''" ? '
 const safeguards = [
   ...['-b', '--bootstrap-server', '--bootstrap-controller', '--cluster', '--profile', '--home'],
   ...['--from-cluster', '--to-cluster', '--from-bootstrap-server', '--to-bootstrap-server'],
+  ...['--registry', '--from-registry', '--to-registry'],
   ...['--dry-run', '--plan', '--verify', '--read-only'],
 ]
 
@@ -60,8 +61,11 @@ test('no option with a required value takes one that chooses the cluster or prev
   for (const path of paths) {
     const { options } = (await findSyntax(path))!
     const lost = safeguards.filter(
-      // The --cluster of acls is a resource.
-      (name) => options.has(name) && !(path[0] === 'acls' && name === '--cluster'),
+      // The --cluster of acls is a resource, and the --registry of start takes no URL.
+      (name) =>
+        options.has(name) &&
+        !(path[0] === 'acls' && name === '--cluster') &&
+        !(name === '--registry' && options.get(name)!.value === 'none'),
     )
     for (const [word, { value }] of options) {
       if (value !== 'required' || !/^(--|-.$)/.test(word)) continue
@@ -92,6 +96,7 @@ const reset = 'consumer-groups --reset-offsets --all-topics --to-earliest'
 test.each([
   ['produce t --key --cluster staging', '--key', '--cluster'],
   ['produce t --key --cluster=staging', '--key', '--cluster'],
+  ['schemas register s.avsc --subject --registry=http://h:1', '--subject', '--registry'],
   ['produce t --key -b127.0.0.1:9092', '--key', '-b'],
   [`console-producer --topic ${address}`, '--topic', '--bootstrap-server'],
   [`topics --create --topic ${address}`, '--topic', '--bootstrap-server'],
