@@ -22,6 +22,7 @@ import type { Logger } from './logger.ts'
 import type { Loggers } from './loggers.ts'
 import type { AliveBroker, Endpoint } from './metadata/endpoints.ts'
 import type { NewTopic } from './metadata/internal-topics.ts'
+import type { IsForeign } from './network/foreign-brokers.ts'
 import type { Founding } from './quorum/founding.ts'
 import type { MetadataQuorum } from './quorum/metadata-quorum.ts'
 import type { ClientQuotas } from './quotas/client-quotas.ts'
@@ -85,7 +86,10 @@ export interface Broker {
   endpointOf(brokerId: number, listener: string): Endpoint | null
   /** The brokers that are not fenced, by id, with their endpoints for this listener. */
   aliveBrokers(listener: string): AliveBroker[]
+  /** Also those whose registration is foreign. */
   fencedBrokers(listener: string): AliveBroker[]
+  /** Whether the registration is that of the cluster from which this one was copied. */
+  readonly isForeign: IsForeign
   /** Creates the topic of a coordinator unless it exists. */
   ensureInternalTopic(name: string): Promise<void>
   /** Why its listeners could not use these configurations. Null: they can. */

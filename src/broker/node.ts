@@ -55,15 +55,16 @@ import type { Loggers } from './loggers.ts'
 import { applyAll, applyChanges } from './metadata/apply-changes.ts'
 import {
   type AliveBroker,
-  aliveBrokers,
+  brokersWhere,
   type Endpoint,
-  fencedBrokers,
+  type IsAvailable,
   type ListenerChoice,
   endpointOf as registeredEndpoint,
 } from './metadata/endpoints.ts'
 import type { NewTopic } from './metadata/internal-topics.ts'
 import { shareStateTopic, transactionsTopic } from './metadata/internal-topics.ts'
 import { TopicCreation } from './metadata/topic-creation.ts'
+import { type IsForeign, recognizeForeignBrokers } from './network/foreign-brokers.ts'
 import {
   chooseClientListener,
   interBrokerListener,
@@ -139,6 +140,8 @@ export class BrokerNode implements Broker {
   readonly rollbackClients: RollbackClients
   readonly replication: Replication
   readonly configWarnings: ConfigWarnings
+  readonly isForeign: IsForeign
+  readonly #isAvailable: IsAvailable = (broker) => !broker.fenced && !this.isForeign(broker)
   readonly #options: NodeOptions
   readonly #metadata: { image: MetadataImage }
   readonly #listeners: Listeners
@@ -255,7 +258,13 @@ export class BrokerNode implements Broker {
       onGone: (id) => this.#quorum?.peerGone(id),
       security: securityForControllers({ host, properties }, settings),
     })
-    const { endpointOf, security } = routeToBrokers({ host, properties }, settings, image)
+    this.isForeign = recognizeForeignBrokers(properties)
+    const { endpointOf, security } = routeToBrokers(
+      { host, properties },
+      settings,
+      image,
+      this.#isAvailable,
+    )
     const toBrokers = (purpose: string) =>
       brokerConnections({
         ...{ host, brokerId, purpose, endpointOf, security },
@@ -640,15 +649,19 @@ export class BrokerNode implements Broker {
   }
 
   endpointOf(brokerId: number, listener: string): Endpoint | null {
-    return registeredEndpoint(this.image, brokerId, this.#listenerFor(listener))
+    return registeredEndpoint(this.image, brokerId, this.#listenerFor(listener), this.#isAvailable)
   }
 
   aliveBrokers(listener: string): AliveBroker[] {
-    return aliveBrokers(this.image, this.#listenerFor(listener))
+    return brokersWhere(this.image, this.#listenerFor(listener), this.#isAvailable)
   }
 
   fencedBrokers(listener: string): AliveBroker[] {
-    return fencedBrokers(this.image, this.#listenerFor(listener))
+    return brokersWhere(
+      this.image,
+      this.#listenerFor(listener),
+      (broker) => !this.#isAvailable(broker),
+    )
   }
 
   #listenerFor(listener: string): ListenerChoice {

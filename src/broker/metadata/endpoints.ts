@@ -18,23 +18,21 @@ export interface AliveBroker extends Endpoint {
 /** The name of a listener, or a function that picks one of a broker's listeners. */
 export type ListenerChoice = string | ((broker: BrokerImage) => string)
 
-/** Null if the broker is fenced or has no such listener. */
+/** Whether a registration may be dialled, and offered to clients. */
+export type IsAvailable = (broker: BrokerImage) => boolean
+
+/** Null if the broker isn't available or has no such listener. */
 export function endpointOf(
   image: MetadataImage,
   brokerId: number,
   listener: ListenerChoice,
+  isAvailable: IsAvailable,
 ): Endpoint | null {
   const broker = image.brokers.get(brokerId)
-  return broker === undefined || broker.fenced ? null : endpointFor(broker, listener)
+  return broker !== undefined && isAvailable(broker) ? endpointFor(broker, listener) : null
 }
 
-export const aliveBrokers = (image: MetadataImage, listener: ListenerChoice): AliveBroker[] =>
-  brokersWhere(image, listener, (broker) => !broker.fenced)
-
-export const fencedBrokers = (image: MetadataImage, listener: ListenerChoice): AliveBroker[] =>
-  brokersWhere(image, listener, (broker) => broker.fenced)
-
-function brokersWhere(
+export function brokersWhere(
   image: MetadataImage,
   listener: ListenerChoice,
   isWanted: (broker: BrokerImage) => boolean,

@@ -48,6 +48,8 @@ export function withJustDied(broker: Broker, listener: string): AliveBroker[] {
   const alive = broker.aliveBrokers(listener)
   const died = new Set(broker.quorum.diedWithin(listedAfterDeathMs))
   if (died.size === 0) return alive
-  const justDied = broker.fencedBrokers(listener).filter(({ id }) => died.has(id))
+  const justDied = broker
+    .fencedBrokers(listener)
+    .filter(({ id }) => died.has(id) && !broker.isForeign(broker.image.brokers.get(id)!))
   return [...alive, ...justDied].sort((a, b) => a.id - b.id)
 }
