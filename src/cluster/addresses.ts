@@ -87,11 +87,17 @@ export async function settlePorts(
   editFile(host, home, id, (text) => withListeners(settle(text), after))
 }
 
-/** Changes the port of a broker's first listener in its properties file. */
-export function movePort(host: Pick<PortHost, 'disk'>, home: Home, id: number, port: number): void {
+/** Changes the port of a broker's first listener in its properties file, and returns the old one. */
+export function movePort(
+  host: Pick<PortHost, 'disk'>,
+  home: Home,
+  id: number,
+  port: number,
+): number {
   const [first, ...others] = listenersIn(readWritten(host, home, id))
   editFile(host, home, id, (text) => withListeners(text, [{ ...first!, port }, ...others]))
   keep(host, home, port)
+  return first!.port
 }
 
 /**

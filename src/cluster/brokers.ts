@@ -24,7 +24,7 @@ import {
   probeBroker,
 } from './broker-identity.ts'
 import { dataPath, type Home, parseBrokerFileName, statusFilePath, supervisorPath } from './home.ts'
-import { awaitPreviousBrokers } from './previous-brokers.ts'
+import { awaitPreviousBrokers, listNotedBrokers } from './previous-brokers.ts'
 
 export interface ClusterHost {
   readonly clock: Clock
@@ -148,9 +148,12 @@ export function runningProcess(host: ClusterHost, home: Home, id: number): Broke
     recorded !== null && checkBroker(host, recorded) !== 'ended' && !isDisplaced(recorded)
   if (isServing && !isCopied(host, path, recorded)) return recorded
   const holder = findByLock(id, dataPath(home, id))
-  if (holder !== null && holder.pid === recorded?.pid && hasRefused(recorded)) return null
+  if (holder === null || (holder.pid === recorded?.pid && hasRefused(recorded))) return null
   // A symbolic link in the copy may lead to the log directory of the original.
-  return isServing && holder?.pid === recorded.pid ? null : holder
+  const isOriginals = (other: BrokerProcess) =>
+    other.pid === holder.pid && other.identity === holder.identity && isCopied(host, path, other)
+  const isRecorded = isServing && holder.pid === recorded.pid
+  return isRecorded || listNotedBrokers(home).some(isOriginals) ? null : holder
 }
 
 /** The status file as it is, whether its broker runs or not. */

@@ -64,6 +64,7 @@ export interface Environment {
 const longestSocketName = '/9999.quorum'
 
 export const kafkaPort = 9092
+export const temporaryPrefix = 'jackdaw-'
 
 /** `--home`, or JACKDAW_HOME, or the user's data directory. */
 export function findHome(given: string | undefined, env: Environment): Home {
@@ -91,7 +92,7 @@ export function findHome(given: string | undefined, env: Environment): Home {
  */
 export function temporaryHome(): Home {
   const bytesMax = socketPathBytesMax - Buffer.byteLength(`/run${longestSocketName}`)
-  const root = makeTemporaryFolder('jackdaw-', bytesMax)
+  const root = makeTemporaryFolder(temporaryPrefix, bytesMax)
   const run = join(root, 'run')
   return { root, run, sockets: run, ports: join(root, 'ports'), firstPort: 0 }
 }

@@ -25,10 +25,11 @@ export function followMove({ disk }: Pick<ClusterHost, 'disk'>, home: Home, id: 
   const properties = readWritten({ disk }, home, id)
   // A home with a comma in its path can't be recognized among the split directories.
   if (properties.get('log.dirs')?.includes(dataPath(home, id)) && !isUsablePath(home.root)) return
-  const old = formerRoot(properties, id)
-  if (old === null || old === home.root) return
-  const hasData = disk.stat(`${dataPath(home, id)}/meta.properties`) !== null
-  const isMoved = disk.stat(dataPath({ root: old }, id)) === null
+  const former = findFormerPlace(properties, id)
+  if (former === null || former.root === home.root) return
+  const { root: old, directory } = former
+  const hasData = disk.stat(`${home.root}${directory}/meta.properties`) !== null
+  const isMoved = disk.stat(old + directory) === null
   const isCopied = disk.stat(propertiesPath({ root: old }, id)) !== null
   if (!hasData || !(isMoved || isCopied)) return
   assertUsablePath(home)
@@ -52,15 +53,20 @@ export function findOriginal(
   id: number,
   properties: ReadonlyMap<string, string>,
 ): string | null {
-  const root = formerRoot(properties, id)
-  if (root === null || isSameFile(root, home.root)) return null
+  const root = findFormerPlace(properties, id)?.root
+  if (root === undefined || isSameFile(root, home.root)) return null
   return disk.stat(propertiesPath({ root }, id)) === null ? null : root
 }
 
-/** The home for which this file was written, according to its data directory. */
-function formerRoot(properties: ReadonlyMap<string, string>, id: number): string | null {
-  const directories = properties.get('log.dirs') ?? properties.get('log.dir') ?? ''
-  const ending = `/data/${id}`
-  const own = directories.split(',').find((each) => each.trim().endsWith(ending))
-  return own === undefined ? null : own.trim().slice(0, -ending.length)
+/** The home for which this file was written, and the path of a log directory below it. */
+function findFormerPlace(
+  properties: ReadonlyMap<string, string>,
+  id: number,
+): { root: string; directory: string } | null {
+  const paths = (properties.get('log.dirs') ?? properties.get('log.dir') ?? '').split(',')
+  for (const pattern of [RegExp(`^(.*)(/data/${id})$`), /^(.+)(\/data\/.+)$/]) {
+    const match = paths.map((path) => pattern.exec(path.trim())).find(Boolean)
+    if (match) return { root: match[1]!, directory: match[2]! }
+  }
+  return null
 }

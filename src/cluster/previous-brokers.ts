@@ -45,6 +45,12 @@ export function noteBroker({ disk }: Host, home: Home, broker: BrokerProcess): v
   }
 }
 
+/** The brokers of all of the user's lasting clusters, including some that have ended. */
+export const listNotedBrokers = (home: Home): BrokerProcess[] =>
+  namesIn(notesPath(home)).flatMap(
+    (name) => parseStatus(readText(join(notesPath(home), name))) ?? [],
+  )
+
 /** Waits until the previous brokers of this path have exited, and resumes those that are paused. */
 export async function awaitPreviousBrokers(
   host: Host,

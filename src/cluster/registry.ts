@@ -1,4 +1,6 @@
 /** Where the schema registry of a local cluster answers. */
+import { resolve } from 'node:path'
+import { plainWord } from '../base/shell-word.ts'
 import {
   createOwnerToken,
   readOwnerToken,
@@ -6,7 +8,9 @@ import {
   registryHost,
 } from '../broker/registry-holder.ts'
 import { pollUntil } from '../host/clock.ts'
+import { fileExists } from '../host/files.ts'
 import { isEverywhere } from '../host/http-hosts.ts'
+import { isFree } from '../host/ports.ts'
 import { checkProcess } from '../host/processes.ts'
 import {
   answeringBrokers,
@@ -18,10 +22,11 @@ import {
 import { type Home, registryPath } from './home.ts'
 import { chooseRegistryPort } from './ports.ts'
 import { editFile, readWritten, skimWritten, withProperty } from './settings/file.ts'
+import { findOverrides, type Overrides, readSettings } from './settings/overrides.ts'
 
 export { createOwnerToken, registryHost }
 
-const portProperty = 'jackdaw.registry.port'
+export const registryPortProperty = 'jackdaw.registry.port'
 
 export interface RunningRegistry {
   readonly url: string
@@ -36,15 +41,29 @@ export interface RunningRegistry {
 export function runningRegistry(host: ClusterHost, home: Home): RunningRegistry | null {
   const holder = readRegistryHolder(host, registryPath(home))
   if (holder === null) return null
-  // In a sandbox, the process table may miss the holder, or have another process with its ID.
+  // A live process proves nothing, because a copy of the directory has the original's file.
   const isHolder = (id: number) => {
     const broker = runningProcess(host, home, id)
-    return broker?.pid === holder.pid && broker.identity === holder.identity
+    if (broker?.pid !== holder.pid) return false
+    return broker.identity === holder.identity || checkProcess(host.processes, holder) === 'alive'
   }
-  const isRunning = checkProcess(host.processes, holder) === 'alive'
-  if (!isRunning && !brokerIds(host, home).some(isHolder)) return null
+  if (!brokerIds(host, home).some(isHolder)) return null
   const { host: address = registryHost, port, pid } = holder
   return { url: urlOf(port), host: address, port, pid }
+}
+
+/**
+ * Removes the file of a holder that isn't one of this directory's brokers. They would leave the port
+ * to a live one, and tools would wait for the successor of a dead one.
+ */
+export function forgetOtherHolder(host: ClusterHost, home: Home): void {
+  const holder = readRegistryHolder(host, registryPath(home))
+  if (holder === null || runningRegistry(host, home) !== null) return
+  // A temporary cluster only remembers its registry's port in this file.
+  const hasFixedPort = findPlannedRegistry(host, home) !== null
+  const isIdle = brokerIds(host, home).every((id) => runningProcess(host, home, id) === null)
+  if ((hasFixedPort && isIdle) || checkProcess(host.processes, holder) === 'alive')
+    host.disk.remove(registryPath(home))
 }
 
 const takeoverTiming = { timeoutMs: 5000, intervalMs: 50 }
@@ -54,7 +73,9 @@ export async function awaitRegistry(host: ClusterHost, home: Home): Promise<void
   const isSettled = () =>
     runningRegistry(host, home) !== null ||
     readRegistryHolder(host, registryPath(home)) === null ||
-    !answeringBrokers(host, home).some(({ id }) => skimWritten(host, home, id).has(portProperty))
+    !answeringBrokers(host, home).some(({ id }) =>
+      skimWritten(host, home, id).has(registryPortProperty),
+    )
   await pollUntil(host.clock, isSettled, takeoverTiming)
 }
 
@@ -90,11 +111,74 @@ export function plannedRegistryUrl(host: Pick<ClusterHost, 'disk'>, home: Home):
   return port === null || port === 0 ? null : urlOf(port)
 }
 
+export interface PlannedRegistry {
+  readonly url: string
+  readonly port: number
+}
+
+/** Like `plannedRegistryUrl`, with the overrides of a running broker, or else with these. */
+export function findPlannedRegistry(
+  host: ClusterHost,
+  home: Home,
+  overrides?: Overrides,
+): PlannedRegistry | null {
+  const id = answeringBrokers(host, home)[0]?.id ?? brokerIds(host, home)[0]
+  if (id === undefined) return null
+  const port = registryPortIn(
+    readSettings(host, home, id, findOverrides(host, home, id, overrides)),
+  )
+  return port ? { url: urlOf(port), port } : null
+}
+
+/** Where the registry will be after a start with these overrides. Null if its port is taken. */
+export async function predictRegistryUrl(
+  host: ClusterHost,
+  home: Home,
+  overrides: Overrides,
+): Promise<string | null> {
+  const planned = findPlannedRegistry(host, home, overrides)
+  if (planned === null) return null
+  return runningRegistry(host, home) !== null || (await isFree(planned.port)) ? planned.url : null
+}
+
+/** A note for a running cluster whose registry has lost its port. Null otherwise. */
+export async function noteLostRegistry(host: ClusterHost, home: Home): Promise<string | null> {
+  if (runningRegistry(host, home) !== null || answeringBrokers(host, home).length === 0) return null
+  const planned = findPlannedRegistry(host, home)
+  // A broker takes a free port within a second, and may have done so during this check.
+  if (planned === null || (await isFree(planned.port)) || runningRegistry(host, home)) return null
+  return describeLostRegistry(host, home, { namesHome: false })
+}
+
+/** For a cluster whose planned registry isn't running. */
+export function describeLostRegistry(
+  host: ClusterHost,
+  home: Home,
+  { namesHome }: { readonly namesHome: boolean },
+): string {
+  const command = (words: string) =>
+    `"jackdaw ${words}${namesHome ? ` --home ${plainWord(home.root)}` : ''}"`
+  const problem = `the schema registry${namesHome ? ` of the cluster in ${home.root}` : ''} isn't running`
+  if (brokerIds(host, home).every((id) => runningProcess(host, home, id) === null))
+    return `${problem}; run ${command('start --registry')}`
+  const port = findPlannedRegistry(host, home)?.port
+  return `${problem}, because it couldn't get port ${port}; to move it, run ${command('stop')}, then ${command('start --registry')}`
+}
+
+/** Whether a broker has a replica of this topic on its disk. Asking the registry would create it. */
+export const hasStoredTopic = (host: ClusterHost, home: Home, topic: string): boolean =>
+  brokerIds(host, home).some((id) => {
+    const settings = readSettings(host, home, id)
+    const written = (settings.get('log.dirs') ?? settings.get('log.dir') ?? '').split(',')
+    const directories = runningProcess(host, home, id)?.logDirs ?? written
+    return directories.some((path) => fileExists(resolve(home.root, path.trim(), `${topic}-0`)))
+  })
+
 const urlOf = (port: number): string => `http://${registryHost}:${port}`
 
 /** The port in the properties file of a broker. Null if the cluster has no registry. */
 export function registryPortIn(properties: ReadonlyMap<string, string>): number | null {
-  const text = properties.get(portProperty)
+  const text = properties.get(registryPortProperty)
   return text === undefined ? null : Number(text)
 }
 
@@ -108,7 +192,7 @@ export async function changeRegistry(
   isWanted: boolean,
 ): Promise<void> {
   const ids = brokerIds(host, home)
-  const ports = ids.map((id) => readWritten(host, home, id).get(portProperty))
+  const ports = ids.map((id) => readWritten(host, home, id).get(registryPortProperty))
   const known = ports.find((each) => each !== undefined)
   // Another program may have taken the port since then.
   const isUsable = known !== undefined && (known === '0' || (await host.ports.claim(Number(known))))
@@ -122,5 +206,5 @@ export async function changeRegistry(
     )
   }
   for (const id of changed)
-    editFile(host, home, id, (text) => withProperty(text, portProperty, port))
+    editFile(host, home, id, (text) => withProperty(text, registryPortProperty, port))
 }

@@ -51,7 +51,7 @@ import {
 } from './home.ts'
 import { type Preparation, prepare, withFolders } from './prepare.ts'
 import { awaitPreviousBrokers, noteBroker } from './previous-brokers.ts'
-import { plannedRegistryUrl } from './registry.ts'
+import { predictRegistryUrl } from './registry.ts'
 import {
   findOverrides,
   lastOwnOverride,
@@ -206,7 +206,7 @@ export function startLocked(host: ClusterHost, home: Home, start: Start): Promis
       if (starting.length > 0) {
         onStarting?.(
           starting.map((id) => addressIn(host, home, id, overridesOf(id))),
-          plannedRegistryUrl(host, home),
+          await predictRegistryUrl(host, home, overridesOf(starting[0]!)),
         )
       }
       const common = {

@@ -1,14 +1,16 @@
-import { chmodSync, fstatSync, mkdirSync, mkdtempSync, statSync } from 'node:fs'
+import { chmodSync, fstatSync, lstatSync, mkdirSync, mkdtempSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { UserError } from '../base/user-error.ts'
 import { foreignOwnerText } from './ownership.ts'
 import { isWindows } from './platform.ts'
-import { sharedTemporaryFolder, userId } from './user.ts'
+import { namesIn, sharedTemporaryFolder, userId } from './user.ts'
 import { makePrivateDirectory } from './windows/profile.ts'
 
 const ownerOnly = 0o700
 const others = 0o077
+/** What `mkdtemp` appends. */
+const random = 'XXXXXX'
 
 /** Whether only its owner may read this file, or open file. Windows has no such modes. */
 export function isPrivateFile(file: string | number): boolean {
@@ -50,7 +52,6 @@ function makeOwnerOnlyFolder(path: string): void {
  * a place.
  */
 export function makeTemporaryFolder(prefix: string, bytesMax = Number.POSITIVE_INFINITY): string {
-  const random = 'XXXXXX'
   const usual = join(tmpdir(), prefix)
   // A comma would split the path in log.dirs.
   const fits = Buffer.byteLength(usual + random) <= bytesMax && !usual.includes(',')
@@ -65,3 +66,13 @@ export function makeTemporaryFolder(prefix: string, bytesMax = Number.POSITIVE_I
     )
   }
 }
+
+/** The folders that `makeTemporaryFolder` has created for this user with this prefix. */
+export const listTemporaryFolders = (prefix: string): string[] =>
+  [...new Set([tmpdir(), sharedTemporaryFolder()])]
+    .flatMap((parent) =>
+      namesIn(parent)
+        .filter((name) => name.startsWith(prefix) && name.length === prefix.length + random.length)
+        .map((name) => join(parent, name)),
+    )
+    .filter((path) => isWindows || lstatSync(path, { throwIfNoEntry: false })?.uid === userId())
