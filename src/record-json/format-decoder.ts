@@ -82,6 +82,7 @@ export function withFormats(
       return value.text === undefined ? (fallback?.problemOf(record) ?? null) : null
     },
     findFailure: () => fallback?.findFailure?.() ?? null,
+    lacksRegistry: () => fallback?.lacksRegistry?.() ?? false,
     refresh: () => fallback?.refresh(),
   }
 }

@@ -69,6 +69,8 @@ export interface RecordDecoder {
    * have missed matches.
    */
   findFailure?(): string | null
+  /** Whether a record needed the cluster's own registry, which has lost its port. */
+  lacksRegistry?(): boolean
   /** Forgets schemas that were fetched long ago. For consoles, which run for days. */
   refresh(): void
 }

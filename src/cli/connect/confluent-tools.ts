@@ -9,6 +9,7 @@ import { logEvent } from '../output/log.ts'
 import { isKafkaScript } from '../run/audience.ts'
 import type { Machine } from '../run/machine.ts'
 import { findRegistryOfRecords } from './find-registry.ts'
+import type { RegistryUse } from './local-registry.ts'
 import type { TargetOptions } from './target.ts'
 
 /** How the messages name the formats. */
@@ -20,8 +21,9 @@ export const formatNames = { AVRO: 'Avro', JSON: 'JSON', PROTOBUF: 'Protobuf' } 
 export async function registryOf(
   options: TargetOptions,
   machine: Machine,
+  use: RegistryUse = {},
 ): Promise<SchemaRegistry> {
-  const registry = await findRegistryOfRecords(options, machine)
+  const registry = await findRegistryOfRecords(options, machine, use)
   if (registry !== null) return registry
   throw configError(
     'Missing schema registry url!',

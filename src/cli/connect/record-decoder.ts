@@ -10,17 +10,22 @@ export async function openDecoder(
   machine: Machine,
   report: (reason: string) => void,
   formats: Formats | null = null,
+  { marksBorrowed = false }: { readonly marksBorrowed?: boolean } = {},
 ): Promise<RecordDecoder> {
   const loadFinder = () => import('./find-registry.ts')
   const decoder = new SchemaDecoder({
     async findRegistry(limits) {
-      return (await loadFinder()).findRegistryOfRecords(options, machine, limits)
+      return (await loadFinder()).findRegistryOfRecords(options, machine, {
+        ...limits,
+        isRead: true,
+      })
     },
     // A malformed address counts as a named registry, so that its error is reported.
     isRegistryNamed: () =>
       loadFinder()
         .then(({ isRegistryNamed }) => isRegistryNamed(options, machine))
         .catch(() => true),
+    marksBorrowed,
     clock: machine.clock,
     report,
   })

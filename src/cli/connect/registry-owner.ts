@@ -2,6 +2,7 @@
  * Keeps a write from pairing one cluster with another's schema registry. The records would get IDs
  * that mean other schemas to their readers, and the schemas would land in the wrong registry.
  */
+
 import { terminalText } from '../../base/terminal-text.ts'
 import { proveDifference, readFingerprint } from '../../client/admin/fingerprint.ts'
 import type { Cluster } from '../../client/cluster.ts'
@@ -26,7 +27,9 @@ import {
   localAddress,
   urlSetting,
 } from './find-registry.ts'
+import { findAddressed, findOwnRegistry, findRegistryHome } from './local-registry.ts'
 import { namesLocalCluster, shareAddress } from './other-cluster.ts'
+import { normalizeRegistryUrl } from './registry-settings.ts'
 import { clusterNamed, readClusters } from './settings/named-clusters.ts'
 import type { TargetOptions } from './target.ts'
 
@@ -68,7 +71,7 @@ export async function ensurePaired(
   // Scripts get no hints, so the message itself contains the fix.
   const lines = [
     `the schema registry ${servers![0]!.url}${origin} belongs to ${owner}, so nothing was written.`,
-    `Name the registry of this cluster with ${option} URL.`,
+    `Name the registry of this cluster with ${option} ${findOwnRegistry(options, quiet)?.url ?? 'URL'}.`,
   ]
   throw new ToolError(lines.map(terminalText).join('\n'))
 }
@@ -85,7 +88,7 @@ async function findOtherOwner(
   servers: readonly RegistryServer[],
   { cluster, options, machine, readBrokers }: Pairing,
 ): Promise<string | null> {
-  const urls = servers.map(({ url }) => normalizeUrl(url))
+  const urls = servers.map(({ url }) => normalizeRegistryUrl(url))
   const isLocal = isLocalCluster(options)
   const home = findHome(options.home, machine.env)
   const isOfHome = urls.includes(runningRegistry(clusterHost, home)?.url ?? '')
@@ -98,9 +101,15 @@ async function findOtherOwner(
   const registry = new SchemaRegistry(servers)
   const storedIn = await registry.getKafkaClusterId().catch(treatAsUnknown)
   const hasSameId = storedIn !== null && storedIn === clusterId
+  // A copy has its original's ID and fingerprint, so only their directories tell them apart.
+  const isGuessed = servers[0]!.isBorrowed && !machine.env.SCHEMA_REGISTRY_URL
+  const original = hasSameId && isGuessed && findRegistryHome(urls[0]!, options, machine)
+  if (original && findAddressed(options, machine)) return `the local cluster in ${original.root}`
   if (hasSameId && !(await hasOtherFingerprint(registry, cluster))) return null
   const profiles = [...readClusters(machine).values()].filter(({ settings }) =>
-    listRegistryUrls(settings.get(urlSetting)).some((url) => urls.includes(normalizeUrl(url))),
+    listRegistryUrls(settings.get(urlSetting)).some((url) =>
+      urls.includes(normalizeRegistryUrl(url)),
+    ),
   )
   const { cluster: name, bootstrapServer = '' } = options
   const own = name === undefined ? bootstrapServer : clusterNamed(name, machine).addresses
@@ -117,9 +126,6 @@ async function findOtherOwner(
   if (!differs || !(isLocal || isOnThisMachine)) return null
   return hasSameId ? 'another cluster with the same ID' : `the cluster with the ID ${storedIn}`
 }
-
-const normalizeUrl = (url: string): string =>
-  url.replace(/\/\/(localhost|\[::1\])(?=[:/]|$)/, '//127.0.0.1')
 
 async function hasOtherFingerprint(registry: SchemaRegistry, cluster: Cluster): Promise<boolean> {
   const reported = await registry.getClusterFingerprint().catch(treatAsUnknown)

@@ -89,3 +89,6 @@ async function readTls(settings: Settings, warn: (text: string) => void) {
     return undefined
   return (await import('./settings/security/registry-tls.ts')).readRegistryTls(settings, warn)
 }
+
+export const normalizeRegistryUrl = (url: string): string =>
+  url.replace(/\/\/(localhost|\[::1\])(?=[:/]|$)/, '//127.0.0.1')

@@ -112,7 +112,9 @@ function schemaFormatter(
         import('./schema.ts'),
         import('../connect/confluent-tools.ts'),
       ])
-      const registry = await registryOf({ ...readTargetOptions(options), properties }, machine)
+      const registry = await registryOf({ ...readTargetOptions(options), properties }, machine, {
+        isRead: true,
+      })
       return new SchemaFormatter({ type, properties, registry, machine })
     },
     notes: escapeHints(properties, [...separators, 'schema.id.separator']),

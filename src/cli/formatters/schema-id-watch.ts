@@ -4,7 +4,7 @@ import { UserError } from '../../base/user-error.ts'
 import { recordKey, recordValue } from '../../protocol/batch/reader.ts'
 import { type RecordView, withParts } from '../../record-json/record-view.ts'
 import type { TargetOptions } from '../connect/target.ts'
-import type { Machine } from '../run/machine.ts'
+import { type Machine, silent } from '../run/machine.ts'
 
 interface Printing {
   readonly target: TargetOptions
@@ -62,7 +62,7 @@ export class SchemaIdWatch {
   async #explainIfKnown(record: RecordView): Promise<void> {
     const { target, machine } = this.#printing
     const { openDecoder } = await import('../connect/record-decoder.ts')
-    const decoder = await openDecoder(target, machine, () => {})
+    const decoder = await openDecoder(target, silent(machine), () => {})
     if ((await decoder.decode(record)) === record || this.#isReported) return
     this.#isReported = true
     await this.#explain()
@@ -71,12 +71,16 @@ export class SchemaIdWatch {
   async #explain(): Promise<void> {
     const { target, machine, isPlain, warn } = this.#printing
     const { findServersOfRecords } = await import('../connect/find-registry.ts')
-    const servers = await findServersOfRecords(target, machine).catch((error) => {
-      // A mistake in the registry's settings is no reason to fail a read that doesn't use them.
-      if (error instanceof UserError) return null
-      throw error
-    })
-    const option = `--registry ${servers?.map(({ url }) => url).join(',') ?? 'URL'}`
+    const servers = await findServersOfRecords(target, silent(machine), { isRead: true }).catch(
+      (error) => {
+        // A mistake in the registry's settings is no reason to fail a read that doesn't use them.
+        if (error instanceof UserError) return null
+        throw error
+      },
+    )
+    // Another cluster's registry may have other schemas under these IDs.
+    const urls = servers?.flatMap(({ url, isBorrowed }) => (isBorrowed ? [] : url)).join(',')
+    const option = `--registry ${urls || 'URL'}`
     warn(
       'records that start with a schema ID are printed as bytes; to decode them, ' +
         (isPlain ? `use --output jsonl ${option}` : `add ${option}`),

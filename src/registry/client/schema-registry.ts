@@ -64,6 +64,8 @@ export interface RegistryServer {
   readonly readTimeoutMs?: number | undefined
   /** The cluster profile that forbids writes to this registry. */
   readonly readOnlyProfile?: string | undefined
+  /** Whether it's another local cluster's, which the command line doesn't name. */
+  readonly isBorrowed?: boolean
 }
 
 export const subjectMissing = 40401
@@ -105,6 +107,10 @@ export class SchemaRegistry {
     this.#http = new HttpClient(endpoints, { bytesMax: answerBytesMax })
   }
 
+  get isBorrowed(): boolean {
+    return this.#servers.some(({ isBorrowed }) => isBorrowed)
+  }
+
   /** The Kafka cluster that stores the schemas. Null if the registry doesn't name one. */
   async getKafkaClusterId(): Promise<string | null> {
     const read: Read<{ id: unknown }> = (json) => ({
@@ -123,6 +129,12 @@ export class SchemaRegistry {
 
   listSubjects(): Promise<string[]> {
     return this.#send('GET', '/subjects', listOf(readText))
+  }
+
+  /** In any context, including soft-deleted ones. */
+  async hasSubjects(): Promise<boolean> {
+    const path = '/subjects?deleted=true&subjectPrefix=:*:&limit=1'
+    return (await this.#send('GET', path, listOf(readText))).length > 0
   }
 
   /** The topics whose subjects ACLs may hide from this caller. Only Jackdaw's registry tells. */

@@ -6,6 +6,7 @@ import { answeringBrokers, ClusterError } from '../../../cluster/brokers.ts'
 import { findHome } from '../../../cluster/home.ts'
 import { findOrStartLocal } from '../../../cluster/local.ts'
 import { listRestartAdvice } from '../../../cluster/other-builds.ts'
+import { noteLostRegistry } from '../../../cluster/registry.ts'
 import { clusterHost } from '../../../cluster/system-host.ts'
 import type { Address } from '../../../host/net.ts'
 import type { ConnectOptions } from '../../../inspect/connect-options.ts'
@@ -101,9 +102,12 @@ export async function doctor(
       yield* drifts
       // Held configs already have their warning.
       if (!unanswered.some(({ detail }) => detail === 'DescribeConfigs')) yield* gaps
-      for (const text of listRestartAdvice(clusterHost, findHome(home, machine.env))) {
-        yield { verdict: 'good', isWarning: true, text }
-      }
+      const local = findHome(home, machine.env)
+      const notes = [
+        await noteLostRegistry(clusterHost, local),
+        ...listRestartAdvice(clusterHost, local),
+      ]
+      for (const text of notes) if (text !== null) yield { verdict: 'good', isWarning: true, text }
     }
     yield* listTokenWarnings(findHome(home, machine.env), named)
     if (!settings?.get('schema.registry.url')) return

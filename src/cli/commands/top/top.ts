@@ -47,7 +47,9 @@ export async function top(
       const isScreen = applies('openConsole', machine) && env.TERM !== 'dumb'
       if (isScreen) {
         stderr.isOpen = false
-        const decoder = await openDecoder(options, withoutStart(machine), () => {}, formats)
+        const decoder = await openDecoder(options, withoutStart(machine), () => {}, formats, {
+          marksBorrowed: true,
+        })
         return await showConsole({ machine, cluster, where: options, decoder, watch, local })
       }
       const view = await waitForPass(watch)

@@ -40,7 +40,9 @@ export async function openCluster(
   return withPlainErrors(async () => {
     const formats = await loadFormats(options)
     const cluster = await openNamedCluster(context.machine, options)
-    const decoder = await openDecoder(options, machine, () => {}, formats).catch((error) => {
+    const decoder = await openDecoder(options, machine, () => {}, formats, {
+      marksBorrowed: true,
+    }).catch((error) => {
       cluster.close()
       throw error
     })
