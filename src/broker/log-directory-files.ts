@@ -39,14 +39,19 @@ export const hasPartitions = (disk: Disk, directory: string): boolean =>
 export const hasJackdawFiles = (directory: string): boolean =>
   listFiles(directory).some((name) => jackdawFiles.includes(name))
 
+/** Null if `meta.properties` is missing or damaged, or is a user's file of that name. */
+export function skimClusterId(directory: string): string | null {
+  const text = readStart(join(directory, metaPropertiesFile), metaPropertiesBytesMax) ?? ''
+  return /^version=\d/m.test(text) ? (/^cluster\.id=(\S+)/m.exec(text)?.[1] ?? null) : null
+}
+
 /** Any one sign is enough, so that a damaged or half-formatted directory counts. */
 export function isLogDirectory(disk: Disk, directory: string): boolean {
-  const identity = readStart(join(directory, metaPropertiesFile), metaPropertiesBytesMax) ?? ''
   const isSign = (name: string) =>
     jackdawFiles.includes(name) ||
     isPartition(disk, directory, name) ||
     (name === metadataFolder && !hasEntries(join(directory, name)))
-  return /^(cluster|node)\.id=/m.test(identity) || listFiles(directory).some(isSign)
+  return skimClusterId(directory) !== null || listFiles(directory).some(isSign)
 }
 
 /** The subdirectories that aren't partitions. A broker can't be formatted beside them. */

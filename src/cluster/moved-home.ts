@@ -4,7 +4,6 @@
  * them would find no topics, or those of the other home.
  */
 
-import { isSameFile } from '../host/files.ts'
 import type { ClusterHost } from './brokers.ts'
 import { dataPath, type Home, propertiesPath } from './home.ts'
 import { editFile, readFileText, readWritten, withProperty } from './settings/file.ts'
@@ -25,48 +24,41 @@ export function followMove({ disk }: Pick<ClusterHost, 'disk'>, home: Home, id: 
   const properties = readWritten({ disk }, home, id)
   // A home with a comma in its path can't be recognized among the split directories.
   if (properties.get('log.dirs')?.includes(dataPath(home, id)) && !isUsablePath(home.root)) return
-  const former = findFormerPlace(properties, id)
-  if (former === null || former.root === home.root) return
-  const { root: old, directory } = former
-  const hasData = disk.stat(`${home.root}${directory}/meta.properties`) !== null
-  const isMoved = disk.stat(old + directory) === null
-  const isCopied = disk.stat(propertiesPath({ root: old }, id)) !== null
-  if (!hasData || !(isMoved || isCopied)) return
+  const old = findFormerRoot({ disk }, home, id, properties)
+  if (old === null) return
   assertUsablePath(home)
   let text = readFileText({ disk }, home, id)
   for (const name of pathProperties) {
     const value = properties.get(name)
     if (value === undefined) continue
-    const followed = value
-      .split(',')
-      .map((each) => each.trim())
-      .map((each) => (each.startsWith(`${old}/`) ? home.root + each.slice(old.length) : each))
+    const followed = value.split(',').map((each) => followPath(each.trim(), old, home))
     text = withProperty(text, name, followed.join(','))
   }
   editFile({ disk }, home, id, () => text)
 }
 
-/** The home of which this one is a copy that hasn't been started yet. */
-export function findOriginal(
+export const followPath = (path: string, old: string, { root }: Home): string =>
+  path.startsWith(`${old}/`) ? root + path.slice(old.length) : path
+
+/** The place from which the home was moved or copied, if a broker's file still names it. */
+export function findFormerRoot(
   { disk }: Pick<ClusterHost, 'disk'>,
   home: Home,
   id: number,
   properties: ReadonlyMap<string, string>,
 ): string | null {
-  const root = findFormerPlace(properties, id)?.root
-  if (root === undefined || isSameFile(root, home.root)) return null
-  return disk.stat(propertiesPath({ root }, id)) === null ? null : root
-}
-
-/** The home for which this file was written, and the path of a log directory below it. */
-function findFormerPlace(
-  properties: ReadonlyMap<string, string>,
-  id: number,
-): { root: string; directory: string } | null {
+  const exists = (path: string) => disk.stat(path) !== null
   const paths = (properties.get('log.dirs') ?? properties.get('log.dir') ?? '').split(',')
-  for (const pattern of [RegExp(`^(.*)(/data/${id})$`), /^(.+)(\/data\/.+)$/]) {
-    const match = paths.map((path) => pattern.exec(path.trim())).find(Boolean)
-    if (match) return { root: match[1]!, directory: match[2]! }
+  for (const path of paths.map((each) => each.trim())) {
+    if (path === dataPath(home, id)) return null
+    for (let end = path.lastIndexOf('/'); end > 0; end = path.lastIndexOf('/', end - 1)) {
+      const [root, directory] = [path.slice(0, end), path.slice(end)]
+      if (root === home.root) break
+      if (!exists(`${home.root}${directory}/meta.properties`)) continue
+      // Any other missing directory may be one that the user has just chosen.
+      const isMoved = directory === `/data/${id}` && !exists(path)
+      if (isMoved || exists(propertiesPath({ root }, id))) return root
+    }
   }
   return null
 }

@@ -1,16 +1,19 @@
 /** Deletes a stopped cluster from its directory, and finds out what that leaves. */
 
-import { dirname, join, resolve, sep } from 'node:path'
+import { basename, dirname, join, resolve, sep } from 'node:path'
 import {
+  hasJackdawFiles,
   hasPartitions,
   isLogDirectory,
   listForeignDirectories,
+  skimClusterId,
 } from '../broker/log-directory-files.ts'
 import { readOutsideDirectories } from '../broker/outside-directories.ts'
 import {
   fileExists,
   findKind,
   findLinkTarget,
+  isSameFile,
   listFiles,
   removeFiles,
   removeIfEmpty,
@@ -28,10 +31,11 @@ import {
   securityPath,
 } from './home.ts'
 import type { LocalCluster } from './local-cluster.ts'
-import { findOriginal } from './moved-home.ts'
-import { mayHoldRecords, removeLogDirectory } from './own-files.ts'
+import { findFormerRoot, followPath } from './moved-home.ts'
+import { findLogDirectories, mayHoldRecords, removeLogDirectory } from './own-files.ts'
 import { skimWritten } from './settings/file.ts'
 import { parseOverrides, readRecord } from './settings/overrides.ts'
+import { searchHomes } from './user-homes.ts'
 
 export interface Removal {
   readonly ids: readonly number[]
@@ -44,7 +48,7 @@ export interface Removal {
 export interface Remains {
   /** Where records remain or may remain, by real path. */
   readonly records: readonly string[]
-  /** The removed links in place of `checkpoints` or `security`. */
+  /** The removed links in place of other subdirectories than `data`. */
   readonly links: readonly { readonly path: string; readonly target: string }[]
   /** What is left in the cluster's subdirectories. A log directory is listed by its entries. */
   readonly left: readonly string[]
@@ -66,12 +70,31 @@ export function listNamedDirectories(local: LocalCluster, ids: readonly number[]
       ...readOutsideDirectories(host.disk, historyPath(home, id)),
     ]
     // Until its first start, a copy's files name the original's directories.
-    const original = findOriginal(host, home, id, written)
+    const former = findFormerRoot(host, home, id, written)
     return paths
       .flatMap((path) => (path.trim() === '' ? [] : resolve(home.root, path.trim())))
-      .filter((path) => original === null || !path.startsWith(original + sep))
+      .map((path) => (former === null ? path : followPath(path, former, home)))
   }
   return ids.flatMap(listNamed).map(findLinkTarget)
+}
+
+/**
+ * The log directories in `data`, except those that show another cluster's ID and no sign of Jackdaw,
+ * such as the volume of a container with Apache Kafka.
+ */
+export function listOwnLogDirectories(
+  { host, home }: LocalCluster,
+  { ids, named }: Omit<Removal, 'logDirectories'>,
+): string[] {
+  const own = [...named, ...ids.map((id) => findLinkTarget(dataPath(home, id)))]
+  const clusterIds = own.flatMap((path) => skimClusterId(path) ?? [])
+  const isOthers = (path: string) => {
+    const clusterId = skimClusterId(path)
+    if (clusterId === null || clusterIds.length === 0 || clusterIds.includes(clusterId))
+      return false
+    return !hasJackdawFiles(path)
+  }
+  return findLogDirectories(host.disk, home).filter((path) => !isOthers(path))
 }
 
 /** The home is locked. The properties files go last, so that an interrupted removal can be repeated. */
@@ -84,12 +107,15 @@ export function removeCluster(
   const ownDirectories = ids.map((id) => dataPath(home, id))
   const cleared = [...new Set([...logDirectories, ...ownDirectories])]
   const linked = removeData(local, cleared)
-  const files = listHomeFiles(home, ids)
+  // A move can change whether the path of `run` is short enough for sockets.
+  const homes = [home, { ...home, run: join(home.root, 'run') }]
+  const files = homes.flatMap((each) => listHomeFiles(each, ids))
+  const directories = [...new Set(homes.flatMap(listHomeDirectories))]
   const saved = ids.filter((id) => readCheckpoint(local, id) !== null)
   const links = removeSharedLinks(local, [...files, ...saved.map((id) => checkpointPath(home, id))])
   for (const id of ids) removeCheckpointFiles(local, id)
   removeFiles(disk, files)
-  for (const directory of [...listHomeDirectories(home)]) removeIfEmpty(directory)
+  for (const directory of directories) removeIfEmpty(directory)
   removeFiles(
     disk,
     ids.map((id) => propertiesPath(home, id)),
@@ -101,7 +127,7 @@ export function removeCluster(
   return {
     records: [...new Set(records)],
     links,
-    left: listHomeDirectories(home).flatMap((directory) => listLeft(directory, cleared)),
+    left: directories.flatMap((directory) => listLeft(directory, cleared)),
     obstacles: listObstacles(local, [...new Set([...cleared, dataPath(home, 1)])]),
   }
 }
@@ -118,11 +144,20 @@ function removeData({ host: { disk }, home }: LocalCluster, directories: string[
   return linked
 }
 
-/** Checkpoints and keys can't be made again, and a link to them may be shared with another cluster. */
+/**
+ * Removes a link in place of a subdirectory instead of the files behind it, if another cluster has
+ * the same target. Checkpoints and keys can't be made again, so they always count as shared.
+ */
 function removeSharedLinks({ host, home }: LocalCluster, own: readonly string[]): Remains['links'] {
+  const precious = [dirname(checkpointPath(home, 0)), securityPath(home, '')]
+  const isShared = (path: string) =>
+    searchHomes(host, { selected: home, env: {} }, ({ root }) =>
+      !isSameFile(root, home.root) && isSameFile(join(root, basename(path)), path) ? root : null,
+    ) !== null
   const isUsed = (path: string) => own.some((file) => dirname(file) === path && fileExists(file))
-  const links = [dirname(checkpointPath(home, 0)), securityPath(home, '')]
+  const links = listHomeDirectories(home)
     .filter((path) => findKind(path) === 'link' && isUsed(path))
+    .filter((path) => precious.includes(path) || isShared(path))
     .map((path) => ({ path, target: findLinkTarget(path) }))
   for (const { path } of links) host.disk.remove(path)
   return links

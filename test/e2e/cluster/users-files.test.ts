@@ -195,6 +195,24 @@ test('reset clears damaged log directories of any name, and names one outside th
   expect([listAll(home), listAll(disk)]).toEqual([[], outside])
 })
 
+test("reset keeps Apache Kafka's data of another cluster, and clears a run directory that a move has left", async () => {
+  const { run, home, folder } = openSession()
+  const moved = join(folder, 'deep'.repeat(30))
+  await run(`jackdaw start && jackdaw stop && mv ${home} ${moved}`)
+  plant(moved, ['data/kafka/t-0/partition.metadata', 'run/registry-ids'])
+  writeFileSync(
+    join(moved, 'data/kafka/meta.properties'),
+    'version=1\ncluster.id=other\nnode.id=1\n',
+  )
+  expect((await run(`jackdaw reset --yes --home ${moved}`)).stderr).toBe(
+    "jackdaw reset: kept what it can't identify as the cluster's: data/kafka\n",
+  )
+  expect(listFiles(moved)).toEqual([
+    'data/kafka/meta.properties',
+    'data/kafka/t-0/partition.metadata',
+  ])
+})
+
 test.each([
   { link: 'data', remains: '/1' },
   { link: 'data/1', remains: '' },
