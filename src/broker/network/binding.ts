@@ -43,7 +43,10 @@ export async function explainBindFailure(
   { host, port }: Pick<ListenerAddress, 'host' | 'port'>,
   cause: unknown,
 ): Promise<KafkaError> {
-  const isLocalCluster = own(properties, 'jackdaw.card.file') !== null
+  // `jackdaw start --port` only chooses the port of the first listener.
+  const [, ...further] = properties.get('listeners')?.split(',') ?? []
+  const isFurther = further.some((listener) => listener.trim().endsWith(`:${port}`))
+  const isLocalCluster = own(properties, 'jackdaw.card.file') !== null && !isFurther
   if (isPortReserved(cause)) {
     return new KafkaError('INVALID_CONFIG', portReservedText(port, { isLocalCluster }), { cause })
   }

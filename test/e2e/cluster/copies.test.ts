@@ -69,11 +69,11 @@ test.each([
 
 test("a copy follows its own log directories, and doesn't advertise the original's port", async () => {
   const { run, port, home, status } = openSession()
-  await run('jackdaw start && jackdaw stop && mv "$JACKDAW_HOME/data/1" "$JACKDAW_HOME/data/a"')
+  await run('jackdaw start && jackdaw stop && mv "$JACKDAW_HOME/data/1" "$JACKDAW_HOME/kafka-logs"')
   const { address } = (await status()).brokers[0]!
   appendFileSync(
     join(home, 'broker-1.properties'),
-    `log.dirs=${home}/data/a\nadvertised.listeners=PLAINTEXT://${address}\n`,
+    `log.dirs=${home}/kafka-logs\nadvertised.listeners=PLAINTEXT://${address}\n`,
   )
   await run(`jackdaw produce t before && jackdaw stop && cp -r "$JACKDAW_HOME" copy &&
     jackdaw start --port ${port} --home copy && jackdaw start && jackdaw produce t copy -b localhost:${port}`)
@@ -87,4 +87,30 @@ test("stopping a copy leaves the original's broker, to whose data it has a link"
     ln -s "$PWD/disk" "$JACKDAW_HOME/data/1" && cp -R "$JACKDAW_HOME" copy && jackdaw start`)
   await run('jackdaw stop --home copy')
   expect((await status()).brokers).toMatchObject([{ state: 'running' }])
+})
+
+test("resetting a copy leaves the original's logs, to which it has a link", async () => {
+  const { run } = openSession()
+  const { stderr } =
+    await run(`mkdir disk "$JACKDAW_HOME" && ln -s "$PWD/disk" "$JACKDAW_HOME/logs" &&
+    jackdaw start && jackdaw stop && cp -R "$JACKDAW_HOME" copy && jackdaw reset --yes --home copy`)
+  expect(stderr).toContain('removed only the link logs')
+  expect((await run('ls copy disk')).stdout).toBe('copy:\n\ndisk:\nbroker-1.log\n')
+  // Once no other cluster has it, the link is the user's, and only the log goes.
+  await run('jackdaw reset --yes')
+  expect((await run('ls disk; ls "$JACKDAW_HOME"')).stdout).toBe('logs\n')
+})
+
+test("a start doesn't advise --port for a further listener's port, which that can't move", async () => {
+  const { run, sh, port, home } = openSession()
+  await run('jackdaw start && jackdaw stop')
+  appendFileSync(
+    join(home, 'broker-1.properties'),
+    `listeners=PLAINTEXT://127.0.0.1:${port},MORE://127.0.0.1:${port + 1}\nlistener.security.protocol.map=PLAINTEXT:PLAINTEXT,MORE:PLAINTEXT,CONTROLLER:PLAINTEXT\n`,
+  )
+  await run('cp -R "$JACKDAW_HOME" copy && jackdaw start --home copy')
+  expect(await sh(`jackdaw start --port ${port + 2}`)).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining('or set another port in listeners'),
+  })
 })
