@@ -56,8 +56,8 @@ export function isLocalAddress(host: ClusterHost, home: Home, address: string): 
 export const normalizeAddress = (text: string): string =>
   text
     .toLowerCase()
-    .replace(/^\w+:\/\//, '')
-    .replace(/^(localhost|\[::1?\]|0\.0\.0\.0|):/, '127.0.0.1:')
+    .replace(/^\w*:\/\//, '')
+    .replace(/^(localhost|\[(?:::1?)?\]|0\.0\.0\.0|):/, '127.0.0.1:')
 
 /**
  * Earlier releases chose a port at each start. Writes a fixed port into the properties files of
