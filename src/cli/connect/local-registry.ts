@@ -22,8 +22,8 @@ import { schemaTopicName } from '../../protocol/names.ts'
 import { LostRegistry } from '../../registry/client/lost-registry.ts'
 import { identifyRegistry, isEmptyRegistry } from '../../registry/client/probe.ts'
 import type { RegistryServer } from '../../registry/client/schema-registry.ts'
-import { printWarning } from '../output/messages.ts'
-import type { Machine } from '../run/machine.ts'
+import { printProblem } from '../output/messages.ts'
+import { commandName, type Machine } from '../run/machine.ts'
 import { normalizeRegistryUrl, usualRegistry } from './registry-settings.ts'
 import { clusterNamed } from './settings/named-clusters.ts'
 import type { TargetOptions } from './target.ts'
@@ -31,6 +31,8 @@ import type { TargetOptions } from './target.ts'
 export interface RegistryUse {
   /** Whether the command only decodes records. */
   readonly isRead?: boolean
+  /** Whether the command will ask again before it uses another cluster's registry. */
+  readonly isTentative?: boolean
   readonly timeoutMs?: number
 }
 
@@ -86,7 +88,7 @@ export async function chooseLocalRegistry(
 ): Promise<RegistryServer> {
   const addressed = findAddressed(target, machine)
   const borrow = (isJackdaws = false) =>
-    noteIfBorrowed({ url: usualRegistry }, { addressed, target, machine, isJackdaws })
+    noteIfBorrowed({ url: usualRegistry }, { addressed, target, machine, use, isJackdaws })
   if (addressed === null) return borrow()
   const { home, isOwner } = addressed
   await awaitRegistry(host, home)
@@ -136,6 +138,7 @@ interface Borrowing {
   readonly addressed: Addressed | null
   readonly target: TargetOptions
   readonly machine: Machine
+  readonly use: RegistryUse
   /** Whether the registry has shown itself to be another Jackdaw cluster's, such as another user's. */
   readonly isJackdaws?: boolean
 }
@@ -145,17 +148,17 @@ const warned = new WeakSet<Machine['stderr']>()
 /** Clusters may share a registry on purpose, so this only warns. */
 export function noteIfBorrowed(
   server: RegistryServer,
-  { addressed, target, machine, isJackdaws = false }: Borrowing,
+  { addressed, target, machine, use, isJackdaws = false }: Borrowing,
 ): RegistryServer {
   const isOwn =
     addressed && runningRegistry(host, addressed.home)?.url === normalizeRegistryUrl(server.url)
   const lender = isOwn ? null : findRegistryHome(server.url, target, machine)
   if (isOwn || (lender === null && !isJackdaws)) return server
-  if (!warned.has(machine.stderr)) {
+  if (!use.isTentative && !warned.has(machine.stderr)) {
     warned.add(machine.stderr)
     const whose = lender === null ? 'another Jackdaw cluster' : `the cluster in ${lender.root}`
     const text = `using the schema registry of ${whose}; confirm that with --registry ${server.url}, or name another`
-    printWarning(machine, terminalText(text))
+    printProblem(machine, commandName('jackdaw', machine), terminalText(text))
   }
   return { ...server, isBorrowed: true }
 }

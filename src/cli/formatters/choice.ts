@@ -112,10 +112,12 @@ function schemaFormatter(
         import('./schema.ts'),
         import('../connect/confluent-tools.ts'),
       ])
-      const registry = await registryOf({ ...readTargetOptions(options), properties }, machine, {
-        isRead: true,
-      })
-      return new SchemaFormatter({ type, properties, registry, machine })
+      const target = { ...readTargetOptions(options), properties }
+      const first = await registryOf(target, machine, { isRead: true, isTentative: true })
+      // The cluster's own registry may get its first schema while the tool waits for records.
+      const findRegistry = async () =>
+        first.isBorrowed ? registryOf(target, machine, { isRead: true }) : first
+      return new SchemaFormatter({ type, properties, findRegistry, machine })
     },
     notes: escapeHints(properties, [...separators, 'schema.id.separator']),
   }

@@ -1,8 +1,10 @@
 /** Notices printed records that start with a schema ID, to say once which option decodes them. */
+
 import { int32At } from '../../base/bytes.ts'
 import { UserError } from '../../base/user-error.ts'
 import { recordKey, recordValue } from '../../protocol/batch/reader.ts'
 import { type RecordView, withParts } from '../../record-json/record-view.ts'
+import type { RegistryServer } from '../../registry/client/schema-registry.ts'
 import type { TargetOptions } from '../connect/target.ts'
 import { type Machine, silent } from '../run/machine.ts'
 
@@ -71,20 +73,21 @@ export class SchemaIdWatch {
   async #explain(): Promise<void> {
     const { target, machine, isPlain, warn } = this.#printing
     const { findServersOfRecords } = await import('../connect/find-registry.ts')
-    const servers = await findServersOfRecords(target, silent(machine), { isRead: true }).catch(
-      (error) => {
-        // A mistake in the registry's settings is no reason to fail a read that doesn't use them.
-        if (error instanceof UserError) return null
-        throw error
-      },
-    )
-    // Another cluster's registry may have other schemas under these IDs.
-    const urls = servers?.flatMap(({ url, isBorrowed }) => (isBorrowed ? [] : url)).join(',')
-    const option = `--registry ${urls || 'URL'}`
-    warn(
-      'records that start with a schema ID are printed as bytes; to decode them, ' +
-        (isPlain ? `use --output jsonl ${option}` : `add ${option}`),
-    )
+    const problem = 'records that start with a schema ID are printed as bytes'
+    let servers: RegistryServer[] | null = null
+    try {
+      servers = await findServersOfRecords(target, machine, { isRead: true, isTentative: true })
+    } catch (error) {
+      const { LostRegistry } = await import('../../registry/client/lost-registry.ts')
+      if (error instanceof LostRegistry) return warn(`${problem}, and ${error.message}`)
+      // A mistake in the registry's settings is no reason to fail a read that doesn't use them.
+      if (!(error instanceof UserError)) throw error
+    }
+    const option = `--registry ${servers?.map(({ url }) => url).join(',') ?? 'URL'}`
+    const doubt = servers?.some(({ isBorrowed }) => isBorrowed)
+      ? ", if they use that registry, which is another cluster's"
+      : ''
+    warn(`${problem}; to decode them, ${isPlain ? 'use --output jsonl' : 'add'} ${option}${doubt}`)
   }
 }
 

@@ -26,7 +26,7 @@ type Side = 'key' | 'value'
 export interface SchemaFormatterOptions {
   readonly type: SchemaType
   readonly properties: ReadonlyMap<string, string>
-  readonly registry: SchemaRegistry
+  readonly findRegistry: () => Promise<SchemaRegistry>
   readonly machine: Machine
 }
 
@@ -81,12 +81,12 @@ export class SchemaFormatter implements Formatter {
   }
 
   async #fetch({ topic, cursor }: RecordView): Promise<void> {
-    const { type, registry, machine } = this.#options
+    const { type, findRegistry, machine } = this.#options
     for (const side of this.#sides) {
       const schema = framedPartOf(cursor, side)?.schema
       if (schema === undefined || this.#schemas.has(schema)) continue
       try {
-        this.#schemas.set(schema, (await fetchParsed(registry, schema, topic)).parsed)
+        this.#schemas.set(schema, (await fetchParsed(await findRegistry(), schema, topic)).parsed)
       } catch (error) {
         const kind = type === 'AVRO' ? `Avro ${side}` : formatNames[type]
         const text = `Error retrieving ${kind} schema for id ${idText(schema, type)}`

@@ -55,7 +55,7 @@ async function settingsFor(type: SchemaType, given: Properties) {
   const properties = new Map([['schema.registry.url', served.url], ...Object.entries(given)])
   const machine = scriptedMachine()
   const registry = await registryOf({ properties }, machine)
-  return { type, topic: 't', properties, registry, machine }
+  return { type, topic: 't', properties, registry, findRegistry: async () => registry, machine }
 }
 
 const hex = (bytes: Uint8Array | null) => bytes && Buffer.from(bytes).toString('hex')

@@ -147,6 +147,8 @@ describe.skipIf(composeObstacle !== null)('a command for the second of two clust
 
   test('uses port 8081 with a warning while its own registry has no schemas', async () => {
     await expectTable([['its address', 'warned', 'refused']])
+    const piped = await succeed('jackdaw consume orders -e -b :9093')
+    expect(piped.stderr).toMatch(/--registry http:\S+:8081, if they use .* another cluster's/)
     // This creates the registry's topic.
     await succeed('JACKDAW_HOME=second jackdaw schemas')
     await expectTable([['its address', 'warned', 'refused']])
@@ -154,7 +156,17 @@ describe.skipIf(composeObstacle !== null)('a command for the second of two clust
   })
 
   test('uses its own registry once that has schemas', async () => {
-    await succeed('JACKDAW_HOME=second jackdaw schemas register order.avsc --subject orders-value')
+    // This tool starts before the first schema, and must not hold on to port 8081.
+    await succeed('jackdaw topics create late --home second')
+    const early = sh(
+      'avro-console-consumer --topic late --group early --from-beginning --max-messages 1 --bootstrap-server localhost:9093',
+    )
+    await succeed(`until consumer-groups --list --home second | grep -q early; do :; done
+      JACKDAW_HOME=second jackdaw schemas register order.avsc --subject orders-value && ${writeFramed} late`)
+    expect(await early).toMatchObject({
+      stdout: '{"amount":7}\n',
+      stderr: expect.not.stringMatching(warning),
+    })
     await expectTable([
       ['JACKDAW_HOME', 'own', 'written', 'own'],
       ['--home', 'own', 'written'],
@@ -216,6 +228,8 @@ describe.skipIf(composeObstacle !== null)('a command for the second of two clust
       ['a profile', 'bytes', 'refused'],
     ])
     await expectFirstUnchanged()
+    const piped = await succeed('jackdaw consume orders -e --home second')
+    expect(piped.stderr).toMatch(/printed as bytes, and .* isn't running.*start --registry/)
     for (const command of ['status', 'doctor']) {
       const { stdout } = await succeed(`jackdaw ${command} --home second`)
       expect(stdout).toContain("the schema registry isn't running")
