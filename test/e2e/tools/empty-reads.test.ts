@@ -1,10 +1,11 @@
 /** What `consume` and `find` say about records that they don't print, and whether that helps. */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { parseBootstrap } from '../../../src/client/bootstrap.ts'
 import { Cluster } from '../../../src/client/cluster.ts'
 import { Producer } from '../../../src/client/producer.ts'
+import { end, type Running } from '../../support/processes.ts'
 import { atTerminal, hasTerminals } from '../../support/terminal.ts'
 import { newSession, type Session } from '../session.ts'
 
@@ -25,6 +26,13 @@ const parseLines = (stdout: string) =>
     .map((line) => JSON.parse(line))
 
 const findCommand = (stderr: string) => /^ {2}(jackdaw .*)$/m.exec(stderr)?.[1] ?? 'false'
+
+/** Starts a read whose `outputs` sees both streams. */
+function startRead(line: string, redirection = ''): Running {
+  const reading = session.start(`exec ${line} 2>&1 ${redirection}`)
+  onTestFinished(async () => void (await end(reading, 'SIGKILL')))
+  return reading
+}
 
 beforeAll(async () => {
   session = newSession()
@@ -121,6 +129,46 @@ test('a new group says that it starts at the end, and the reset brings its recor
   expect(findCommand(stderr)).toBe(findCommand(first))
   expect(await session.sh(findCommand(stderr))).toMatchObject({ code: 0 })
   expect(parseLines((await session.sh(again)).stdout)).toHaveLength(9)
+})
+
+test('a read without a terminal says once that it skips the existing records, and goes on', async () => {
+  await produce('waited', [{ value: 'old' }])
+  const address = (await session.status()).brokers[0]!.address
+  const quiet = startRead('jackdaw consume waited -n 1 --quiet --output plain')
+  const kafkas = startRead(
+    `console-consumer --bootstrap-server ${address} --topic waited --partition 0`,
+  )
+  const reading = startRead('jackdaw consume waited -n 1 --output plain', '>records')
+  await reading.outputs((output) => output.includes('--from beginning'), 60_000)
+  expect(`${quiet.stdout()}${kafkas.stdout()}`).toBe('')
+
+  await produce('waited', [{ value: 'new' }])
+  const { code, stdout } = await reading.finished
+  expect({ code, notes: String(stdout) }).toEqual({
+    code: 0,
+    notes:
+      'jackdaw consume: without --from-beginning, the read starts after the existing records\n' +
+      'To read all records:\n  jackdaw consume waited --from beginning\n' +
+      'Processed a total of 1 messages\n',
+  })
+  const all = await session.sh(`cat records; ${findCommand(String(stdout))} -f '%s,'`)
+  expect(all.stdout).toBe('new\nold,new,')
+})
+
+test('a read without a terminal says that other members have the partitions', async () => {
+  await produce('shared', [{ value: 'only' }])
+  // With this protocol, the partition stays with its owner when others join.
+  const join = 'jackdaw consume shared -g crew --command-property group.protocol=consumer'
+  await startRead(`${join} --from-beginning`).outputs((output) => output.includes('only'), 60_000)
+  const quiet = startRead(`${join} --quiet`)
+  await session.until('consumer-groups --describe --group crew --state', (stdout) =>
+    /\s2\s*$/.test(stdout),
+  )
+  await startRead(`${join} --to end`).outputs(
+    (output) => output.startsWith('waiting for partitions: group crew has'),
+    60_000,
+  )
+  expect(String(quiet.stdout())).toBe('')
 })
 
 test("a script for Kafka's tool gets no explanation", async () => {

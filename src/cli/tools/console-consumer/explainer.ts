@@ -12,6 +12,7 @@ import type { FilterTally } from '../../../inspect/messages/filter-tally.ts'
 import { KafkaError } from '../../../protocol/errors.ts'
 import { formatAdvice } from '../../formatters/advice.ts'
 import { shows } from '../../output/display.ts'
+import { isOwnCommand } from '../../run/audience.ts'
 import type { Invocation } from '../../run/invocation.ts'
 import type { Consumption } from './consume.ts'
 import type { ConsoleConsumerOption } from './declaration.ts'
@@ -56,10 +57,10 @@ export class Explainer {
     if (group !== undefined && consumer.settings.autoOffsetReset === 'latest') {
       ledger.onStart = () => void this.#announceNewGroup()
     }
-    // For a script, waiting is normal, unless it has asked for the old records.
+    // For a script that runs Kafka's tool, waiting is normal, unless it has asked for the old records.
     const isOverridden = group !== undefined && options.has('from-beginning')
-    const isNoted = this.#isWatching && (shows('remarks', machine) || isOverridden)
-    if ((selection?.follows ?? true) && isNoted) this.#awaitIdle()
+    const isNoted = shows('remarks', machine) || isOwnCommand(machine) || isOverridden
+    if ((selection?.follows ?? true) && this.#isWatching && isNoted) this.#awaitIdle()
     return () => {
       this.#isWatching = false
       this.#cancel()

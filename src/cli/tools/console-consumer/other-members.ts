@@ -7,7 +7,7 @@ import type { Machine } from '../../run/machine.ts'
 /** Usually a consumer gets its partitions much sooner than this. */
 const noticeMs = 3000
 
-/** Tells a person why a consumer gets no partitions: its group has other members. */
+/** Says why a consumer gets no partitions: its group has other members. */
 export function reportOtherMembers(
   { cluster, consumer }: { cluster: Cluster; consumer: Consumer },
   { clock, stderr }: Pick<Machine, 'clock' | 'stderr'>,
