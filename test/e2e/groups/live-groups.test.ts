@@ -94,6 +94,24 @@ test('at a terminal, a refused reset names the members and their hosts, and what
   await stopped(consumer)
 })
 
+test('without a terminal, only a short form names the members that prevent a reset', async () => {
+  const consumer = await reading('piped', { 'client.id': 'first' })
+  const line = 'jackdaw groups reset piped --topic t --to-earliest --execute'
+  const refusal = "jackdaw groups: piped still has members, so it wasn't reset\n"
+  expect(await session.sh(line)).toMatchObject({
+    code: 1,
+    stderr: `${refusal}Stop first on 127.0.0.1, or add --wait to wait for them to leave.\n`,
+  })
+  expect(await session.sh(reset('piped', ''))).toMatchObject({ stderr: '' })
+  expect((await session.sh(`${line} --wait --timeout 1500`)).stderr).toContain(
+    `${refusal}Stop first on 127.0.0.1.\n`,
+  )
+  const waiting = session.start(`exec ${line} --wait 2>&1`)
+  await waiting.outputs((output) => output.includes('waiting for first'), timeoutMs)
+  await stopped(consumer)
+  expect(await waiting.finished).toMatchObject({ code: 0 })
+})
+
 test('the timeline shows which member was fenced, and its instance id', {
   timeout: 120_000,
 }, async () => {

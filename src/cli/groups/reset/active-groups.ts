@@ -59,9 +59,9 @@ async function look(
   return live
 }
 
-/** Tells a person which members have to stop before the offsets can be reset. */
-export function whoIsThere(view: GroupView): string {
-  return `Stop ${nameMembers(view)}, or add --wait to wait for them to leave.\n`
+/** Says which members have to stop before the offsets can be reset. */
+export function whoIsThere(view: GroupView, { wait }: Pick<Waiting, 'wait'>): string {
+  return `Stop ${nameMembers(view)}${wait ? '' : ', or add --wait to wait for them to leave'}.\n`
 }
 
 const namesMax = 5

@@ -59,7 +59,7 @@ async function ensureEmpty(group: string, { options, admin, machine }: Run): Pro
   const view = (await findLiveGroups(admin, [group], waiting)).get(group)
   if (view === undefined) return
   const output = { stderr: `Share group '${group}' is not empty.\n` }
-  const hint = whoIsThere(view).trimEnd()
+  const hint = whoIsThere(view, waiting).trimEnd()
   throw new ToolError(`${group} still has members, so it wasn't reset`, { output, hint })
 }
 

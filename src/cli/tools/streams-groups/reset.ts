@@ -38,7 +38,7 @@ export async function resetOffsets(run: Run): Promise<number> {
   const plans = new Map<string, GroupTarget[]>()
   for (const group of groups) {
     if (live.has(group)) {
-      refuseLive(live.get(group)!, machine)
+      refuseLive(live.get(group)!, run)
       continue
     }
     const partitions = await choosePartitions(group, run)
