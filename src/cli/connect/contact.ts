@@ -1,6 +1,8 @@
 /** Chooses how long a tool's client waits, and how it reports the problems that it retries. */
 import type { ClientSettings } from '../../client/settings.ts'
-import { warnOfConnections } from '../output/warnings.ts'
+import type { Address } from '../../host/net.ts'
+import { addressText } from '../../wire/address.ts'
+import { hasCode, warnOfConnections } from '../output/warnings.ts'
 import { isKafkaScript } from '../run/audience.ts'
 import type { Machine } from '../run/machine.ts'
 import { applies } from '../run/terminal-rules.ts'
@@ -30,5 +32,24 @@ export function contactSettings(tool: string, machine: Machine, userTimeoutMs = 
     missingTimeoutMs: givesUpEarly ? terminalTimeoutsMs.missing : Number.POSITIVE_INFINITY,
     caller: isKafkaScript(machine) ? 'kafka-script' : 'command',
     userTimeoutMs,
+  }
+}
+
+/** Follows a refused connection with the advice to start the local cluster, if it would help. */
+export function withStartAdvice(
+  warn: Contact['warn'],
+  bootstrap: readonly Address[],
+  local: { home: string | undefined; machine: Machine },
+): Contact['warn'] {
+  if (isKafkaScript(local.machine) || applies('offerStart', local.machine)) return warn
+  return (message, cause, address) => {
+    warn(message, cause, address)
+    if (address === undefined || !hasCode(cause, 'ECONNREFUSED')) return
+    import('../local/offer-start.ts')
+      .then(({ suggestStart }) =>
+        suggestStart(addressText(address), bootstrap.map(addressText), local),
+      )
+      // An unusable home must not fail a command that names its brokers.
+      .catch(() => {})
   }
 }

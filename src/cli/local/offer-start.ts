@@ -17,13 +17,9 @@ export async function offerStart(
   given: readonly string[],
   { options, machine }: { options: Options; machine: Machine },
 ): Promise<boolean> {
-  const local = context(machine, { home: options.text('home') })
-  const { host, home } = local
-  const addresses = given.map(normalizeAddress)
-  const ports = addresses.map((address) => Number(/^127\.0\.0\.1:(\d+)$/.exec(address)?.[1]))
-  const own = addresses.find((address) => wouldListenOn(address, local))
-  if (own === undefined || ports.some(Number.isNaN)) return false
-  if (statusOf(host, home).some(({ state }) => state !== 'stopped')) return false
+  const own = findStoppedAddress(given, context(machine, { home: options.text('home') }))
+  if (own === null) return false
+  const ports = given.map(parseLoopbackPort)
   // Another broker, such as one in a container, may have the port.
   for (const port of ports) if (!(await isFree(port))) return false
   const question = `Nothing is listening on ${own}. Start the local cluster there?`
@@ -31,6 +27,30 @@ export async function offerStart(
     ? askUntilListening(question, ports, machine)
     : confirmAside(machine, question)
 }
+
+/** Replaces the offer where nobody can be asked. Call it once `refused` has refused a connection. */
+export function suggestStart(
+  refused: string,
+  given: readonly string[],
+  { home, machine }: { home: string | undefined; machine: Machine },
+): void {
+  const own = findStoppedAddress(given, context(machine, { home }))
+  if (own !== normalizeAddress(refused)) return
+  machine.stderr.write(
+    `jackdaw: the local cluster isn't running; run "jackdaw start" to start it on ${own}\n`,
+  )
+}
+
+/** The address among these at which the local cluster would listen. Null unless it's stopped. */
+function findStoppedAddress(given: readonly string[], local: Context): string | null {
+  const own = given.map(normalizeAddress).find((address) => wouldListenOn(address, local))
+  if (own === undefined || given.map(parseLoopbackPort).some(Number.isNaN)) return null
+  return statusOf(local.host, local.home).every(({ state }) => state === 'stopped') ? own : null
+}
+
+/** NaN for any other host. */
+const parseLoopbackPort = (address: string): number =>
+  Number(/^127\.0\.0\.1:(\d+)$/.exec(normalizeAddress(address))?.[1])
 
 const probeIntervalMs = 250
 

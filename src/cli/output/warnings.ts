@@ -44,7 +44,7 @@ function stopped(cause: unknown, address: Address | undefined): string | null {
   return id !== undefined && hasCode(cause, 'ENOENT') ? `broker ${id} is stopped` : null
 }
 
-const hasCode = (error: unknown, code: string): boolean =>
+export const hasCode = (error: unknown, code: string): boolean =>
   error instanceof Error &&
   ((error as NodeJS.ErrnoException).code === code || hasCode(error.cause, code))
 

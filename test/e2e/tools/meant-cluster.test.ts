@@ -1,7 +1,9 @@
 /** A command writes to the cluster that was meant, and names the real cause of a mistake. */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
+import { holdPort } from '../../support/ports.ts'
+import { end } from '../../support/processes.ts'
 import { atTerminal, hasTerminals } from '../../support/terminal.ts'
 import { newSession, type Session } from '../session.ts'
 
@@ -124,6 +126,29 @@ test('apply warns of a seed record that retention will delete', async () => {
   const { code, stderr } = await local.sh('jackdaw apply seed.yaml')
   expect(code, stderr).toBe(0)
   expect(stderr).toContain('the topic seeds deletes records after')
+})
+
+test("a script that names a stopped cluster's address is told how to start it", async () => {
+  await run('jackdaw stop', other)
+  const { port, release } = await holdPort()
+  onTestFinished(async () => void (await release()))
+  const awaitWarning = async (line: string, warning: string) => {
+    const tool = other.start(`exec ${line} 2>&1`)
+    onTestFinished(async () => void (await end(tool, 'SIGKILL')))
+    await tool.outputs((output) => output.includes(warning), 60_000)
+    return tool
+  }
+  const unadvised = await Promise.all([
+    awaitWarning(`topics --list --bootstrap-server ${otherAddress}`, 'could not be established'),
+    awaitWarning(`jackdaw topics list -b 127.0.0.1:${port}`, 'nothing is listening'),
+  ])
+  const advice = `jackdaw: the local cluster isn't running; run "jackdaw start" to start it on ${otherAddress}\n`
+  const listing = await awaitWarning(`jackdaw topics list -b ${otherAddress}`, advice)
+  for (const tool of unadvised) expect(String(tool.stdout())).not.toContain('jackdaw start')
+
+  expect((await other.status()).brokers).toMatchObject([{ state: 'stopped' }])
+  await run('jackdaw start', other)
+  expect(await listing.finished).toMatchObject({ code: 0 })
 })
 
 describe.runIf(hasTerminals)('at a terminal', () => {

@@ -6,7 +6,7 @@ import type { Route } from '../../../host/routes/route.ts'
 import { warnOnce } from '../../output/log.ts'
 import { isForPerson } from '../../run/audience.ts'
 import type { Machine } from '../../run/machine.ts'
-import type { Contact } from '../contact.ts'
+import { type Contact, withStartAdvice } from '../contact.ts'
 import { offerLocalEvidence } from '../local-evidence.ts'
 import type { Server } from '../server.ts'
 import type { ClientConfigs, CommonConfigs } from './client-configs.ts'
@@ -55,6 +55,11 @@ export async function clusterOptions(
     readOnlyProfile: given?.readOnlyProfile,
     bootstrap,
     ...contact,
+    ...(machine &&
+      given &&
+      !route && {
+        warn: withStartAdvice(contact.warn, bootstrap, { home: context.home, machine }),
+      }),
     ...addUserTimeouts(configs, contact),
     clientId: configs.get('client.id'),
     requestTimeoutMs: configs.get('request.timeout.ms'),
