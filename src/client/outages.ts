@@ -34,6 +34,7 @@ export class Outages {
   /** When each broker's coordinator first and last said that it isn't ready. */
   readonly #refusals = new Map<number, { since: number; lastAt: number }>()
   #isReport = false
+  #awaitsMissing = true
   #hasVerdict = false
   #isQuorumSilent = false
   #lostMajority: QuorumOutage | null = null
@@ -309,9 +310,17 @@ export class Outages {
     return this.#settings.userTimeoutMs > silenceMs ? null : explainLeaderless(this.#cache, at)
   }
 
+  /**
+   * Declares that the client only asks about partitions that it has found in the metadata. One that
+   * is missing there later has been deleted, so no call waits for it.
+   */
+  treatMissingAsDeleted(): void {
+    this.#awaitsMissing = false
+  }
+
   /** Null while a new topic or partition may still be on its way to the brokers. */
   findMissing(at: TopicPartition, since: number): MissingPartition | null {
-    if (this.#now() - since < this.#settings.missingTimeoutMs) return null
+    if (this.#awaitsMissing && this.#now() - since < this.#settings.missingTimeoutMs) return null
     return new MissingPartition(at, this.#cache.topics.get(at.topic)?.partitions.length ?? 0)
   }
 

@@ -22,6 +22,7 @@ export const isConsoleGroup = (id: string): boolean =>
   /^console-(consumer-\d+|share-consumer)$/.test(id)
 
 export interface Facts {
+  /** When the groups were last looked at. After a slow lookup, other facts can be newer. */
   readonly now: number
   /** The name of a topic or a group, or null for everything. */
   readonly asked: string | null

@@ -61,7 +61,7 @@ export class Gaps {
       return await request
     } catch (error) {
       if (!(error instanceof KafkaError)) throw error
-      this.add(wanted, error)
+      if (!isGone(error)) this.add(wanted, error)
       return null
     }
   }

@@ -297,9 +297,13 @@ export const findAssignmentTime = ({ events }: GroupFacts, before: number): numb
   events.findLast(({ kind, at }) => at <= before && (kind === 'assigned' || kind === 'taken-over'))
     ?.at ?? Number.NEGATIVE_INFINITY
 
-/** A full timeline may have left out the partition's commits or appends. */
-export const isUnrecorded = ({ clients }: GroupCase, { commits, ends }: PartitionCase): boolean =>
-  clients?.isComplete === false && (commits.length === 0 || ends.length === 0)
+/** Whether commits or appends may be missing, because a timeline is full or didn't arrive. */
+export const isUnrecorded = (
+  { clients, detail, facts }: GroupCase,
+  { commits, ends }: PartitionCase,
+): boolean =>
+  clients?.covers([detail.coordinator ?? -1], facts.now) === false &&
+  (commits.length === 0 || ends.length === 0)
 
 /** Compaction and transactions leave offsets without a record. Only the timeline rules both out. */
 export const mayHaveGaps = (

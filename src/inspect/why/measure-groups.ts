@@ -37,11 +37,18 @@ const historyMs = 5 * 60_000
 /** The number of a share group's ranges of records that each broker lists. */
 const rangesMax = 200
 
+type Measured = {
+  readonly groups: GroupFacts[]
+  readonly silent: Map<string, KafkaError>
+  /** When the last look began. The groups' members and offsets are at least this recent. */
+  readonly lookedAt: number
+}
+
 export async function measureGroups(
   cluster: Cluster,
   listings: readonly GroupListing[],
   { timeoutMs, watchMs, hasTimeline, topic }: MeasureOptions,
-): Promise<{ groups: GroupFacts[]; silent: Map<string, KafkaError> }> {
+): Promise<Measured> {
   const { clock } = cluster.settings.host
   const samples = new Map(listings.map((each) => [each.groupId, new GroupSamples(each, -1)]))
   const silent = new Map<string, KafkaError>()
@@ -50,7 +57,9 @@ export async function measureGroups(
   const sampler = new LagSampler({ cluster, timeoutMs })
   const watchedSince = clock.now()
   const deadline = clock.monotonic() + watchMs
+  let lookedAt = watchedSince
   for (let round = 0; samples.size > 0; round++) {
+    lookedAt = clock.now()
     const { at, groups } = await sampler.sample([...samples.keys()], {
       topics: topic === null ? undefined : [topic],
       rangesMax,
@@ -97,7 +106,7 @@ export async function measureGroups(
       isNew: since !== null && committed.every(({ points }) => points[0]!.at >= since),
     }
   })
-  return { groups, silent }
+  return { groups, silent, lookedAt }
 }
 
 type Trail = { readonly commits: Point[]; readonly ends: Point[] }

@@ -35,12 +35,15 @@ import {
 import { Gaps, isGone, orEmpty } from './gaps.ts'
 import { listSubscriptions } from './group-case.ts'
 import { measureGroups } from './measure-groups.ts'
+import { omitDeletedTopics } from './omit-deleted.ts'
 import { countRecords, prepareOffsets, readTopics } from './read-topics.ts'
 import { findSimilarName } from './similar-name.ts'
 
 /** How long a connection to an advertised address may take. */
 const connectMs = 4000
 const otherGroupsMax = 100
+/** How much of the time after the last look at the groups may count as their silence. */
+const lookupsMsMax = 2000
 
 /** `watchMs` limits the time for groups whose speed is not known yet. */
 export async function readFacts(
@@ -50,7 +53,8 @@ export async function readFacts(
 ): Promise<Facts> {
   const gaps = new Gaps()
   const since = cluster.settings.host.clock.monotonic()
-  const facts = await readAll(cluster, asked, { watchMs, gaps })
+  cluster.outages.treatMissingAsDeleted()
+  const facts = omitDeletedTopics(await readAll(cluster, asked, { watchMs, gaps }), cluster.cache)
   const missing = cluster.details.listUnanswered(since)
   gaps.addDetails(missing)
   return { ...facts, gaps: gaps.list(), unanswered: missing.map(({ detail }) => detail) }
@@ -89,7 +93,7 @@ async function readAll(
   const described = [...descriptions.values()].flatMap((each) => (each.ok ? [each.value] : []))
   const offsets = prepareOffsets(cluster, described, gaps)
   // The groups may be watched for longer than a reassignment takes.
-  const [{ groups, otherGroups, silentGroups }, replication] = await Promise.all([
+  const [{ groups, otherGroups, silentGroups, lookedAt }, replication] = await Promise.all([
     readGroups(cluster, overview, reading),
     readReplication(cluster, described, { asksController: !cluster.outages.isWaitingFutile }),
   ])
@@ -137,7 +141,7 @@ async function readAll(
   ])
   gaps.addLateTimelines(found?.silent.filter((id) => cluster.outages.isResponsive(id)) ?? [])
   return {
-    now: clock.now(),
+    now: Math.min(clock.now(), lookedAt + lookupsMsMax),
     asked,
     similar:
       asked === null || isTopic || isGroup
@@ -255,6 +259,7 @@ async function readGroups(
     groups,
     otherGroups: others.groups.map(({ group }) => group),
     silentGroups: [...measured.silent.keys()],
+    lookedAt: measured.lookedAt,
   }
 }
 

@@ -39,6 +39,7 @@ export async function whyRecord(
   const at = { topic, partition: Number(found[1]), offset: BigInt(found[2]!) }
   return withExaminedCluster(context.machine, options, async (cluster, machine) => {
     cluster.details.doWithout()
+    cluster.outages.treatMissingAsDeleted()
     const since = machine.clock.monotonic()
     await cluster.metadata([topic])
     const known = cluster.cache.topics.get(topic)?.partitions ?? []
