@@ -86,6 +86,8 @@ const lines: Record<string, string> = {
   'produce -l': 'produce inbox -l -k a lines.txt',
   'produce --null-value': 'produce inbox -k a --null-value',
   'produce --compression TEXT': 'produce inbox --compression gzip',
+  'console-producer -X compression.type=TEXT':
+    'console-producer --topic inbox -X compression.type=gzip',
   'console-producer --compression TEXT': 'console-producer --topic inbox --compression gzip',
   'produce --config CONFIG': 'produce inbox --config linger.ms=1',
   'produce --value-schema FILE': 'produce typed {} --value-schema order.proto',

@@ -10,6 +10,8 @@ export const ownCommandRules = {
   detectInput: '`produce` detects the format of its input instead of assuming plain lines',
   checkInput: '`produce` checks the start of its input before it sends the first record',
   drainPipe: '`produce` sends what is already in a pipe when it gets a signal',
+  keepCodecProperty:
+    '`produce` obeys `--command-property compression.type=…`, unless you pass `--compression-codec`',
   takeTopicLists: '`consume` and `topics create` take several topics, also separated by commas',
   refuseIllegalNames: '`consume` refuses a name that no topic can have',
   avoidGroups: '`consume` only joins a group if you name one',

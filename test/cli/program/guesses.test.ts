@@ -31,6 +31,10 @@ test.each([
   ['partition orders user-7', 'topics describe orders --key user-7'],
   ['partition orders', 'topics describe orders'],
   ['console-producer --topic t --linger-ms 5', 'console-producer --topic t --timeout 5'],
+  [
+    'console-producer --topic t -X compression.type=lz4',
+    'console-producer --topic t --compression-codec lz4',
+  ],
   ['produce t --throughput 5', 'produce t --rate 5'],
   ['produce t --throughput -1', 'produce t'],
   ['consume t --throughput 5', 'consume t --rate 5'],

@@ -53,6 +53,14 @@ test('the suggested config keeps records for as long as the user asked', async (
   )
 })
 
+test("the property that replaces kcat's -X compresses the records", async () => {
+  const { stderr } = await session.sh('jackdaw produce packed -X compression.type=lz4')
+  await succeed(`seq 1000 | ${/^Try: (.*)/m.exec(stderr)![1]}`)
+  expect(await succeed('jackdaw dump-log --topic packed --partition 0 --output plain')).toContain(
+    'compresscodec: lz4',
+  )
+})
+
 test.runIf(hasTerminals)('a terminal is told about configs that the broker ignores', async () => {
   const shown = await atTerminal(
     session,

@@ -281,7 +281,8 @@ export const flags: { readonly [command: string]: readonly Flag[] } = {
   'consume TOPIC --tail': [['!-n|--lines N', '--tail N']],
   consume,
   produce,
-  'console-producer': sending,
+  // Like Kafka's tool, it overrides that property.
+  'console-producer': [...sending, ['-X compression.type=TEXT', '--compression-codec TEXT']],
   'console-consumer': pacing,
   'dump-log': [['-p PARTITION', '--partition PARTITION']],
   find: [

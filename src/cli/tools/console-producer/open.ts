@@ -56,7 +56,7 @@ export async function open(
   const { tool, options, machine } = invocation
   const { server } = invocation.target
   const { topic, input: request } = plan
-  const readProperties = once(() => producerProperties(options, server))
+  const readProperties = once(() => producerProperties(options, server, machine))
   const findBytesMax = () => limitRecordInput(readProperties(), request)
   const given = request.origin === 'stream' ? null : listGivenValues(invocation, findBytesMax)
   const lineReader = await prepareLineReader(invocation)
