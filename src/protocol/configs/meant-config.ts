@@ -1,7 +1,12 @@
 /** Suggests the topic or group config that an unknown name stands for. */
 import { type Configs, own } from '../configs.ts'
 import { groupConfigs } from './group.ts'
-import { formatMeantConfig, listBrokerSynonyms, suggestConfig } from './suggest.ts'
+import {
+  type ConfigPlace,
+  formatMeantConfig,
+  listBrokerSynonyms,
+  suggestConfig,
+} from './suggest.ts'
 import { topicConfigs } from './topic.ts'
 import { isIgnored } from './unsupported.ts'
 
@@ -12,6 +17,7 @@ export function findMeantConfig(
   kind: keyof typeof tables,
   typed: string,
   value: string | undefined,
+  { takesDurations }: Pick<ConfigPlace, 'takesDurations'>,
 ): string | null {
   const configs: Configs = tables[kind]
   if (own(configs, typed) !== undefined) return null
@@ -20,7 +26,7 @@ export function findMeantConfig(
     configs,
     synonyms: listBrokerSynonyms(configs),
     isIgnored: (name) => isIgnored(kind, name),
-    takesDurations: true,
+    takesDurations,
   })
   return meant && formatMeantConfig(meant)
 }

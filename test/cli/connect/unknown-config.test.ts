@@ -24,7 +24,10 @@ function suggest(place: Place, pair: string): string | null {
   const text =
     place === 'broker'
       ? describeUnknownConfig(name, value)
-      : unknownConfigHint(`Unknown ${place} config name: ${name}`, ['--config', pair])
+      : unknownConfigHint(`Unknown ${place} config name: ${name}`, {
+          argv: ['--config', pair],
+          verb: 'topics',
+        })
   return /did you mean (.*)\?$/i.exec(text ?? '')?.[1] ?? null
 }
 
@@ -85,14 +88,14 @@ test.each<[Place, string, string | null]>([
   expect(suggest(place, pair)).toBe(meant)
 })
 
-test('a hint reads the value from a list, and says nothing about another unit without it', () => {
+test("a hint of Kafka's tool reads the value from a list, and says nothing about another unit without it", () => {
   const error = 'Unknown topic config name: retention.days'
-  expect(unknownConfigHint(error, ['--add-config=a=[1,2],retention.days=2'])).toBe(
-    'Did you mean retention.ms=2d?',
+  expect(unknownConfigHint(error, { argv: ['--add-config=a=[1,2],retention.days=2'] })).toBe(
+    'Did you mean retention.ms=172800000?',
   )
-  expect(unknownConfigHint(error, ['--add-config-file', 'f'])).toBeNull()
-  expect(unknownConfigHint('The topic is gone', [])).toBeNull()
-  expect(unknownConfigHint('Unknown topic config name: message.format.version', [])).toBe(
+  expect(unknownConfigHint(error, { argv: ['--add-config-file', 'f'] })).toBeNull()
+  expect(unknownConfigHint('The topic is gone', { argv: [] })).toBeNull()
+  expect(unknownConfigHint('Unknown topic config name: message.format.version', { argv: [] })).toBe(
     'Kafka 4 no longer needs it, so remove it',
   )
 })

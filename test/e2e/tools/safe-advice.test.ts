@@ -53,6 +53,18 @@ test('the suggested config keeps records for as long as the user asked', async (
   )
 })
 
+test
+  .runIf(hasTerminals)
+  .each(['topics --create --topic hours --config', 'configs --alter --topic orders --add-config'])(
+  'the config that a terminal suggests for `%s` also works in a script',
+  async (words) => {
+    const line = words.replace(' ', ` --bootstrap-server ${session.home}/run/1.sock `)
+    const { text } = await atTerminal(session, `${line} retention.hours=72`)
+    expect(text).toContain('Did you mean retention.ms=259200000?')
+    await succeed(`${line} ${/Did you mean (.*)\?/.exec(text)![1]}`)
+  },
+)
+
 test("the property that replaces kcat's -X compresses the records", async () => {
   const { stderr } = await session.sh('jackdaw produce packed -X compression.type=lz4')
   await succeed(`seq 1000 | ${/^Try: (.*)/m.exec(stderr)![1]}`)
