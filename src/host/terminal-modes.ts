@@ -57,7 +57,9 @@ function hideFromNode(descriptor: number, { mustStayVisible }: { mustStayVisible
 /** False without a controlling terminal, or if the descriptor is /dev/tty already. */
 function canUseDevTty(descriptor: number): boolean {
   try {
-    fs.closeSync(fs.openSync('/dev/tty', 'r+'))
+    // This descriptor stays open. A driver such as `expect` sees the end of file as soon as the
+    // terminal's last one is closed, and its hang-up would kill the process before it has exited.
+    fs.openSync('/dev/tty', 'r+')
     return fs.statSync('/dev/tty').rdev !== fs.fstatSync(descriptor).rdev
   } catch {
     return false

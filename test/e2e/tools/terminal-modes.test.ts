@@ -86,6 +86,20 @@ describe.skipIf(!hasTerminals)('at a terminal', () => {
     expect(screen).toContain('Error: planted')
   })
 
+  test("a command survives a driver that hangs up when the terminal's last descriptor closes", async () => {
+    // `expect` does that too, but only if it wins a race.
+    const driver = `const fs = require('fs'), { isatty } = require('tty'), { closeSync } = fs
+      fs.closeSync = (descriptor) => {
+        closeSync(descriptor)
+        if (![...Array(256).keys()].some(isatty)) process.kill(process.pid, 'SIGHUP')
+      }`
+    writeFileSync(join(session.folder, 'driver.cjs'), driver)
+    const screen = await runScript(
+      'NODE_OPTIONS="-r ../driver.cjs" jackdaw topics list >list 2>&1; echo "code $?"; cat list',
+    )
+    expect(screen).toContain('code 0\nt\n')
+  })
+
   const untilRaw = 'until stty -a | grep -q -- -icanon; do sleep 0.05; done'
   const snapshot = '"$JACKDAW_HOME"/data/1/__cluster_metadata-0/*0.log'
   test.each(['jackdaw top', `metadata-shell --snapshot ${snapshot}`])(
