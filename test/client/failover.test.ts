@@ -200,3 +200,27 @@ test('copy lists the brokers although one restarts during the request', async ()
   }
   expect(await play(clock, cluster.listBrokers())).toEqual([1, 2, 3])
 })
+
+test('a write backs off while it waits for in-sync replicas, but not in a failover', async () => {
+  const { scripted, cluster, clock, partition } = await begin()
+  const producer = new Producer(cluster, consoleDefaults)
+  const topic = await play(clock, producer.topic('t'))
+  const countAttempts = async (error: ErrorName) => {
+    let count = 0
+    scripted.produceFault = () => {
+      count++
+      return refused(error)
+    }
+    await pass(clock, 10_000)
+    return count
+  }
+  topic.append(1, null, Buffer.from('before'))
+  await play(clock, producer.flush())
+  topic.append(1, null, Buffer.from('during'))
+  // The wait doubles from 100 ms to a second, with a jitter of 20%.
+  expect(await countAttempts('NOT_ENOUGH_REPLICAS')).toSatisfy((count) => count > 9 && count < 18)
+  expect(await countAttempts('NOT_LEADER_OR_FOLLOWER')).toBeGreaterThan(40)
+  scripted.produceFault = () => null
+  await play(clock, producer.flush())
+  expect(partition.values).toEqual(['before', 'during'])
+})
