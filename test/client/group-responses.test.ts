@@ -80,6 +80,23 @@ async function createMember(options: ConsumerOptions = {}) {
 
 const never = () => false
 
+test.each(['classic', 'consumer'] as const)(
+  'a %s member that has committed before commits its later records when it closes',
+  async (groupProtocol) => {
+    const place = await begin()
+    const reader = place.enter({ groupProtocol })
+    const readUntil = (count: number) => {
+      place.append(1)
+      return place.until(() => reader.reads.length === count * partitionCount)
+    }
+    await readUntil(1)
+    await play(place.cluster.clock, reader.consumer.commit())
+    await readUntil(2)
+    await place.close(reader)
+    expect([...place.groups.committed('g', 't').values()]).toEqual(Array(partitionCount).fill(2n))
+  },
+)
+
 test.each<[ErrorName, isRetried: boolean]>([
   ['COORDINATOR_LOAD_IN_PROGRESS', true],
   ['STALE_MEMBER_EPOCH', true],

@@ -322,3 +322,13 @@ test('a broker in controlled shutdown gets no new replicas', () => {
     'INVALID_REPLICATION_FACTOR',
   )
 })
+
+test.each([1, 3])(
+  'each broker leads one of three partitions with %i replicas',
+  (replicationFactor) => {
+    const cluster = new Cluster().brokers(3)
+    cluster.create('small', { numPartitions: 3, replicationFactor })
+    const { partitions } = cluster.image.topicsByName.get('small')!
+    expect(partitions.map(({ leader }) => leader).sort()).toEqual([1, 2, 3])
+  },
+)
