@@ -25,7 +25,8 @@ describe('on SIGHUP', () => {
   const printCode = 'wait $!; echo "code $?"'
 
   async function runUnderNohup(command: string, then = ':') {
-    const script = `nohup ${command} <&0 >out & ${hangUp}; ${then}; ${printCode}`
+    // GNU's nohup makes this redirection itself, but other versions don't.
+    const script = `nohup ${command} 0>/dev/null >out & ${hangUp}; ${then}; ${printCode}`
     writeFileSync(join(session.folder, 'script'), script)
     return (await atTerminal(session, 'bash script')).text
   }
