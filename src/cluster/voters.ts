@@ -56,7 +56,7 @@ export function voterSteps(electorate: Electorate): VoterStep[] | null {
   // that an interrupted change has left is rounded down.
   const isHalfway = (leaving !== undefined || isUnfinished) && count % 2 === 0
   const spareCount = leavers.length > 0 ? Math.max(count - wanted, 0) : Number(isHalfway)
-  // The leader is the last spare voter: the quorum would need another one first.
+  // Absent voters lose their votes first, and the leader last, because that forces an election.
   const rank = (id: number) =>
     able.includes(id) ? 2 + Number(id === leaderId) : Number(isPresent(id))
   const spares = staying.toSorted((a, b) => rank(a) - rank(b) || b - a).slice(0, spareCount)

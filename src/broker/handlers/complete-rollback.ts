@@ -17,8 +17,9 @@ export default handler(completeRollback, async (broker, request) => {
     if (!isRevert) {
       const { isTakingPart } = rollback
       rollback.complete()
-      // The rollback reuses the offsets that were reverted since its checkpoint. A broker that takes
-      // no part may have an older checkpoint as its latest, and must remember that one's reverts.
+      // New records will reuse the offsets after the checkpoint, so the ranges that were reverted
+      // there no longer apply. A broker that lacks this checkpoint keeps its ranges, because its
+      // latest checkpoint is an older one.
       if (isTakingPart) checkpoints.reverted?.forget(checkpoints.folder?.latest?.takenAt ?? -1n)
     }
     broker.timeline.forgetOffsets()

@@ -36,7 +36,8 @@ function printError(thrown: unknown, tool: Tool, machine: Machine): number {
   // The reader has closed the pipe, as `| head` does. That is not an error.
   if (isClosedPipe(thrown)) return 0
   const { argv, stderr } = machine
-  // Kafka's exceptions quote lines of the input. Only the cluster's errors have advice of ours.
+  // An exception may quote a line of the user's input, so `--home` must not be added to a command
+  // in it. Only an error from the cluster can contain a command that Jackdaw suggests.
   if (isException(thrown) && !hasKafkaCause(thrown)) machine.homeAdvice?.keep(thrown.message)
   if (argv.includes('--debug') && thrown instanceof Error) stderr.write(`${stacksOf(thrown)}\n`)
   const error = toToolError(isFinal(thrown) ? thrown : (tool.failure?.(thrown, machine) ?? thrown))

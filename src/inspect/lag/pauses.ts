@@ -24,8 +24,8 @@ const pairCycleMaxMs = 60_000
 const changeMinMs = 10_000
 
 /**
- * A rise of the lag while the reader was slower than afterwards. It needs no gap between commits,
- * because a timer's period can hide a short pause.
+ * A period in which the lag rose, and the reader was slower than in the run that followed. A pause
+ * is recognized by these rates, because a short one can fit between two periodic commits.
  */
 type Pause = {
   readonly start: Mark
@@ -40,7 +40,10 @@ type Pause = {
 }
 
 export type Setback = {
-  /** The course over the recent pauses. Null if they may not repeat, so that there is no trend. */
+  /**
+   * The course of the lag over the recent pauses. Null for two pauses that are so far apart that
+   * they may be unrelated. The group then has no trend.
+   */
   readonly course: Course | null
   /** When the first of them started. */
   readonly since: number

@@ -33,7 +33,10 @@ export const listBrokerSynonyms = (configs: Configs): [broker: string, name: str
     brokerSynonyms.map((synonym): [string, string] => [synonym.name, name]),
   )
 
-/** Whether a guess from elsewhere keeps the unit and doesn't turn a minimum into a maximum. */
+/**
+ * Whether the user's value would mean the same for `name` as for `typed`: both have the same unit,
+ * and they agree in `min` or `max`. Check this for a suggestion that `suggestConfig` didn't make.
+ */
 export function keepsMeaning(typed: string, name: string): boolean {
   const [text, known] = [normalize(typed), normalize(name)]
   const findBound = (words: string) => /\b(min|max)\b/.exec(words)?.[0]
