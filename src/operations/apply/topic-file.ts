@@ -467,8 +467,7 @@ export function misspeltConfigs({ name, configs }: WantedTopic): Fault[] {
 }
 
 /** The config that an unknown name stands for, as a file spells it: `retention.ms: 30d`. */
-export const findMeantEntry = (config: string, value: string | null | undefined): string | null =>
-  findMeantConfig('topic', config, value ?? undefined, { takesDurations: true })?.replace(
-    '=',
-    ': ',
-  ) ?? null
+export function findMeantEntry(config: string, value: string | null | undefined): string | null {
+  const meant = findMeantConfig('topic', config, value ?? undefined, { takesDurations: true })
+  return meant?.replace('=', ': ') ?? null
+}

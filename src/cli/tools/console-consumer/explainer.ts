@@ -57,7 +57,7 @@ export class Explainer {
     if (group !== undefined && consumer.settings.autoOffsetReset === 'latest') {
       ledger.onStart = () => void this.#announceNewGroup()
     }
-    // For a script that runs Kafka's tool, waiting is normal, unless it has asked for the old records.
+    // A script that runs Kafka's tool expects to wait, unless it has asked for the old records.
     const isOverridden = group !== undefined && options.has('from-beginning')
     const isNoted = shows('remarks', machine) || isOwnCommand(machine) || isOverridden
     if ((selection?.follows ?? true) && this.#isWatching && isNoted) this.#awaitIdle()
