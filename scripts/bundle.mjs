@@ -7,6 +7,7 @@ import { readFileSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { build, context } from 'esbuild'
+import describeOldNode from '../bin/node-version.js'
 import { pageFiles } from './build-page.mjs'
 import { compileChunk, linkChunk } from './chunk-function.mjs'
 import { bundledPackages, nativePackages } from './lazy-packages.mjs'
@@ -184,10 +185,10 @@ function entryFiles(code) {
   const types = readFileSync(join(root, 'src', 'library', 'types.ts'), 'utf8')
   return [
     ['load.cjs', loader],
-    ...Object.keys(commands).map((name) => [`${name}.cjs`, `${loadText(name)}\n`]),
+    ...Object.keys(commands).map((name) => [`${name}.cjs`, formatEntry(name)]),
     ['package.json', '{ "type": "commonjs" }\n'],
     // Node finds the names for `import` in a plain text like this one.
-    ['index.cjs', `exports.startKafka = ${loadText('library')}.startKafka\n`],
+    ['index.cjs', formatEntry('library', `exports.startKafka = ${loadText('library')}.startKafka`)],
     ['index.d.ts', `${types}\nexport declare const startKafka: StartKafka\n`],
   ]
 }
@@ -266,6 +267,14 @@ function fileName(chunks, names) {
   if (command !== undefined || names.length === 1) return command ?? names[0]
   const hash = createHash('sha256').update([...names].sort().join())
   return `shared-${hash.digest('hex').slice(0, 8)}`
+}
+
+/** Checks the version of Node.js before load.cjs, which an old one can't parse. */
+function formatEntry(command, load = loadText(command)) {
+  // The library's process is the user's, so it must not end.
+  const refuse =
+    command === 'library' ? 'throw new Error(oldNode)' : 'console.error(oldNode); process.exit(1)'
+  return `const oldNode = (${describeOldNode})()\nif (oldNode !== null) { ${refuse} }\n${load}\n`
 }
 
 /** Runs a command and returns its exports. */

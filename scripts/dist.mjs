@@ -48,7 +48,8 @@ function fingerprintSources(root) {
     readdirSync(join(root, directory), { recursive: true }).map((name) => join(directory, name)),
   )
   const hash = createHash('sha256')
-  for (const path of ['package.json', 'package-lock.json', 'tsconfig.json', ...sources].sort()) {
+  const files = ['package.json', 'package-lock.json', 'tsconfig.json', 'bin/node-version.js']
+  for (const path of [...files, ...sources].sort()) {
     const stats = statSync(join(root, path), { throwIfNoEntry: false })
     if (stats?.isFile()) hash.update(`${path} ${stats.size} ${stats.mtimeMs}\n`)
   }

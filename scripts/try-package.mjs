@@ -52,7 +52,8 @@ const tarballBytesMax = 3_000_000
 const archiveBytesMax = 55_000_000
 const imageMegabytesMax = 160
 const nodes = ['22', '24']
-const oldNode = '14'
+// Ubuntu 22.04 and Debian 12 ship these.
+const oldNodes = ['12', '18']
 // Node's own package runs a script that npm may refuse. The packages that it chooses from hold
 // nothing but the files.
 const nodePackage = `node-${process.platform}-${process.arch}`
@@ -110,10 +111,10 @@ async function tryTarball() {
   )
 
   const others = emptyFolder('nodes')
-  const areThere = await check(`Node ${[...nodes, oldNode].join(', ')} can be installed`, () =>
+  const areThere = await check(`Node ${[...nodes, ...oldNodes].join(', ')} can be installed`, () =>
     install(
       others,
-      [...nodes, oldNode].map((major) => `node${major}@npm:${nodePackage}@${major}`),
+      [...nodes, ...oldNodes].map((major) => `node${major}@npm:${nodePackage}@${major}`),
     ),
   )
   if (areThere) {
@@ -125,9 +126,15 @@ async function tryTarball() {
         mainJob({ folder, env: withNode(major) }),
       )
     }
-    await check(`Node ${oldNode} gets told that it is too old`, () =>
-      fails(folder, installed(folder), ['status'], /needs Node \d+/, withNode(oldNode)),
-    )
+    for (const major of oldNodes) {
+      await check(`Node ${major} gets told that it is too old`, async () => {
+        const refuses = (command, args) =>
+          fails(folder, command, args, /needs Node 20\.19/, withNode(major))
+        await refuses(installed(folder), ['status'])
+        await refuses(['node'], ['-e', `require('${packageName}')`])
+        await refuses(['node'], [join(root, 'scripts', 'prepare.mjs')])
+      })
+    }
   }
   await check('a package without dist/ says how to get it', () => {
     rmSync(join(folder, 'node_modules', packageName, 'dist'), { recursive: true })
