@@ -3,6 +3,7 @@ import { closeSync, existsSync, openSync, readFileSync, readlinkSync } from 'nod
 import type { Socket } from 'node:net'
 import tty from 'node:tty'
 import { type Settings, withoutInherited } from './inherited-descriptors.ts'
+import { dropLocalPreloads } from './node-options.ts'
 import { isWindows } from './platform.ts'
 import { lendTerminal } from './terminal-modes.ts'
 import * as windows from './windows/identity.ts'
@@ -11,6 +12,7 @@ import * as windows from './windows/identity.ts'
 export interface Processes {
   /**
    * Starts a process that outlives this one and appends its output to a file. Resolves with its id.
+   * It doesn't get the preloads in NODE_OPTIONS that depend on this process's directory.
    */
   startDetached(command: Detached): Promise<DetachedProcess>
   /**
@@ -90,12 +92,16 @@ function startDetached({
   isAttached = false,
   settings,
 }: Detached): Promise<DetachedProcess> {
+  const { NODE_OPTIONS } = process.env
+  const env = NODE_OPTIONS
+    ? { ...process.env, NODE_OPTIONS: dropLocalPreloads(NODE_OPTIONS) }
+    : undefined
   const output = openSync(outputFile, 'a', 0o600)
   try {
     const child = withoutInherited(
       isAttached ? ['pipe', output, output, 'pipe'] : ['ignore', output, output],
       { args, settings },
-      (stdio) => spawn(file, args, { detached: true, windowsHide: true, cwd, stdio }),
+      (stdio) => spawn(file, args, { detached: true, windowsHide: true, cwd, env, stdio }),
     )
     if (!keepAlive) child.unref()
     if (!isAttached) return whenSpawned(child)
