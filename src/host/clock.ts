@@ -1,5 +1,6 @@
-/** Cancels a timer. Does nothing if the timer has fired or was cancelled before. */
-export type Cancel = () => void
+import { type Cancel, timers } from './timers.ts'
+
+export type { Cancel }
 
 /** The only access to time. test/sim has a simulated clock. */
 export interface Clock {
@@ -73,17 +74,10 @@ const delayMsMax = 2 ** 31 - 1
 
 export const systemClock: Clock = {
   now: () => Date.now(),
-  // `performance` would take a millisecond to load.
-  monotonic() {
-    const [seconds, nanoseconds] = process.hrtime()
-    return seconds * 1000 + nanoseconds / 1e6
-  },
+  monotonic: () => timers.monotonic(),
   schedule(delayMs, run, { keepAlive = false, mayRunEarly = false } = {}) {
     const cancel = mayRunEarly ? scheduleOnBeat(delayMs, run) : null
-    if (cancel !== null) return cancel
-    const timer = setTimeout(run, Math.min(Math.max(delayMs, 0), delayMsMax))
-    if (!keepAlive) timer.unref()
-    return () => clearTimeout(timer)
+    return cancel ?? timers.runAfter(Math.min(Math.max(delayMs, 0), delayMsMax), run, keepAlive)
   },
 }
 

@@ -38,6 +38,7 @@ import { findHostName } from './machine-facts.ts'
 import { PinnedFile } from './pinned-file.ts'
 import { isWindows } from './platform.ts'
 import { exists, systemProcesses } from './processes.ts'
+import { type Cancel, timers } from './timers.ts'
 import { isExempt, UnixSocketsDenied } from './unix-sockets.ts'
 import { lockFile } from './windows/lock.ts'
 
@@ -122,7 +123,7 @@ class MarkedLock implements DirectoryLock {
   readonly #host = findHostName()
   readonly #onLost: LockOptions['onLost']
   readonly #pins: PinnedFile[] = []
-  readonly #renewal: NodeJS.Timeout
+  readonly #stopRenewing: Cancel
   #socket: net.Server | null = null
   #roundedSocket: net.Server | null = null
   /** False if a holder of an earlier release might have a socket that this process couldn't get. */
@@ -167,14 +168,14 @@ class MarkedLock implements DirectoryLock {
       throw error
     }
     held.add(this.#name)
-    this.#renewal = setInterval(() => this.#renew(), renewalMs).unref()
+    this.#stopRenewing = timers.runEvery(renewalMs, () => this.#renew())
   }
 
   release(): void {
     if (this.#isReleased) return
     this.#isReleased = true
     held.delete(this.#name)
-    clearInterval(this.#renewal)
+    this.#stopRenewing()
     if (this.#pins[0]!.isInPlace() && readText(this.#path) === this.#written) {
       fs.rmSync(this.#path, { force: true })
     }
@@ -211,7 +212,7 @@ class MarkedLock implements DirectoryLock {
 
   #lose(loss: Error): void {
     this.#loss = loss
-    clearInterval(this.#renewal)
+    this.#stopRenewing()
     this.#onLost?.(loss)
   }
 

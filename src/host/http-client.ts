@@ -14,6 +14,7 @@ import {
   ProxyAndDirectFailed,
 } from './http-connector.ts'
 import { PendingStream } from './pending-stream.ts'
+import { type Cancel, timers } from './timers.ts'
 
 export interface HttpEndpoint extends HttpAccess {
   /** A request's path is appended to this. */
@@ -164,7 +165,7 @@ class Server {
   #refusal: { readonly response: HttpResponse; readonly until: number } | null = null
   readonly #waiting: (() => void)[] = []
   #inFlight = 0
-  #idleTimer: NodeJS.Timeout | undefined
+  #cancelIdleTimer: Cancel | undefined
 
   constructor(endpoint: HttpEndpoint, bytesMax: number) {
     this.#endpoint = endpoint
@@ -180,7 +181,7 @@ class Server {
 
   /** Node's `maxSockets` doesn't count the connections that are still being opened. */
   async send(request: HttpRequest): Promise<Outcome> {
-    clearTimeout(this.#idleTimer)
+    this.#cancelIdleTimer?.()
     if (this.#inFlight < connectionsMax) this.#inFlight++
     else await new Promise<void>((resolve) => this.#waiting.push(resolve))
     try {
@@ -190,7 +191,7 @@ class Server {
       const next = this.#waiting.shift()
       if (next !== undefined) next()
       else if (--this.#inFlight === 0) {
-        this.#idleTimer = setTimeout(() => this.#pool.destroy(), idleMs).unref()
+        this.#cancelIdleTimer = timers.runAfter(idleMs, () => this.#pool.destroy(), false)
       }
     }
   }
@@ -246,21 +247,22 @@ class Server {
         'content-length': Buffer.byteLength(body),
       },
     })
-    let timer: NodeJS.Timeout | undefined
+    let cancelTimer: Cancel | undefined
     let proxy: string | undefined
     return new Promise<Outcome>((resolve) => {
       const fail = (cause: Error) => {
         proxy ??= this.#connector.findProxy(cause)
         resolve(
           proxy === undefined
-            ? new HttpFailure(url, cause, timer !== undefined)
+            ? new HttpFailure(url, cause, cancelTimer !== undefined)
             : new TunnelFailure(url, proxy, cause, !request.reusedSocket),
         )
         request.destroy()
       }
       const begin = (stream: Duplex) => {
         proxy = this.#connector.findProxy(stream)
-        timer = setTimeout(() => fail(new HttpTimeout(readTimeoutMs)), readTimeoutMs)
+        const timeOut = () => fail(new HttpTimeout(readTimeoutMs))
+        cancelTimer = timers.runAfter(readTimeoutMs, timeOut, true)
       }
       // An HTTP mock supplies a socket of its own.
       request.once('socket', (socket: Duplex) =>
@@ -277,7 +279,7 @@ class Server {
         }, fail)
       })
       request.end(body)
-    }).finally(() => clearTimeout(timer))
+    }).finally(() => cancelTimer?.())
   }
 }
 

@@ -6,6 +6,7 @@ import { type Settings, withoutInherited } from './inherited-descriptors.ts'
 import { dropLocalPreloads } from './node-options.ts'
 import { isWindows } from './platform.ts'
 import { lendTerminal } from './terminal-modes.ts'
+import { timers } from './timers.ts'
 import * as windows from './windows/identity.ts'
 
 /** The only access to other processes of this machine. */
@@ -295,7 +296,7 @@ const stateMaxAgeMs = 100
 function askPs(pid: number, maxAgeMs: number): PsAnswer | null {
   if (hasForeignProc()) return null
   const known = psAnswers.get(pid)
-  if (known !== undefined && performance.now() - known.askedAt < maxAgeMs) return known.answer
+  if (known !== undefined && timers.monotonic() - known.askedAt < maxAgeMs) return known.answer
   const { stdout } = spawnSync('ps', ['-o', 'stat=', '-o', 'lstart=', '-p', String(pid)], {
     encoding: 'utf8',
     env: { ...process.env, LC_ALL: 'C', TZ: 'UTC' },
@@ -304,7 +305,7 @@ function askPs(pid: number, maxAgeMs: number): PsAnswer | null {
   const startTime = Date.parse(`${started} UTC`)
   const isKnown = state !== undefined && !Number.isNaN(startTime)
   const answer = isKnown ? { state, isInForeground: flags.includes('+'), startTime } : null
-  psAnswers.set(pid, { answer, askedAt: performance.now() })
+  psAnswers.set(pid, { answer, askedAt: timers.monotonic() })
   return answer
 }
 

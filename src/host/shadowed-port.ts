@@ -5,6 +5,7 @@
  */
 import net from 'node:net'
 import { isMacOs, isWindows } from './platform.ts'
+import { timers } from './timers.ts'
 
 /** Windows can take two seconds to report a refusal. */
 const connectTimeoutMs = 250
@@ -31,12 +32,13 @@ export function acceptsConnections(host: string, port: number): Promise<boolean>
   return new Promise((resolve) => {
     const socket = net.connect({ host, port })
     const finish = (isAnswered: boolean) => {
-      clearTimeout(timer)
+      cancel()
       socket.destroy()
       resolve(isAnswered)
     }
     // After a stall, the timer fires before the connection's event is read.
-    const timer = setTimeout(() => setImmediate(finish, false), connectTimeoutMs)
+    const giveUp = () => timers.runAfterIo(() => finish(false))
+    const cancel = timers.runAfter(connectTimeoutMs, giveUp, true)
     // A socket that happens to get this port as its own connects to itself.
     socket.on('connect', () => finish(socket.localPort !== port))
     socket.on('error', () => finish(false))

@@ -1,5 +1,6 @@
 import fs from 'node:fs'
 import type { Disk, File } from './disk.ts'
+import { timers } from './timers.ts'
 
 /**
  * A disk that never waits for the medium, for data that is deleted when its owner exits. Writes
@@ -50,4 +51,4 @@ export function withoutSyncsWhile(disk: Disk, skips: () => boolean): Disk {
 const doNothing = (): void => {}
 
 /** A caller that syncs in a loop must let other work run, as it does during a real sync. */
-const yieldToEventLoop = (): Promise<void> => new Promise((resolve) => setImmediate(resolve))
+const yieldToEventLoop = (): Promise<void> => new Promise((resolve) => timers.runAfterIo(resolve))

@@ -3,6 +3,7 @@
 import http from 'node:http'
 import type { Duplex } from 'node:stream'
 import { SocksClient } from 'socks'
+import { timers } from '../timers.ts'
 import { type Dial, formatTcpAddress, RouteFailed, type TcpAddress } from './dial.ts'
 import type { ProxyServer } from './proxy-settings.ts'
 
@@ -40,9 +41,9 @@ function connectOverHttp(proxy: ProxyServer, target: TcpAddress): Promise<Duplex
   const headers = { host: path, ...(pair && { 'proxy-authorization': `Basic ${pair}` }) }
   return new Promise((resolve, reject) => {
     const request = http.request({ host, port, method: 'CONNECT', path, headers, agent: false })
-    const timer = setTimeout(() => request.destroy(new Error('timed out')), timeoutMs)
+    const cancel = timers.runAfter(timeoutMs, () => request.destroy(new Error('timed out')), true)
     request.on('connect', ({ statusCode = 0 }, socket, head) => {
-      clearTimeout(timer)
+      cancel()
       if (statusCode >= 200 && statusCode < 300) {
         if (head.length > 0) socket.unshift(head)
         return resolve(socket)
@@ -52,7 +53,7 @@ function connectOverHttp(proxy: ProxyServer, target: TcpAddress): Promise<Duplex
       reject(isLogin ? loginFailed(proxy) : cannotReach(proxy, target, `HTTP ${statusCode}`))
     })
     request.on('error', ({ message, code }: NodeJS.ErrnoException) => {
-      clearTimeout(timer)
+      cancel()
       reject(unusable(proxy, message || String(code)))
     })
     request.end()

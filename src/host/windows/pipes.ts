@@ -9,7 +9,7 @@ import { createHash, randomBytes } from 'node:crypto'
 import fs from 'node:fs'
 import net from 'node:net'
 import { basename, dirname, join } from 'node:path'
-import { setTimeout as delay } from 'node:timers/promises'
+import { pause, systemClock } from '../clock.ts'
 import {
   authenticateServer,
   createAuthenticatingServer,
@@ -95,7 +95,7 @@ export async function connectToPipe(path: string, system = windowsPipes()): Prom
     const { name, secret, pid } = readListing(path, system)
     // A pipe has a backlog of four. Each further attempt would block a thread until the listener
     // resumes (pipe_connect_thread_proc in libuv's src/win/pipe.c).
-    while (system.isPaused(pid)) await delay(resumePollMs)
+    while (system.isPaused(pid)) await pause(systemClock, resumePollMs)
     socket = net.connect(name).on('error', ({ code = '' }: NodeJS.ErrnoException) => {
       isDenied = deniedCodes.includes(code)
     })

@@ -5,6 +5,7 @@
 
 import fs from 'node:fs'
 import { block } from '../clock.ts'
+import { type Cancel, timers } from '../timers.ts'
 import { processPath } from './identity.ts'
 import { connectToPipe, listenOnPipe } from './pipes.ts'
 import { retry } from './retry.ts'
@@ -38,12 +39,12 @@ function freeze(): void {
 
 /** Resolves with false if the process has no control pipe. */
 export function deliver(pid: number, name: NodeJS.Signals): Promise<boolean> {
-  let timer: NodeJS.Timeout
+  let cancel: Cancel
   return new Promise<boolean>((resolve) => {
-    timer = setTimeout(resolve, deliveryTimeoutMs, true)
+    cancel = timers.runAfter(deliveryTimeoutMs, () => resolve(true), true)
     connectToPipe(processPath(pid, 'signals')).then(
       (socket) => socket.once('close', () => resolve(true)).write(`${name}\n`),
       () => resolve(false),
     )
-  }).finally(() => clearTimeout(timer))
+  }).finally(() => cancel())
 }
