@@ -23,6 +23,19 @@ install "$folder/project/.venv" pytest "$folder"/*.whl
 (cd "$folder/project" && .venv/bin/pytest --durations=3 -vv)
 echo "a new project has a green test after $((SECONDS - began)) s"
 
+# The fixture works from pytest 7.0. With an older one, only the test that asks for it fails.
+echo 'def test_other(): pass' > "$folder/project/test_other.py"
+run_pytest() {
+  install "$folder/project/.venv" --no-compile --no-warn-conflicts --target "$folder/$1" "pytest==$1"
+  # These versions can't rewrite assertions on the newest Python.
+  (cd "$folder/project" && PYTHONPATH="$folder/$1" .venv/bin/python -m pytest -q --assert=plain)
+}
+run_pytest 7.0.0
+output=$(run_pytest 6.2.5) || true
+if [[ $output != *'require pytest 7.0 or later; this is 6.2.5'*'1 passed, 1 error'* ]]; then
+  echo "FAILED: pytest 6.2.5 prints: $output" && exit 1
+fi
+
 "$folder/tools/bin/ruff" check .
 "$folder/tools/bin/ruff" format --check .
 "$folder/tools/bin/mypy"

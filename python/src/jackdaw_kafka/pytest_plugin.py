@@ -1,4 +1,9 @@
-"""The fixture `kafka` for pytest."""
+"""The fixture `kafka` for pytest.
+
+pytest loads this module in every run, so it must load and stay out of the way with any version.
+"""
+
+from __future__ import annotations
 
 import functools
 from collections.abc import Callable, Iterator
@@ -9,8 +14,11 @@ import pytest
 if TYPE_CHECKING:
     from . import Kafka
 
-_has_changed = pytest.StashKey[bool]()
-_unreverted = pytest.StashKey[object]()
+# The stash is new in pytest 7.0.
+_is_supported = hasattr(pytest, "StashKey")
+if _is_supported:
+    _has_changed = pytest.StashKey[bool]()
+    _unreverted = pytest.StashKey[object]()
 
 
 @pytest.fixture(scope="session")
@@ -20,8 +28,11 @@ def kafka_options() -> dict[str, Any]:
 
 
 @pytest.fixture(scope="session")
-def kafka_cluster(kafka_options: dict[str, Any]) -> "Iterator[Kafka]":
+def kafka_cluster(kafka_options: dict[str, Any]) -> Iterator[Kafka]:
     """The cluster of all tests. Fixtures of a session, module or class can prepare it."""
+    if not _is_supported:
+        message = f"Jackdaw's fixtures require pytest 7.0 or later; this is {pytest.__version__}"
+        pytest.fail(message, pytrace=False)
     # Most runs of pytest need no cluster.
     from . import start_kafka
 
@@ -36,9 +47,7 @@ def kafka_reset() -> str:
 
 
 @pytest.fixture
-def kafka(
-    kafka_cluster: "Kafka", kafka_reset: str, pytestconfig: pytest.Config
-) -> "Iterator[Kafka]":
+def kafka(kafka_cluster: Kafka, kafka_reset: str, pytestconfig: pytest.Config) -> Iterator[Kafka]:
     """A Kafka cluster. What a test does to it is undone after the test."""
     if kafka_reset not in ("revert", "rollback"):
         raise ValueError(f'kafka_reset must return "revert" or "rollback", not {kafka_reset!r}')
@@ -65,7 +74,7 @@ def kafka(
 
 def pytest_configure(config: pytest.Config) -> None:
     """Without a checkpoint there is nothing to return to."""
-    config.stash[_has_changed] = True
+    _note_change(config)
 
 
 def pytest_fixture_setup(
@@ -73,7 +82,7 @@ def pytest_fixture_setup(
 ) -> None:
     """What a fixture for several tests does to the cluster must stay between the tests."""
     if fixturedef.scope != "function":
-        request.config.stash[_has_changed] = True
+        _note_change(request.config)
 
 
 def pytest_fixture_post_finalizer(
@@ -81,4 +90,9 @@ def pytest_fixture_post_finalizer(
 ) -> None:
     """The end of such a fixture may change the cluster as well."""
     if fixturedef.scope != "function":
-        request.config.stash[_has_changed] = True
+        _note_change(request.config)
+
+
+def _note_change(config: pytest.Config) -> None:
+    if _is_supported:
+        config.stash[_has_changed] = True
