@@ -1,16 +1,18 @@
 """The process of a cluster, and the lines of JSON that it takes and gives."""
 
+import errno
+import importlib
 import itertools
 import json
 import os
 import re
 import subprocess
+import sys
 import tempfile
 import threading
 import weakref
-from collections.abc import Sequence
-from queue import SimpleQueue
-from typing import Any, NoReturn
+from collections.abc import Callable, Sequence
+from typing import IO, Any, NoReturn
 
 from ._node import node_command
 
@@ -45,6 +47,60 @@ class JackdawTimeoutError(JackdawError, TimeoutError):
     __module__ = "jackdaw_kafka"
 
 
+class _Answer:
+    """Hands one answer from the thread that reads them to the caller."""
+
+    def __init__(self, create_lock: Callable[[], threading.Lock]) -> None:
+        self._value: dict[str, Any] = {}
+        self._pending = create_lock()
+        self._pending.acquire()
+
+    def put(self, value: dict[str, Any]) -> None:
+        self._value = value
+        self._pending.release()
+
+    def get(self) -> dict[str, Any]:
+        self._pending.acquire()
+        return self._value
+
+
+def _choose_popen() -> "type[subprocess.Popen[bytes]]":
+    """Return a Popen whose pipes a new thread can read, since gevent may patch either one alone."""
+    monkey = sys.modules.get("gevent.monkey")
+    popen: type[subprocess.Popen[bytes]] = subprocess.Popen
+    if monkey is not None and monkey.is_module_patched("threading"):
+        # A greenlet that waits on an ordinary pipe would block all others.
+        popen = importlib.import_module("gevent.subprocess").Popen
+    elif monkey is not None and monkey.is_module_patched("subprocess"):
+        raise JackdawError(
+            "can't start a cluster, because gevent has patched subprocess but not threading. "
+            "Call monkey.patch_all() without thread=False, or start the cluster before that call."
+        )
+    return popen
+
+
+def _launch(arguments: Sequence[str], stderr: IO[bytes]) -> "subprocess.Popen[bytes]":
+    return _choose_popen()(
+        [*node_command(), "start", "--attached", *arguments],
+        # eventlet's default is no buffer, which reads answers byte by byte.
+        bufsize=-1,
+        stdin=subprocess.PIPE,
+        stdout=subprocess.PIPE,
+        stderr=stderr,
+        # NODE_OPTIONS is meant for the project's own Node.js programs.
+        env={name: value for name, value in os.environ.items() if name != "NODE_OPTIONS"},
+        # Ctrl-C is for the tests. They still need the cluster while they clean up.
+        start_new_session=True,
+        # On Windows, a console of its own, which has no window, does the same.
+        creationflags=getattr(subprocess, "CREATE_NO_WINDOW", 0),
+    )
+
+
+def _is_broken_pipe(error: OSError) -> bool:
+    # Windows reports EINVAL if the reader has exited (bpo-19612).
+    return error.errno == errno.EPIPE or (os.name == "nt" and error.errno == errno.EINVAL)
+
+
 class ClusterProcess:
     """`jackdaw start --attached`. The cluster ends when its standard input closes.
 
@@ -54,20 +110,23 @@ class ClusterProcess:
     def __init__(self, arguments: Sequence[str]) -> None:
         self._owner = os.getpid()
         self._ids = itertools.count(1)
-        self._lock = threading.Lock()
-        self._waiting: dict[int, SimpleQueue[dict[str, Any]]] = {}
+        # Locks must be of the same kind as the reader's thread, even if gevent patches them later.
+        self._create_lock = threading.Lock
+        self._lock = self._create_lock()
+        self._waiting: dict[int, _Answer] = {}
+        self._has_partial_line = False
         self._reason_of_end: str | None = None
         self._stderr = tempfile.TemporaryFile()  # noqa: SIM115
-        self._process = subprocess.Popen(
-            [*node_command(), "start", "--attached", *arguments],
-            stdin=subprocess.PIPE,
-            stdout=subprocess.PIPE,
-            stderr=self._stderr,
-            # Ctrl-C is for the tests. They still need the cluster while they clean up.
-            start_new_session=True,
-            # On Windows, a console of its own, which has no window, does the same.
-            creationflags=getattr(subprocess, "CREATE_NO_WINDOW", 0),
-        )
+        try:
+            self._process = _launch(arguments, self._stderr)
+        except Exception as error:
+            self._stderr.close()
+            if type(os).__module__.startswith("pyfakefs"):
+                raise JackdawError(
+                    "can't start a cluster while pyfakefs is active. Start it first, as the kafka "
+                    "fixture does, or between fs.pause() and fs.resume()."
+                ) from error
+            raise
         assert self._process.stdin is not None
         assert self._process.stdout is not None
         self._stdin = self._process.stdin
@@ -93,15 +152,15 @@ class ClusterProcess:
                 "only the process that started the cluster can do this; "
                 "in others, use a Kafka client with bootstrap_servers"
             )
-        answers: SimpleQueue[dict[str, Any]] = SimpleQueue()
+        pending = _Answer(self._create_lock)
         request = {name: value for name, value in options.items() if value is not None}
         with self._lock:
             if self._reason_of_end is not None:
                 raise JackdawError(self._reason_of_end)
             number = next(self._ids)
-            self._waiting[number] = answers
+            self._waiting[number] = pending
             self._write(json.dumps({"id": number, "command": command, **request}).encode() + b"\n")
-        answer = answers.get()
+        answer = pending.get()
         if "error" not in answer:
             return answer
         code = answer.get("code")
@@ -112,32 +171,45 @@ class ClusterProcess:
 
     def _write(self, line: bytes) -> None:
         """Write without a buffer, because a fork would copy it."""
-        rest = memoryview(line)
+        # Not os.write: pyfakefs replaces it, and gevent and eventlet make the pipe non-blocking.
+        pipe = getattr(self._stdin, "raw", self._stdin)
+        # Ctrl-C or an error may have left half a line, which must not spoil this one.
+        rest = memoryview(b"\n" + line if self._has_partial_line else line)
+        self._has_partial_line = True
         try:
             while rest:
-                rest = rest[os.write(self._stdin.fileno(), rest) :]
-        except OSError:
-            # The process has ended. The thread that reads the answers tells everybody who waits.
-            pass
-        except BaseException:
-            # Ctrl-C may leave half a line, which must not spoil the next one.
-            os.write(self._stdin.fileno(), b"\n")
-            raise
+                rest = rest[pipe.write(rest) :]
+        except OSError as error:
+            # If the process has ended, the thread that reads the answers tells everybody who waits.
+            if not _is_broken_pipe(error):
+                raise JackdawError(f"can't send a command to the cluster: {error}") from error
+        self._has_partial_line = False
 
     def _read_answers(self) -> None:
-        for line in self._stdout:
-            answer = json.loads(line)
-            # Half a line gets an answer without an id.
-            if "id" in answer:
-                self._waiting.pop(answer["id"]).put(answer)
+        reason = "the cluster has exited"
+        try:
+            for line in self._stdout:
+                answer = json.loads(line)
+                # Half a line gets an answer without an id.
+                if "id" in answer:
+                    self._waiting.pop(answer["id"]).put(answer)
+            reason = self._read_last_words() or reason
+        except Exception as error:
+            reason = f"can't read the cluster's answers: {error!r}"
+            # Without a reader, the process would block, and so would a caller that writes to it.
+            self._process.kill()
+        finally:
+            with self._lock:
+                self._reason_of_end = reason
+            for waiting in self._waiting.values():
+                waiting.put({"error": reason})
+
+    def _read_last_words(self) -> str:
         self._process.wait()
         self._stderr.seek(0)
         said = self._stderr.read().decode(errors="replace")
         said = re.sub(r"(?m)^jackdaw: warning: .*", "", said).strip()
-        with self._lock:
-            self._reason_of_end = said.removeprefix("jackdaw start: ") or "the cluster has exited"
-        for waiting in self._waiting.values():
-            waiting.put({"error": self._reason_of_end})
+        return said.removeprefix("jackdaw start: ")
 
     def close(self) -> None:
         """End the cluster and delete its files."""
