@@ -189,7 +189,8 @@ class ClusterProcess:
         reason = "the cluster has exited"
         try:
             for line in self._stdout:
-                answer = json.loads(line)
+                # A process that dies while it writes leaves an incomplete answer.
+                answer = json.loads(line) if line.endswith(b"\n") else {}
                 # Half a line gets an answer without an id.
                 if "id" in answer:
                     self._waiting.pop(answer["id"]).put(answer)
