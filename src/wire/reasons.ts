@@ -81,8 +81,7 @@ function reason(error: SystemError, where = placeOf(error)): Reason | null {
       }
     case 'EHOSTUNREACH':
     case 'ENETUNREACH':
-      // nock blocks a request with this code and no address, and its own message says more.
-      return where === '' ? null : { text: `there is no route to ${where}`, isCutOff: true }
+      return { text: `there is no route to ${where}`, isCutOff: true }
     case 'EACCES':
       return { text: `the socket ${where} ${foreignOwnerText}` }
     case 'ECONNRESET':

@@ -109,7 +109,9 @@ function describeFailure(url: string, error: NodeJS.ErrnoException): string {
   }
   if (code.startsWith('HPE_')) return `${url} is not a schema registry: it does not use HTTP`
   const advice = adviseOnCertificate(error, { prefix: 'schema.registry.' })
-  const reason = error instanceof ProxyAndDirectFailed ? null : reasonOf(error)
+  // nock blocks a request with this code, and only its own message says what has happened.
+  const isBlocked = code === 'ENETUNREACH' && !('syscall' in error || 'errors' in error)
+  const reason = error instanceof ProxyAndDirectFailed || isBlocked ? null : reasonOf(error)
   return reason ?? `${url} cannot be used: ${terminalText(error.message)}${advice}`
 }
 
