@@ -43,7 +43,10 @@ export interface Detached {
   readonly keepAlive?: boolean
   /** Its standard input stays open until this process ends, and `send` writes to it. */
   readonly isAttached?: boolean
-  /** It only keeps the caller's descriptors that these, its arguments or the environment name. */
+  /**
+   * The new process's settings. It inherits one of the caller's descriptors only if these, its
+   * arguments or the environment name that descriptor.
+   */
   readonly settings?: Settings
 }
 
