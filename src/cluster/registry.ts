@@ -103,20 +103,15 @@ export function asOwner(
   return { url, getOwnerToken: () => (isAtUrl ? findOwnerToken(host, home, port) : null) }
 }
 
-/** Where a cluster that starts will have its registry. Null: nowhere, or on any free port. */
-export function plannedRegistryUrl(host: Pick<ClusterHost, 'disk'>, home: Home): string | null {
-  const [first] = brokerIds(host, home)
-  if (first === undefined) return null
-  const port = registryPortIn(readWritten(host, home, first))
-  return port === null || port === 0 ? null : urlOf(port)
-}
-
 export interface PlannedRegistry {
   readonly url: string
   readonly port: number
 }
 
-/** Like `plannedRegistryUrl`, with the overrides of a running broker, or else with these. */
+/**
+ * Where the registry belongs, with the overrides of a running broker, or else with these. Null:
+ * nowhere, or on any free port.
+ */
 export function findPlannedRegistry(
   host: ClusterHost,
   home: Home,

@@ -120,6 +120,8 @@ export async function chooseLocalRegistry(
   }
   if (use.isRead && isUnused()) return borrow(usual.make === 'jackdaw')
   if (usual.make === 'none' && (await identify(planned)).make !== 'jackdaw') return borrow()
+  // One of the cluster's brokers may have taken the port during these checks.
+  if (runningRegistry(host, home) !== null) return chooseLocalRegistry(target, machine, use)
   const isDefault = target.home === undefined && home.root === findHome(undefined, machine.env).root
   throw new LostRegistry(terminalText(describeLostRegistry(host, home, { namesHome: !isDefault })))
 }

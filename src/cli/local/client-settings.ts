@@ -5,7 +5,7 @@ import { lastWord, shellWord } from '../../base/shell-word.ts'
 import { ClusterError } from '../../cluster/brokers.ts'
 import { authorityPath } from '../../cluster/home.ts'
 import { knownPasswords } from '../../cluster/passwords.ts'
-import { plannedRegistryUrl, runningRegistry } from '../../cluster/registry.ts'
+import { findPlannedRegistry, runningRegistry } from '../../cluster/registry.ts'
 import { securedAddresses } from '../../cluster/secure.ts'
 import { loginModules } from '../../security/jaas.ts'
 import type { Context } from '../run/context.ts'
@@ -49,7 +49,8 @@ export function loginOf({ host, home }: Pick<Context, 'host' | 'home'>, user: st
     )
   }
   const authority = authorityPath(home)
-  const registryUrl = runningRegistry(host, home)?.url ?? plannedRegistryUrl(host, home)
+  const registryUrl =
+    runningRegistry(host, home)?.url ?? findPlannedRegistry(host, home)?.url ?? null
   return { addresses, authority, mechanism, user, password, registryUrl }
 }
 

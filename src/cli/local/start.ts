@@ -13,7 +13,7 @@ import { missingVotersPath, securityPath } from '../../cluster/home.ts'
 import { chooseBrokerCount } from '../../cluster/local.ts'
 import { listRestartAdvice } from '../../cluster/other-builds.ts'
 import { isPort, portMax, portNote } from '../../cluster/ports.ts'
-import { plannedRegistryUrl, runningRegistry } from '../../cluster/registry.ts'
+import { findPlannedRegistry, runningRegistry } from '../../cluster/registry.ts'
 import { findOverrides } from '../../cluster/settings/overrides.ts'
 import { refuseOtherSize, type Start, startLocked, withStartLock } from '../../cluster/start.ts'
 import { readPlan } from '../../cluster/unfinished-home.ts'
@@ -149,7 +149,7 @@ export async function startAndAnnounce(
     announce(context, `The schema registry is on ${schemas!.url}.`)
   if (before.size > 0) for (const advice of listRestartAdvice(host, home)) warn(advice)
   for (const warning of collectTokenWarnings(brokerProcesses)) warn(warning)
-  const planned = schemas === null ? plannedRegistryUrl(host, home) : null
+  const planned = schemas === null ? (findPlannedRegistry(host, home)?.url ?? null) : null
   if (planned !== null) {
     warn(
       `the schema registry cannot start: port ${planned} is in use. To pick another port, ` +

@@ -16,7 +16,7 @@ import {
 } from '../../cluster/graduation.ts'
 import type { LocalCluster } from '../../cluster/local-cluster.ts'
 import { internalCopies, listenerNamed } from '../../cluster/node-files.ts'
-import { plannedRegistryUrl } from '../../cluster/registry.ts'
+import { findPlannedRegistry } from '../../cluster/registry.ts'
 import { closeListeners, keptCertificate, listenersOf } from '../../cluster/remote-listeners.ts'
 import { startBrokers, withHome } from '../../cluster/start.ts'
 import { votersWanted } from '../../cluster/voters.ts'
@@ -350,7 +350,7 @@ export class Mover {
   async #finishMoveAway(): Promise<boolean> {
     const { host, home } = this.#local
     const ids = brokerIds(host, home)
-    const hasRegistry = plannedRegistryUrl(host, home) !== null
+    const hasRegistry = findPlannedRegistry(host, home) !== null
     // The lock keeps other commands from restarting the brokers.
     const hasLeft = await withHome(host, home, async () => {
       await stopBrokers(host, home, ids)
