@@ -125,6 +125,8 @@ export function findPlannedRegistry(
   return port ? { url: urlOf(port), port } : null
 }
 
+const canBind = ({ port }: PlannedRegistry): Promise<boolean> => isFree(port, [registryHost])
+
 /** Where the registry will be after a start with these overrides. Null if its port is taken. */
 export async function predictRegistryUrl(
   host: ClusterHost,
@@ -133,7 +135,7 @@ export async function predictRegistryUrl(
 ): Promise<string | null> {
   const planned = findPlannedRegistry(host, home, overrides)
   if (planned === null) return null
-  return runningRegistry(host, home) !== null || (await isFree(planned.port)) ? planned.url : null
+  return runningRegistry(host, home) !== null || (await canBind(planned)) ? planned.url : null
 }
 
 /** A note for a running cluster whose registry has lost its port. Null otherwise. */
@@ -141,7 +143,7 @@ export async function noteLostRegistry(host: ClusterHost, home: Home): Promise<s
   if (runningRegistry(host, home) !== null || answeringBrokers(host, home).length === 0) return null
   const planned = findPlannedRegistry(host, home)
   // A broker takes a free port within a second, and may have done so during this check.
-  if (planned === null || (await isFree(planned.port)) || runningRegistry(host, home)) return null
+  if (planned === null || (await canBind(planned)) || runningRegistry(host, home)) return null
   return describeLostRegistry(host, home, { namesHome: false })
 }
 

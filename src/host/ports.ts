@@ -51,8 +51,11 @@ export async function claimPort(port: number): Promise<boolean> {
   return false
 }
 
-export async function isFree(port: number): Promise<boolean> {
-  for (const host of loopbackHosts) {
+export async function isFree(
+  port: number,
+  hosts: readonly string[] = loopbackHosts,
+): Promise<boolean> {
+  for (const host of hosts) {
     if ((await wouldShadow(host, port)) || !(await canListen(host, port))) return false
   }
   return true
