@@ -6,6 +6,7 @@ import { UserError } from '../../../base/user-error.ts'
 import { bundle } from '../../../cluster/start.ts'
 import { findKind, findRealPath, readStart } from '../../../host/files.ts'
 import type { LauncherScript } from '../../../host/launcher-scripts.ts'
+import { replaceWithBackup } from '../../../host/replace-with-backup.ts'
 import { printProblem } from '../../output/messages.ts'
 import type { Context } from '../../run/context.ts'
 import { isOwnScript } from './own-scripts.ts'
@@ -20,7 +21,6 @@ export function installScripts(
   directory: string,
   scripts: readonly LauncherScript[],
 ): number {
-  const { disk } = host
   const tell = (text: string) => printProblem(machine, 'jackdaw shims', terminalText(text))
   const blocked = scripts.find(
     ({ fileName }) => findKind(join(directory, fileName)) === 'directory',
@@ -30,10 +30,8 @@ export function installScripts(
       `${join(directory, blocked.fileName)} is a directory, so nothing was written\nMove it, or specify another directory.`,
     )
   }
-  disk.makeDirectory(directory)
+  host.disk.makeDirectory(directory)
   const installation = listInstallation(host)
-  // `replaceFile` would delete a user's NAME.tmp.
-  const staged = join(directory, `.jackdaw-${Buffer.from(host.random.bytes(8)).toString('hex')}`)
   const kept: string[] = []
   for (const script of scripts) {
     const path = join(directory, script.fileName)
@@ -42,17 +40,9 @@ export function installScripts(
       kept.push(script.fileName)
       continue
     }
-    try {
-      disk.replaceFile(staged, Buffer.from(script.text), 0o755)
-      if (isForeign) {
-        const backup = chooseBackupPath(path)
-        disk.rename(path, backup)
-        tell(`renamed the existing ${path} to ${basename(backup)}`)
-      }
-      disk.rename(staged, path)
-    } finally {
-      for (const rest of [staged, `${staged}.tmp`]) disk.remove(rest)
-    }
+    const options = { permissions: 0o755, keepsExisting: isForeign }
+    const backup = replaceWithBackup(host, path, script.text, options)
+    if (backup !== null) tell(`renamed the existing ${path} to ${basename(backup)}`)
   }
   if (kept.length > 0) {
     const which = kept.length === 1 ? 'which is' : 'which are'
@@ -71,11 +61,4 @@ function listInstallation(host: Context['host']): string[] {
   const root = findRealPath(dirname(dirname(bundle(host, 'jackdaw'))))
   const isArchive = dirname(findRealPath(process.execPath)) === root && basename(root) === 'lib'
   return isArchive ? [root, join(dirname(root), 'bin')] : [root]
-}
-
-function chooseBackupPath(path: string): string {
-  for (let count = 0; ; count++) {
-    const backup = count === 0 ? `${path}.bak` : `${path}.bak.${count}`
-    if (findKind(backup) === null) return backup
-  }
 }
