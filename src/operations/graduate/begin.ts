@@ -1,7 +1,7 @@
 /** The beginning of a move: checks the cluster and the new nodes, and writes their files. */
 
 import { createHash } from 'node:crypto'
-import { resolve } from 'node:path'
+import { basename, dirname, resolve } from 'node:path'
 import { plural } from '../../base/format.ts'
 import { decodeProperties, formatProperties, parseProperties } from '../../base/properties.ts'
 import { listPartitionReassignments } from '../../client/admin/cluster.ts'
@@ -26,8 +26,10 @@ import {
 } from '../../cluster/node-files.ts'
 import { choosePort } from '../../cluster/ports.ts'
 import { earlierRelease, keepCertificate, listenersOf } from '../../cluster/remote-listeners.ts'
+import { findKind, readStart } from '../../host/files.ts'
 import { ownAddresses } from '../../host/machine-facts.ts'
 import { lookUpAddresses } from '../../host/names.ts'
+import { replaceWithBackup } from '../../host/replace-with-backup.ts'
 import { describeAllTopics } from '../placements.ts'
 import type { Reporter } from '../reporter.ts'
 import { isStatic, makeDynamic } from '../voters.ts'
@@ -121,7 +123,7 @@ export async function begin(
         ([name]) => name.includes('.ssl.') || !completed.has(name),
       )
       const text = formatProperties(new Map([...completed, ...added]))
-      host.disk.replaceFile(other.readyFile, Buffer.from(heading + text), ownerOnly)
+      writeReadyFile(local, other.readyFile, text, beginning.reporter)
       return { ...other, authorizerConfigs: pickAuthorizerConfigs(completed) }
     })
     const { interBrokerListener, hasTls } = plan
@@ -144,9 +146,19 @@ export async function begin(
   }
 }
 
-const heading = `# Written by "jackdaw graduate": the settings of the local cluster, those of your file, and
+const signature = '# Written by "jackdaw graduate"'
+const heading = `${signature}: the settings of the local cluster, those of your file, and
 # what the move needs. The node keeps this file after the move.
 `
+
+function writeReadyFile({ host }: LocalCluster, path: string, text: string, reporter: Reporter) {
+  const kind = findKind(path)
+  const isOwn = kind === 'file' && readStart(path, signature.length) === signature
+  const options = { permissions: ownerOnly, keepsExisting: kind !== null && !isOwn }
+  const backup = replaceWithBackup(host, path, heading + text, options)
+  host.disk.syncDirectory(dirname(path))
+  if (backup !== null) reporter.warn(`renamed the existing ${path} to ${basename(backup)}`)
+}
 
 function otherNode(node: NewNode, { interBrokerListener }: NodePlan, digest: string): OtherNode {
   const { id, name, advertised } = node

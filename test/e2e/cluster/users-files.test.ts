@@ -107,6 +107,35 @@ test("a user's files in every subdirectory survive every command that removes so
   expect((await run('jackdaw topics --list')).stdout).toBe('\n')
 })
 
+test("graduate replaces its own file for a node, and keeps a user's file with that name", async () => {
+  const { run, start, folder } = openSession()
+  const [first, second, controller] = await freePorts(3)
+  const nodes = {
+    new: `node.id=8\nlisteners=PLAINTEXT://localhost:${first},CONTROLLER://localhost:${controller}`,
+    moved: `node.id=9\nprocess.roles=broker\nlisteners=PLAINTEXT://localhost:${second}`,
+  }
+  for (const [name, text] of Object.entries(nodes))
+    writeFileSync(join(folder, `${name}.properties`), `${text}\nlog.dirs=${folder}/${name}\n`)
+  const neighbours = ['new.ready.properties.bak', 'new.ready.properties.tmp']
+  plant(folder, ['new.ready.properties', ...neighbours])
+  writeFileSync(join(folder, 'moved.ready.properties'), '# Written by "jackdaw graduate": the\n')
+  await run('jackdaw start --no-registry')
+
+  const graduate = start('exec jackdaw graduate --to new.properties moved.properties 2>&1')
+  onTestFinished(async () => void (await end(graduate, 'SIGKILL')))
+  await graduate.outputs((output) => output.includes('kafka-server-start.sh'), 200_000)
+
+  const read = (name: string) => readFileSync(join(folder, name), 'utf8')
+  expect(listLost(folder, neighbours)).toEqual([])
+  expect(read('new.ready.properties.bak.1')).toBe("the user's new.ready.properties\n")
+  expect(String(graduate.stdout()).match(/renamed the existing .*/g)).toEqual([
+    expect.stringMatching(/new\.ready\.properties to new\.ready\.properties\.bak\.1$/),
+  ])
+  expect(read('new.ready.properties')).toContain('node.id=8')
+  expect(read('moved.ready.properties')).toContain('node.id=9')
+  expect(lstatSync(join(folder, 'new.ready.properties')).mode & 0o777).toBe(0o600)
+})
+
 test('reset leaves nothing of a cluster that has used every feature', async () => {
   const session = openSession()
   const { run, home, folder } = session
