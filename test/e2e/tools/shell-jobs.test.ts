@@ -1,8 +1,9 @@
 /** The commands as jobs of a shell: under nohup, beside its descriptors, and without an output. */
-import { existsSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { freePorts } from '../../support/ports.ts'
+import { projectRoot } from '../../support/project.ts'
 import { atTerminal, hasTerminals } from '../../support/terminal.ts'
 import { newSession, type Session } from '../session.ts'
 
@@ -45,6 +46,24 @@ describe('on SIGHUP', () => {
   test.skipIf(!hasTerminals)('"nohup jackdaw run" passes it on', async () => {
     const command = "jackdaw run -- sh -c 'echo ready; exec sleep 600'"
     expect(await runUnderNohup(command)).toContain('code 129')
+  })
+
+  test.skipIf(!hasTerminals)("the manual's disowned job outlives its terminal", async () => {
+    const page = readFileSync(join(projectRoot, 'docs/guides/troubleshooting.md'), 'utf8')
+    const command = /^jackdaw consume orders .* & disown$/m.exec(page)![0]
+    const isRead = (word: string) => (log: string) => log.includes(word)
+    const produceAndRead = (word: string) => `jackdaw produce orders ${word}; cat orders.log`
+    await session.sh('jackdaw topics create orders')
+    const shell = session.start("HISTFILE=history exec script -qc 'bash --norc -i' /dev/null", {
+      keepStdinOpen: true,
+    })
+    onTestFinished(async () => void (await session.sh('kill $(cat job)')))
+    shell.child.stdin!.write(`${command}; echo $! >job\n`)
+    await session.until(produceAndRead('before'), isRead('before'))
+    shell.child.stdin!.write('kill -HUP $$\n')
+    await shell.finished
+    await session.until(produceAndRead('after'), isRead('after'))
+    expect(await session.sh('kill -0 $(cat job)')).toMatchObject({ code: 0 })
   })
 
   test.each(['</dev/null', '<>/dev/null', '<&-', '', '0>file'])(

@@ -610,6 +610,18 @@ test.skipIf(which('jq') === null).each([
   expect(show((await run('', converted)).records)).toEqual(['{"id":1} → {"total":7}'])
 })
 
+test("the manual's command resumes a CSV import at the next record, under the header's names", async () => {
+  const page = readFileSync(join(projectRoot, 'docs/reference/records.md'), 'utf8')
+  const stored = Number(/Everything up to record (\d+) was stored/.exec(page)![1])
+  const command = /^\(head -1 orders\.csv.*/m.exec(page)![0]
+  const lines = Array.from({ length: stored + 2 }, (_, index) => `r${index + 1},open\n`)
+  writeFile('orders.csv', `id,state\n${lines.join('')}`)
+  expect(await sh(command)).toMatchObject({ code: 0 })
+  expect(show(await read('t'))).toEqual(
+    [1, 2].map((next) => `{"id":"r${stored + next}","state":"open"}`),
+  )
+})
+
 test('-K with --no-value and no --key is refused, and -Z writes the tombstones', async () => {
   const input = 'u1:\nu2:\n'
   expect(await run('-K : --no-value', input)).toMatchObject({
