@@ -123,7 +123,7 @@ export async function begin(
         ([name]) => name.includes('.ssl.') || !completed.has(name),
       )
       const text = formatProperties(new Map([...completed, ...added]))
-      writeReadyFile(local, other.readyFile, text, beginning.reporter)
+      writeReadyFile(local, other.readyFile, heading + text, beginning.reporter)
       return { ...other, authorizerConfigs: pickAuthorizerConfigs(completed) }
     })
     const { interBrokerListener, hasTls } = plan
@@ -146,16 +146,16 @@ export async function begin(
   }
 }
 
-const signature = '# Written by "jackdaw graduate"'
-const heading = `${signature}: the settings of the local cluster, those of your file, and
+const heading = `# Written by "jackdaw graduate": the settings of the local cluster, those of your file, and
 # what the move needs. The node keeps this file after the move.
 `
 
+/** An earlier migration's file is kept too, because the node's owner may have edited it. */
 function writeReadyFile({ host }: LocalCluster, path: string, text: string, reporter: Reporter) {
   const kind = findKind(path)
-  const isOwn = kind === 'file' && readStart(path, signature.length) === signature
-  const options = { permissions: ownerOnly, keepsExisting: kind !== null && !isOwn }
-  const backup = replaceWithBackup(host, path, heading + text, options)
+  const isSame = kind === 'file' && readStart(path, Buffer.byteLength(text) + 1) === text
+  const options = { permissions: ownerOnly, keepsExisting: kind !== null && !isSame }
+  const backup = replaceWithBackup(host, path, text, options)
   host.disk.syncDirectory(dirname(path))
   if (backup !== null) reporter.warn(`renamed the existing ${path} to ${basename(backup)}`)
 }

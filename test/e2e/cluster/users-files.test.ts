@@ -107,33 +107,36 @@ test("a user's files in every subdirectory survive every command that removes so
   expect((await run('jackdaw topics --list')).stdout).toBe('\n')
 })
 
-test("graduate replaces its own file for a node, and keeps a user's file with that name", async () => {
+test("graduate keeps a user's file with the name of a node's ready file, and edits to its own", async () => {
   const { run, start, folder } = openSession()
-  const [first, second, controller] = await freePorts(3)
-  const nodes = {
-    new: `node.id=8\nlisteners=PLAINTEXT://localhost:${first},CONTROLLER://localhost:${controller}`,
-    moved: `node.id=9\nprocess.roles=broker\nlisteners=PLAINTEXT://localhost:${second}`,
+  const [port, controllerPort] = await freePorts(2)
+  writeFileSync(
+    join(folder, 'n.properties'),
+    `node.id=9\nlisteners=PLAINTEXT://localhost:${port},CONTROLLER://localhost:${controllerPort}\nlog.dirs=${folder}/node\n`,
+  )
+  const ready = 'n.ready.properties'
+  const read = (name: string) => readFileSync(join(folder, name), 'utf8')
+  async function beginAndUndo() {
+    const graduate = start('exec jackdaw graduate --to n.properties 2>&1')
+    onTestFinished(async () => void (await end(graduate, 'SIGKILL')))
+    await graduate.outputs((output) => output.includes('kafka-server-start.sh'), 200_000)
+    await end(graduate, 'SIGKILL')
+    await run('jackdaw graduate --back')
+    return /renamed the existing .* to (.*)/.exec(String(graduate.stdout()))?.[1]
   }
-  for (const [name, text] of Object.entries(nodes))
-    writeFileSync(join(folder, `${name}.properties`), `${text}\nlog.dirs=${folder}/${name}\n`)
-  const neighbours = ['new.ready.properties.bak', 'new.ready.properties.tmp']
-  plant(folder, ['new.ready.properties', ...neighbours])
-  writeFileSync(join(folder, 'moved.ready.properties'), '# Written by "jackdaw graduate": the\n')
+  const neighbours = [`${ready}.bak`, `${ready}.tmp`]
+  plant(folder, [ready, ...neighbours])
   await run('jackdaw start --no-registry')
 
-  const graduate = start('exec jackdaw graduate --to new.properties moved.properties 2>&1')
-  onTestFinished(async () => void (await end(graduate, 'SIGKILL')))
-  await graduate.outputs((output) => output.includes('kafka-server-start.sh'), 200_000)
+  expect(await beginAndUndo()).toBe(`${ready}.bak.1`)
+  expect(read(`${ready}.bak.1`)).toBe(`the user's ${ready}\n`)
+  expect(lstatSync(join(folder, ready)).mode & 0o777).toBe(0o600)
 
-  const read = (name: string) => readFileSync(join(folder, name), 'utf8')
+  appendFileSync(join(folder, ready), 'num.io.threads=3\n')
+  expect(await beginAndUndo()).toBe(`${ready}.bak.2`)
+  expect(read(`${ready}.bak.2`)).toContain('num.io.threads=3')
+  expect(read(ready)).toContain('node.id=9')
   expect(listLost(folder, neighbours)).toEqual([])
-  expect(read('new.ready.properties.bak.1')).toBe("the user's new.ready.properties\n")
-  expect(String(graduate.stdout()).match(/renamed the existing .*/g)).toEqual([
-    expect.stringMatching(/new\.ready\.properties to new\.ready\.properties\.bak\.1$/),
-  ])
-  expect(read('new.ready.properties')).toContain('node.id=8')
-  expect(read('moved.ready.properties')).toContain('node.id=9')
-  expect(lstatSync(join(folder, 'new.ready.properties')).mode & 0o777).toBe(0o600)
 })
 
 test('reset leaves nothing of a cluster that has used every feature', async () => {
