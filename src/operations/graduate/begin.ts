@@ -1,7 +1,7 @@
 /** The beginning of a move: checks the cluster and the new nodes, and writes their files. */
 
 import { createHash } from 'node:crypto'
-import { basename, dirname, resolve } from 'node:path'
+import { dirname, resolve } from 'node:path'
 import { plural } from '../../base/format.ts'
 import { decodeProperties, formatProperties, parseProperties } from '../../base/properties.ts'
 import { listPartitionReassignments } from '../../client/admin/cluster.ts'
@@ -154,10 +154,12 @@ const heading = `# Written by "jackdaw graduate": the settings of the local clus
 function writeReadyFile({ host }: LocalCluster, path: string, text: string, reporter: Reporter) {
   const kind = findKind(path)
   const isSame = kind === 'file' && readStart(path, Buffer.byteLength(text) + 1) === text
-  const options = { permissions: ownerOnly, keepsExisting: kind !== null && !isSame }
-  const backup = replaceWithBackup(host, path, text, options)
+  replaceWithBackup(host, path, text, {
+    permissions: ownerOnly,
+    keepsExisting: kind !== null && !isSame,
+    warn: (sentence) => reporter.warn(sentence),
+  })
   host.disk.syncDirectory(dirname(path))
-  if (backup !== null) reporter.warn(`renamed the existing ${path} to ${basename(backup)}`)
 }
 
 function otherNode(node: NewNode, { interBrokerListener }: NodePlan, digest: string): OtherNode {

@@ -40,9 +40,8 @@ export function installScripts(
       kept.push(script.fileName)
       continue
     }
-    const options = { permissions: 0o755, keepsExisting: isForeign }
-    const backup = replaceWithBackup(host, path, script.text, options)
-    if (backup !== null) tell(`renamed the existing ${path} to ${basename(backup)}`)
+    const options = { permissions: 0o755, keepsExisting: isForeign, warn: tell }
+    replaceWithBackup(host, path, script.text, options)
   }
   if (kept.length > 0) {
     const which = kept.length === 1 ? 'which is' : 'which are'
