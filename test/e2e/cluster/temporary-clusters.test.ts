@@ -73,6 +73,18 @@ describe('jackdaw run', () => {
     expect(readdirSync(folder)).toEqual([])
   })
 
+  test("points Spring's clients at the common property, unless --env sets their variable", async () => {
+    const list = ['--', 'sh', '-c', 'env | grep "^SPRING_KAFKA_.*_BOOTSTRAP_SERVERS=" | sort']
+    const common = `\${spring.kafka.bootstrap-servers}`
+    const expected = (producer: string) =>
+      `SPRING_KAFKA_CONSUMER_BOOTSTRAP_SERVERS=${common}\n` +
+      `SPRING_KAFKA_PRODUCER_BOOTSTRAP_SERVERS=${producer}\n` +
+      `SPRING_KAFKA_STREAMS_BOOTSTRAP_SERVERS=${common}\n`
+    expect((await said('run', ...list)).stdout).toBe(expected(common))
+    const own = ['--env', 'SPRING_KAFKA_PRODUCER_BOOTSTRAP_SERVERS=localhost:1']
+    expect((await said('run', ...own, ...list)).stdout).toBe(expected('localhost:1'))
+  })
+
   test('gives a command the login of a secured cluster', async () => {
     const job = `"${bin}" client-config "$KAFKA_SASL_USERNAME" --for java > "$JACKDAW_HOME/login"
       login="--bootstrap-server $KAFKA_BOOTSTRAP_SERVERS --command-config $JACKDAW_HOME/login"
