@@ -15,12 +15,12 @@ export interface FailedHome extends Home {
   readonly isTemporary?: boolean | undefined
 }
 
-/** The system's error codes for a full disk. A broker's last message also contains them. */
-const noSpace = /\b(ENOSPC|EDQUOT)\b/
+/** Looks for the system's error codes, which a broker's last message also contains. */
+export const isFullDisk = (error: unknown): boolean => /\b(ENOSPC|EDQUOT)\b/.test(String(error))
 
 /** Returns any other error as it is. */
 export function explainFullDisk(error: unknown, { root, isTemporary }: FailedHome): unknown {
-  if (!noSpace.test(String(error))) return error
+  if (!isFullDisk(error)) return error
   if (isTemporary) {
     return new ClusterError(
       `the disk of ${dirname(root)} is full, and starting requires about 1 MB`,
@@ -41,7 +41,7 @@ const quotedCharactersMax = 500
 export function explainExit(home: FailedHome, id: number, log: string, exit?: Exit): ClusterError {
   const lines = log.trimEnd().split(/\r?\n/)
   const reason = lines.findLast((line) => line.startsWith(reasonPrefix))
-  if (reason !== undefined) return new ClusterError(reason.slice(reasonPrefix.length))
+  if (reason !== undefined) return new ClusterError(terminalText(reason.slice(reasonPrefix.length)))
   const cause = outsideSignals.includes(exit?.signal ?? '') ? '' : findCause(lines).join(' ')
   const status = exit?.signal ?? (exit?.code && cause === '' ? `code ${exit.code}` : null)
   const ending = `broker ${id} exited${status === null ? '' : ` with ${status}`} during startup`

@@ -1,3 +1,4 @@
+import { terminalText } from '../../base/terminal-text.ts'
 import { UserError } from '../../base/user-error.ts'
 import { ClusterError } from '../../cluster/brokers.ts'
 import { isClosedPipe } from '../../compat/tool-error.ts'
@@ -23,12 +24,9 @@ export function reportError(
   }
   const hint = findHint(error)
   const name = command === undefined ? 'jackdaw' : `jackdaw ${command}`
-  printProblem(
-    { stderr },
-    name,
-    rewordKafkaText(describeError(error)),
-    ...(hint === null ? [] : [hint]),
-  )
+  // A system error quotes a path as it is.
+  const sentence = isSystemError(error) ? terminalText(error.message) : describeError(error)
+  printProblem({ stderr }, name, rewordKafkaText(sentence), ...(hint === null ? [] : [hint]))
   return 1
 }
 

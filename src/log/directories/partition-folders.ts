@@ -1,5 +1,6 @@
 /** The partition folders of a log directory: opens, creates and renames them. */
 
+import { terminalText } from '../../base/terminal-text.ts'
 import type { Disk } from '../../host/disk.ts'
 import type { Random } from '../../host/random.ts'
 import { KafkaError } from '../../protocol/errors.ts'
@@ -47,7 +48,7 @@ export class PartitionFolders {
       if (found === null) {
         throw new KafkaError(
           'KAFKA_STORAGE_ERROR',
-          `${path} is not a partition directory (TOPIC-NUMBER); move it out of the log directory`,
+          `${terminalText(path)} is not a partition directory (TOPIC-NUMBER); move it out of the log directory`,
         )
       }
       const { topic, partition, state } = found

@@ -82,3 +82,22 @@ test("shims --kafka-home keeps a user's libs/README", async () => {
   await session.sh('mkdir libs && echo mine > libs/README && jackdaw shims --kafka-home .')
   expect(read('../libs/README')).toBe('mine\n')
 })
+
+test.each([
+  { options: '', setUp: 'true', says: 'wrote' },
+  { options: '', setUp: 'mkdir -p "$name/kafka-topics"', says: 'is a directory' },
+  { options: '', setUp: 'touch "$name"', says: 'EEXIST' },
+  { options: '--kafka-home', setUp: 'true', says: 'wrote' },
+  {
+    options: '--kafka-home',
+    setUp: 'mkdir -p "$name/libs" && touch "$name/libs/kafka.jar"',
+    says: 'contains an Apache Kafka installation',
+  },
+])('shims $options escapes the directory when it says $says', async ({ options, setUp, says }) => {
+  const { stdout } = await session.sh(
+    `name='a\x1b[31m\nb'; ${setUp}; jackdaw shims ${options} "$name" 2>&1`,
+  )
+  expect(stdout).toContain(says)
+  expect(stdout).toContain(String.raw`/a\u001b[31m\nb`)
+  expect(stdout).not.toContain('\x1b')
+})

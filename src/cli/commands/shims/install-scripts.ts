@@ -27,7 +27,7 @@ export function installScripts(
   )
   if (blocked !== undefined) {
     throw new UserError(
-      `${join(directory, blocked.fileName)} is a directory, so nothing was written\nMove it, or specify another directory.`,
+      `${terminalText(join(directory, blocked.fileName))} is a directory, so nothing was written\nMove it, or specify another directory.`,
     )
   }
   host.disk.makeDirectory(directory)

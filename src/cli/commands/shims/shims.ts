@@ -1,5 +1,6 @@
 import { resolve } from 'node:path'
 import { thisCommand } from '../../../base/shell-word.ts'
+import { terminalText } from '../../../base/terminal-text.ts'
 import { generalNames } from '../../../compat/command-names.ts'
 import { createLauncherScript, scriptExtension } from '../../../host/launcher-scripts.ts'
 import type { Context } from '../../run/context.ts'
@@ -33,6 +34,6 @@ export function shims(
       )
   const count = installScripts(context, target, scripts)
   context.machine.stdout.write(
-    `wrote ${count} commands to ${target}; add it to the front of your PATH\n`,
+    `wrote ${count} commands to ${terminalText(target)}; add it to the front of your PATH\n`,
   )
 }

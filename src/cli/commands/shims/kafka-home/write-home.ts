@@ -2,6 +2,7 @@
 
 import { dirname, join, resolve } from 'node:path'
 import { shellWord, thisCommand } from '../../../../base/shell-word.ts'
+import { terminalText } from '../../../../base/terminal-text.ts'
 import { ClusterError } from '../../../../cluster/brokers.ts'
 import { findKind } from '../../../../host/files.ts'
 import { canRunShellScripts, type LauncherScript } from '../../../../host/launcher-scripts.ts'
@@ -24,7 +25,7 @@ export function writeKafkaHome({ machine, host }: Context, folder: string): void
     disk.stat(libraries) !== null && disk.names(libraries).some((name) => name.endsWith('.jar'))
   if (isKafka)
     throw new ClusterError(
-      `${home} contains an Apache Kafka installation\nSpecify another directory.`,
+      `${terminalText(home)} contains an Apache Kafka installation\nSpecify another directory.`,
     )
 
   const command = thisCommand().map(shellWord).join(' ')
@@ -44,7 +45,9 @@ export function writeKafkaHome({ machine, host }: Context, folder: string): void
     disk.makeDirectory(dirname(path))
     if (findKind(path) === null) disk.writeFile(path, Buffer.from(text))
   }
-  machine.stdout.write(`wrote ${home} with the scripts and config files of a Kafka installation\n`)
+  machine.stdout.write(
+    `wrote ${terminalText(home)} with the scripts and config files of a Kafka installation\n`,
+  )
 }
 
 /** The scripts that aren't tools, which the container image has too. `command` runs `jackdaw`. */
