@@ -79,7 +79,7 @@ export function findExpiry(facts: Facts, clients: Clients | null): Finding[] {
           text: `Retention ${describeDeleted(deleted)}.`,
           evidence: [
             ...describeEarlyDeletion(deleted.topic, facts, clients),
-            `They can't be recovered. To keep the topic's records from now on, set ${deleted.configs.map((name) => `${name}=-1`).join(' and ')}.`,
+            `To keep the topic's records from now on, set ${deleted.configs.map((name) => `${name}=-1`).join(' and ')}.`,
           ],
           command: describeTopicConfigs(deleted.topic),
           isNote: true,

@@ -60,7 +60,7 @@ export function findOutOfRange(group: GroupCase): Finding[] {
         `The committed offset in ${topic} ${partition} is ${committed}, but the log starts at ${start}.`,
         ...describeReset(group, lost[0]!),
         ...adviseOnDeletion(group, topic),
-        "Those records can't be recovered. To continue with the rest, stop the members and run:",
+        'Those records are no longer in the log. To continue with the rest, stop the members and run:',
       ],
       command: resetToEarliest(group, lost),
     })
@@ -148,7 +148,6 @@ function findJumps({ id, about, evidence, clients, facts }: GroupCase): Finding[
       evidence: [
         `Its consumer got OFFSET_OUT_OF_RANGE and continued at offset ${from}. The log now starts at ${at.start}.`,
         ...adviseOnDeletion({ facts, clients }, at.topic),
-        "Deleted records can't be recovered.",
       ],
       command: describeTopicConfigs(at.topic),
     },

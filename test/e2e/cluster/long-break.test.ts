@@ -92,9 +92,10 @@ test('after a long sleep, data expires only after a warning, and the tools expla
   expect((await sh(/jackdaw consumer-groups.*/.exec(group.stdout)![0])).stdout).toContain(
     'offsets expired',
   )
-  expect((await sh('jackdaw why orders')).stdout).toContain(
-    'Retention deleted 3 records from orders at 20',
-  )
+  const topic = await sh('jackdaw why orders')
+  expect(topic.stdout).toContain('Retention deleted 3 records from orders at 20')
+  // A checkpoint may still hold them.
+  expect(topic.stdout).not.toContain('recovered')
   expect((await sh('jackdaw consume orders --to end')).stderr).toContain(
     'retention deleted 3 records',
   )
