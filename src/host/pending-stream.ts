@@ -13,8 +13,12 @@ export class PendingStream extends Duplex {
     super({
       allowHalfOpen: false,
       read: () => void this.#target?.resume(),
-      // The target's `error` event reports a failed write.
-      write: (chunk, _, done) => this.whenOpen((target) => target.write(chunk, () => done())),
+      write: (chunk, _, done) => {
+        // A request with a body ends with an empty write, which Deno's TLS socket never confirms.
+        if (chunk.length === 0) return done()
+        // The target's `error` event reports a failed write.
+        this.whenOpen((target) => target.write(chunk, () => done()))
+      },
       final: (done) => this.whenOpen((target) => target.end(() => done())),
       destroy: (error, done) => {
         this.#target?.destroy()
