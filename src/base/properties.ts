@@ -16,6 +16,20 @@ export function parseProperties(text: string): Map<string, string> {
   return properties
 }
 
+/** Like `parseProperties`, but an error names the file. Its cause has Java's text. */
+export function parsePropertiesFile(text: string, file: string): Map<string, string> {
+  try {
+    return parseProperties(text)
+  } catch (cause) {
+    const advice = 'Write a literal backslash as \\\\.'
+    throw new SyntaxError(`${file}: ${(cause as Error).message} ${advice}`, { cause })
+  }
+}
+
+/** Decodes and parses a whole .properties file. */
+export const loadProperties = (bytes: Uint8Array, file: string): Map<string, string> =>
+  parsePropertiesFile(decodeProperties(bytes, file), file)
+
 // The UTF-8 bytes of one character beyond ASCII, read as ISO-8859-1.
 const asUtf8 = /[\xc2-\xdf][\x80-\xbf]|[\xe0-\xef][\x80-\xbf]{2}|[\xf0-\xf4][\x80-\xbf]{3}/
 // Control characters in ISO-8859-1. Windows-1252 has printable characters there, such as the euro

@@ -1,5 +1,5 @@
 /** Formats the log directories of the node that a properties file describes. */
-import { decodeProperties, parseProperties } from '../base/properties.ts'
+import { loadProperties } from '../base/properties.ts'
 import { uuidFrom } from '../base/uuid.ts'
 import { lookUpVariables } from '../broker/configs/properties-file.ts'
 import { parseBootstrapServers } from '../broker/configs/quorum-configs.ts'
@@ -60,7 +60,7 @@ const usualDirectory = '/tmp/kafka-logs'
 
 async function readNode({ disk }: Pick<ClusterHost, 'disk'>, path: string, env: Environment) {
   if (disk.stat(path) === null) throw new ClusterError(`there is no file ${path}`)
-  const written = parseProperties(decodeProperties(disk.readFile(path), path))
+  const written = loadProperties(disk.readFile(path), path)
   const properties = await lookUpVariables(written, env)
   const listOf = (name: string) =>
     (properties.get(name) ?? '')

@@ -1,6 +1,6 @@
 /** Chooses the log directories of a broker in the container image. It never moves data. */
 import { join, resolve } from 'node:path'
-import { decodeProperties, parseProperties } from '../base/properties.ts'
+import { loadProperties } from '../base/properties.ts'
 import { lookUpVariables } from '../broker/configs/properties-file.ts'
 import { isFormatted } from '../broker/quorum/formatted.ts'
 import type { Disk } from '../host/disk.ts'
@@ -63,9 +63,7 @@ function readProperties(
   // The broker reports a missing file. A pipe has no size, and can only be read once.
   const stat = file === undefined ? null : disk.stat(file)
   const hasFile = file !== undefined && stat?.isDirectory === false && stat.size > 0
-  const properties = new Map(
-    hasFile ? parseProperties(decodeProperties(disk.readFile(file), file)) : [],
-  )
+  const properties = new Map(hasFile ? loadProperties(disk.readFile(file), file) : [])
   for (const text of [...configs, ...overrides]) {
     const [name = '', ...value] = text.split('=')
     properties.set(name, value.join('='))

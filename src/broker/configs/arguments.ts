@@ -1,6 +1,6 @@
 /** The settings that a broker's command line names. */
 import { parseArgs } from 'node:util'
-import { parseProperties } from '../../base/properties.ts'
+import { parsePropertiesFile } from '../../base/properties.ts'
 import type { Properties } from '../../protocol/configs/effective.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import {
@@ -32,7 +32,10 @@ export function readArguments(args: readonly string[], known?: OverridesRecord):
     },
   })
   const { config, override = [], 'overrides-file': file } = values
-  const written = parseProperties(config === undefined ? '' : textOf(config, '--config'))
+  const written =
+    config === undefined
+      ? new Map<string, string>()
+      : parsePropertiesFile(textOf(config, '--config'), config)
   const record = file === undefined ? known : readOverridesFile(file)
   if (record === null)
     throw new KafkaError('INVALID_CONFIG', `cannot read the overrides in ${file}`)

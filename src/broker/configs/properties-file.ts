@@ -1,5 +1,5 @@
 /** Reads the properties files of a broker, and the values that they have elsewhere. */
-import { decodeProperties, parseProperties } from '../../base/properties.ts'
+import { decodeProperties, parsePropertiesFile } from '../../base/properties.ts'
 import { systemDisk } from '../../host/disk.ts'
 import type { Properties } from '../../protocol/configs/effective.ts'
 import { KafkaError } from '../../protocol/errors.ts'
@@ -23,6 +23,6 @@ export async function lookUpVariables(
 ): Promise<Properties> {
   if ((properties.get('config.providers') ?? '') === '') return properties
   const { withVariables } = await import('./config-variables.ts')
-  const readProperties = (path: string) => parseProperties(textOf(path, 'a variable'))
+  const readProperties = (path: string) => parsePropertiesFile(textOf(path, 'a variable'), path)
   return withVariables(properties, { env, readProperties })
 }

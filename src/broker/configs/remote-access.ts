@@ -2,7 +2,7 @@
  * What a broker of a local cluster needs for nodes outside of its home, which cannot use its unix
  * sockets. `jackdaw.remote.file` has it. The broker reads the file at its start, and at SIGHUP.
  */
-import { decodeProperties, parseProperties } from '../../base/properties.ts'
+import { loadProperties } from '../../base/properties.ts'
 import type { Disk } from '../../host/disk.ts'
 import type { Properties } from '../../protocol/configs/effective.ts'
 import { KafkaError } from '../../protocol/errors.ts'
@@ -28,7 +28,7 @@ export interface RemoteAccess {
 export function readRemoteAccess(disk: Disk, properties: Properties): RemoteAccess | null {
   const path = own(properties, 'jackdaw.remote.file')
   if (path === null || disk.stat(path) === null) return null
-  const given = parseProperties(decodeProperties(disk.readFile(path), path))
+  const given = loadProperties(disk.readFile(path), path)
   const protocol = given.get('protocol')
   const interBrokerListener = given.get('inter.broker.listener.name')
   if ((protocol !== 'PLAINTEXT' && protocol !== 'SSL') || interBrokerListener === undefined) {

@@ -1,6 +1,6 @@
 /** The replication of the coordinators' topics, where it follows the size of a local cluster. */
 import { dirname } from 'node:path'
-import { parseProperties } from '../../base/properties.ts'
+import { parsePropertiesFile } from '../../base/properties.ts'
 import { readText } from '../../host/lock-mark.ts'
 import { namesIn } from '../../host/user.ts'
 import type { Properties } from '../../protocol/configs/effective.ts'
@@ -53,7 +53,7 @@ export function followHomeSize(
     .some((name) => overrides.get(name) ?? written.get(name))
   return (registered) => {
     // During a cluster's first start, the file also counts the brokers that are yet to register.
-    const planned = findWrittenSize(parseProperties(readText(path))) ?? 1
+    const planned = findWrittenSize(parsePropertiesFile(readText(path), path)) ?? 1
     const files = namesIn(dirname(path)).filter((name) => /^broker-\d+\.properties$/.test(name))
     const inHome = Math.min(Math.max(registered, planned), files.length || 1)
     return chooseSizedConfigs(written, overrides, hasOutsideNodes ? planned : inHome)

@@ -1,5 +1,10 @@
 /** `broker-N.properties`, which belongs to the user. Edits keep its other lines and its comments. */
-import { decodeProperties, formatProperties, parseProperties } from '../../base/properties.ts'
+import {
+  decodeProperties,
+  formatProperties,
+  parseProperties,
+  parsePropertiesFile,
+} from '../../base/properties.ts'
 import type { Disk } from '../../host/disk.ts'
 import { findRealPath } from '../../host/files.ts'
 import { type Home, propertiesPath } from '../home.ts'
@@ -15,11 +20,13 @@ export function readFileText({ disk }: Reader, home: Pick<Home, 'root'>, id: num
 
 /** The file's settings, without any override. */
 export const readWritten = (host: Reader, home: Pick<Home, 'root'>, id: number): Settings =>
-  parseProperties(readFileText(host, home, id))
+  parsePropertiesFile(readFileText(host, home, id), propertiesPath(home, id))
 
 /** For numbers only: the encoding of another cluster's file must not fail this one. */
-export const skimWritten = ({ disk }: Reader, home: Pick<Home, 'root'>, id: number): Settings =>
-  parseProperties(Buffer.from(disk.readFile(propertiesPath(home, id))).toString())
+export function skimWritten({ disk }: Reader, home: Pick<Home, 'root'>, id: number): Settings {
+  const path = propertiesPath(home, id)
+  return parsePropertiesFile(Buffer.from(disk.readFile(path)).toString(), path)
+}
 
 export function editFile(
   host: { readonly disk: Disk },

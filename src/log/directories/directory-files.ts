@@ -3,7 +3,7 @@
  * mark a clean stop.
  */
 
-import { formatProperties, parseProperties } from '../../base/properties.ts'
+import { formatProperties, parsePropertiesFile } from '../../base/properties.ts'
 import { uuidText, writeUuid } from '../../base/uuid.ts'
 import type { Disk } from '../../host/disk.ts'
 import { KafkaError } from '../../protocol/errors.ts'
@@ -36,7 +36,7 @@ export class UnidentifiedDirectory extends KafkaError {
 export function readMetaProperties(disk: Disk, directory: string): MetaProperties | null {
   const path = `${directory}/${metaPropertiesFile}`
   if (disk.stat(path) === null) return null
-  const properties = parseProperties(Buffer.from(disk.readFile(path)).toString())
+  const properties = parsePropertiesFile(Buffer.from(disk.readFile(path)).toString(), path)
   const damaged = (fault: string) =>
     new UnidentifiedDirectory(directory, `${path} is damaged: ${fault}`)
   const readRequired = (name: string): string => {

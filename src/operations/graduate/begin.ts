@@ -3,7 +3,7 @@
 import { createHash } from 'node:crypto'
 import { dirname, resolve } from 'node:path'
 import { plural } from '../../base/format.ts'
-import { decodeProperties, formatProperties, parseProperties } from '../../base/properties.ts'
+import { formatProperties, loadProperties } from '../../base/properties.ts'
 import { listPartitionReassignments } from '../../client/admin/cluster.ts'
 import type { TopicDescription } from '../../client/admin/describe-topics.ts'
 import { describeQuorum } from '../../client/admin/quorum.ts'
@@ -64,7 +64,7 @@ export function readNodeFile({ host }: LocalCluster, name: string): NodeFile & {
   }
   const bytes = host.disk.readFile(name)
   const digest = createHash('sha256').update(bytes).digest('hex')
-  return { name, digest, properties: parseProperties(decodeProperties(bytes, name)) }
+  return { name, digest, properties: loadProperties(bytes, name) }
 }
 
 /** Returns the note for the home. Throws if something is missing, and has changed nothing then. */

@@ -1,5 +1,5 @@
 /** Finds out which settings are in force on a running node, or would be on a stopped one. */
-import { decodeProperties, parseProperties } from '../../base/properties.ts'
+import { loadProperties } from '../../base/properties.ts'
 import { describeConfigs } from '../../client/admin/configs.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { orThrow } from '../../client/result.ts'
@@ -111,7 +111,7 @@ export async function describeOtherNode(
   const file =
     disk.stat(node.readyFile) === null
       ? new Map(Object.entries(node.authorizerConfigs ?? {}))
-      : parseProperties(decodeProperties(disk.readFile(node.readyFile), node.readyFile))
+      : loadProperties(disk.readFile(node.readyFile), node.readyFile)
   const { configs, hidden } = await describeBroker(cluster, id, file)
   const { opened, interBrokerListener } = graduation
   const isInternal = Object.values(opened).every((all) => listenerNamed(all, interBrokerListener))

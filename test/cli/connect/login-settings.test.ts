@@ -191,3 +191,19 @@ test("the registry gets one OAuth token for all requests, with Confluent's heade
     request,
   ])
 })
+
+test("a malformed escape names the file for a person, and keeps Java's text for a script", () => {
+  const directory = mkdtempSync(join(tmpdir(), 'settings-'))
+  onTestFinished(() => rmSync(directory, { recursive: true }))
+  const path = join(directory, 'client.properties')
+  writeFileSync(path, String.raw`ssl.truststore.location=C:\users\me`)
+  const text = String.raw`Malformed \uxxxx encoding.`
+  for (const read of [readProperties, readJavaProperties]) {
+    expect(() => read(path)).toThrow(
+      expect.objectContaining({
+        message: String.raw`${path}: ${text} Write a literal backslash as \\.`,
+        exception: { name: 'java.lang.IllegalArgumentException', text },
+      }),
+    )
+  }
+})

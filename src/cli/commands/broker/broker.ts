@@ -1,4 +1,4 @@
-import { decodeProperties, parseProperties } from '../../../base/properties.ts'
+import { loadProperties } from '../../../base/properties.ts'
 import { thisCommand } from '../../../base/shell-word.ts'
 import { brokerIds } from '../../../cluster/brokers.ts'
 import { assertNotGone } from '../../../cluster/graduation.ts'
@@ -90,7 +90,7 @@ const mountedFile = '/mnt/shared/config/server.properties'
 
 function mountedConfigs({ disk }: Context['host']): string[] {
   if (disk.stat(mountedFile) === null) return []
-  const properties = parseProperties(decodeProperties(disk.readFile(mountedFile), mountedFile))
+  const properties = loadProperties(disk.readFile(mountedFile), mountedFile)
   return [...properties].map(([name, value]) => `${name}=${value}`)
 }
 

@@ -1,4 +1,4 @@
-import { decodeProperties, parseProperties } from '../../../base/properties.ts'
+import { decodeProperties, parsePropertiesFile } from '../../../base/properties.ts'
 import { findSwallowedSecret } from '../../../base/secret-settings.ts'
 import { illegalArgument, isException, javaError, noSuchFile } from '../../../compat/exceptions.ts'
 import type { ToolError } from '../../../compat/tool-error.ts'
@@ -14,7 +14,7 @@ const piped = new Map<string, Uint8Array>()
  * read.
  */
 export const readProperties = (path: string): Map<string, string> =>
-  translateLibrdkafkaSettings(readSettings(path, (text) => parseEitherFormat(text, path)))
+  translateLibrdkafkaSettings(readSettings(path, parseEitherFormat))
 
 function parseEitherFormat(text: string, path: string): Map<string, string> {
   const lines = text.split('\n').flatMap((line) => {
@@ -28,7 +28,7 @@ function parseEitherFormat(text: string, path: string): Map<string, string> {
   const has = (names: RegExp) => lines.some(([name]) => names.test(name))
   const isLiteral = has(librdkafkaMarks) && !has(/^(sasl\.jaas\.config|ssl\.truststore\.)/)
   if (isLiteral) return new Map(lines)
-  const settings = parseProperties(text)
+  const settings = parsePropertiesFile(text, path)
   const [name, secret] = findSwallowedSecret(text, settings) ?? []
   if (name === undefined) return settings
   throw new SyntaxError(
@@ -42,15 +42,17 @@ export const findBootstrapServers = (settings: ReadonlyMap<string, string>): str
 
 /** Reads a file in Java's format, whatever its names are. */
 export const readJavaProperties = (path: string): Map<string, string> =>
-  readSettings(path, parseProperties)
+  readSettings(path, parsePropertiesFile)
 
-function readSettings(path: string, parse: typeof parseProperties): Map<string, string> {
+function readSettings(path: string, parse: typeof parsePropertiesFile): Map<string, string> {
   const bytes = piped.get(path) ?? readNamed(path, readBinaryFile)
   if (/^\/(dev\/(fd\/|stdin)|proc\/)/.test(path) || isNamedPipe(path)) piped.set(path, bytes)
   try {
-    return parse(decodeProperties(bytes, path))
-  } catch (cause) {
-    throw illegalArgument(cause instanceof Error ? cause.message : String(cause))
+    return parse(decodeProperties(bytes, path), path)
+  } catch (error) {
+    const { message, cause } = error as Error
+    // A script gets Java's text, which doesn't name the file.
+    throw illegalArgument(cause instanceof Error ? cause.message : message, message)
   }
 }
 
