@@ -15,7 +15,14 @@ import {
   isPartition,
 } from '../broker/log-directory-files.ts'
 import type { Disk } from '../host/disk.ts'
-import { fileExists, findKind, findLinkTarget, listFiles, removeIfEmpty } from '../host/files.ts'
+import {
+  fileExists,
+  findKind,
+  findLinkTarget,
+  isListingDenied,
+  listFiles,
+  removeIfEmpty,
+} from '../host/files.ts'
 import { dataPath, dataRoot, type Home, parseBrokerFileName } from './home.ts'
 
 /**
@@ -74,10 +81,15 @@ export const mayHoldRecords = (disk: Disk, path: string): boolean =>
   !fileExists(path) || hasPartitions(disk, path) || holdsPartition(disk, path)
 
 export function describeKeptRecords(paths: readonly string[]): [fact: string, hint: string] {
-  const [present, missing] = [paths.filter(fileExists), paths.filter((path) => !fileExists(path))]
+  const [denied, known] = [
+    paths.filter(isListingDenied),
+    paths.filter((path) => !isListingDenied(path)),
+  ]
+  const [present, missing] = [known.filter(fileExists), known.filter((path) => !fileExists(path))]
   const facts = [
     ...(present.length > 0 ? [`records remain in ${joinSome(present)}`] : []),
     ...(missing.length > 0 ? [`records may remain in ${joinSome(missing)} (not found)`] : []),
+    ...(denied.length > 0 ? [`records may remain in ${joinSome(denied)} (permission denied)`] : []),
   ]
   return [
     facts.join(', and '),

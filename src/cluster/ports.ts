@@ -7,6 +7,7 @@
  */
 import { join } from 'node:path'
 import type { ListenerAddress } from '../broker/network/listener-addresses.ts'
+import { unlessUnreadable } from '../host/files.ts'
 import { answeringBrokers, brokerIds, ClusterError, type ClusterHost } from './brokers.ts'
 import { findHome, type Home, kafkaPort } from './home.ts'
 import { skimWritten } from './settings/file.ts'
@@ -98,8 +99,9 @@ export function keeperOf(
   const path = join(home.ports, String(port))
   if (disk.stat(path) === null) return null
   const root = Buffer.from(disk.readFile(path)).toString().trimEnd()
-  // The home may be deleted, or have another port now.
-  return portsOf({ disk }, root).includes(port) ? root : null
+  // The home may be deleted, or have another port now. If its files can't be read, the note stands.
+  const ports = unlessUnreadable(() => portsOf({ disk }, root)) ?? [port]
+  return ports.includes(port) ? root : null
 }
 
 /** The roots of all homes of this user that have ports. */

@@ -13,10 +13,12 @@ import {
   fileExists,
   findKind,
   findLinkTarget,
+  isListingDenied,
   isSameFile,
   listFiles,
   removeFiles,
   removeIfEmpty,
+  unlessUnreadable,
 } from '../host/files.ts'
 import { brokerIds } from './brokers.ts'
 import { readCheckpoint, removeCheckpointFiles } from './checkpoint-time.ts'
@@ -56,26 +58,29 @@ export interface Remains {
   readonly obstacles: readonly string[]
 }
 
-/** The log directories that the brokers use or have used. A stop ends the overrides, so call it before. */
+/**
+ * The log directories that the brokers use or have used. A stop ends the overrides, so call it before.
+ * An unreadable file only loses its own directories, because a reset is the remedy of last resort.
+ */
 export function listNamedDirectories(local: LocalCluster, ids: readonly number[]): string[] {
   const { host, home } = local
   const listNamed = (id: number) => {
-    const written = fileExists(propertiesPath(home, id)) ? skimWritten(host, home, id) : new Map()
+    const written = unlessUnreadable(() => skimWritten(host, home, id)) ?? new Map()
     const layers = [written, parseOverrides(readRecord(home, id)?.overrides ?? [])]
     const values = layers.flatMap((settings) =>
       ['log.dirs', 'log.dir', 'metadata.log.dir'].flatMap((name) => settings.get(name) ?? []),
     )
     const paths = [
       ...values.join(',').split(','),
-      ...readOutsideDirectories(host.disk, historyPath(home, id)),
+      ...(unlessUnreadable(() => readOutsideDirectories(host.disk, historyPath(home, id))) ?? []),
     ]
     // Until its first start, a copy's files name the original's directories.
-    const former = findFormerRoot(host, home, id, written)
+    const former = unlessUnreadable(() => findFormerRoot(host, home, id, written))
     return paths
       .flatMap((path) => (path.trim() === '' ? [] : resolve(home.root, path.trim())))
       .map((path) => (former === null ? path : followPath(path, former, home)))
   }
-  return ids.flatMap(listNamed).map(findLinkTarget)
+  return ids.flatMap(listNamed).map((path) => unlessUnreadable(() => findLinkTarget(path)) ?? path)
 }
 
 /**
@@ -90,8 +95,7 @@ export function listOwnLogDirectories(
   const clusterIds = own.flatMap((path) => skimClusterId(path) ?? [])
   const isOthers = (path: string) => {
     const clusterId = skimClusterId(path)
-    if (clusterId === null || clusterIds.length === 0 || clusterIds.includes(clusterId))
-      return false
+    if (clusterId === null || clusterIds.includes(clusterId)) return false
     return !hasJackdawFiles(path)
   }
   return findLogDirectories(host.disk, home).filter((path) => !isOthers(path))
@@ -122,7 +126,7 @@ export function removeCluster(
   )
   const records = [
     ...linked.filter((path) => mayHoldRecords(disk, path)),
-    ...named.filter((path) => hasPartitions(disk, path)),
+    ...named.filter((path) => hasPartitions(disk, path) || isListingDenied(path)),
   ]
   return {
     records: [...new Set(records)],

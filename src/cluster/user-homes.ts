@@ -1,7 +1,7 @@
 /** Finds the user's other clusters on this machine, and the one that listens on an address. */
 
 import { isWildcard } from '../broker/network/listener-addresses.ts'
-import { isSameFile } from '../host/files.ts'
+import { isSameFile, unlessUnreadable } from '../host/files.ts'
 import { findHostName, ownAddresses } from '../host/machine-facts.ts'
 import type { Address } from '../host/net.ts'
 import { listTemporaryFolders } from '../host/private-folder.ts'
@@ -12,7 +12,10 @@ import { knownRoots } from './ports.ts'
 import { listNotedBrokers } from './previous-brokers.ts'
 import { findOverrides, readSettings } from './settings/overrides.ts'
 
-/** The first result that isn't null. The selected home comes first, and usually ends the search. */
+/**
+ * The first result that isn't null. The selected home comes first, and usually ends the search. A
+ * damaged or vanishing directory of one cluster must not fail a command for another.
+ */
 export function searchHomes<T>(
   host: ClusterHost,
   { selected, env }: { readonly selected: Home; readonly env: Environment },
@@ -36,15 +39,6 @@ export function searchHomes<T>(
     }
   }
   return null
-}
-
-/** A damaged or vanishing directory of one cluster must not fail a command for another. */
-function unlessUnreadable<T>(read: () => T): T | null {
-  try {
-    return read()
-  } catch {
-    return null
-  }
 }
 
 /** The broker of this home that has one of these addresses, on any of its listeners. */

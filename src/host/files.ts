@@ -53,6 +53,25 @@ export function listFiles(directory: string): string[] {
   }
 }
 
+/** Whether this user lacks the permission to list a directory, or to enter one above it. */
+export function isListingDenied(directory: string): boolean {
+  try {
+    readdirSync(directory)
+    return false
+  } catch (error) {
+    return ['EACCES', 'EPERM'].includes((error as NodeJS.ErrnoException).code ?? '')
+  }
+}
+
+/** Null if `read` throws. */
+export function unlessUnreadable<T>(read: () => T): T | null {
+  try {
+    return read()
+  } catch {
+    return null
+  }
+}
+
 /** What has this path, without following a symbolic link at its end. Null if nothing has. */
 export function findKind(path: string): 'file' | 'directory' | 'link' | 'other' | null {
   try {
