@@ -12,3 +12,7 @@ export function freeSpace(disk: Disk, directory: string): void {
     if (!isForeignDirectory(disk, path)) disk.removeTree(path)
   }
 }
+
+/** Safe while the broker runs, because it doesn't keep the file open. */
+export const releaseReserve = (disk: Disk, directory: string): void =>
+  disk.remove(`${directory}/${reserveFile}`)

@@ -92,6 +92,35 @@ describe.runIf(canMount)('on a full disk', () => {
     await expectRecovery()
   })
 
+  const findReserve = () => run('find "$JACKDAW_HOME" -name .jackdaw_reserve')
+
+  test.each([
+    { state: 'running', prepare: 'true' },
+    { state: 'stopped', prepare: 'jackdaw stop' },
+  ])('reset releases the reserve of a $state broker, once it is confirmed', async ({ prepare }) => {
+    await start(1)
+    await run(prepare)
+    await fillFromOutside()
+    expect((await session.sh(inside('jackdaw reset'))).stderr).toContain('requires confirmation')
+    expect(await findReserve()).not.toBe('')
+    await run('jackdaw reset --yes')
+    expect(await run('ls -A "$JACKDAW_HOME"')).toBe('other\n')
+  })
+
+  test('reset asks for space if the only reserve is behind a link, and deletes nothing', async () => {
+    await start(1)
+    await run('jackdaw stop && cd "$JACKDAW_HOME" && mv data/1 moved && ln -s ../moved data/1')
+    await fillFromOutside()
+    const list = () => run('find "$JACKDAW_HOME" ! -name .lock | sort')
+    const before = await list()
+    expect(await session.sh(inside('jackdaw reset --yes'))).toMatchObject({
+      code: 1,
+      stderr: expect.stringMatching(/is full\nFree some space/),
+    })
+    expect(await list()).toBe(before)
+    await run('rm "$JACKDAW_HOME/other" && jackdaw reset --yes')
+  })
+
   test('a start empties the trash, or says what to delete', async () => {
     await start(1)
     await run(`${produce(20)} && topics --delete --topic big && jackdaw stop`)

@@ -245,6 +245,42 @@ test("reset keeps Apache Kafka's data of another cluster, and clears a run direc
   ])
 })
 
+test("reset keeps Apache Kafka's data without knowing its own cluster's ID, but clears data/ID", async () => {
+  const { run, home } = openSession()
+  await run('jackdaw produce t a && jackdaw stop && rm "$JACKDAW_HOME"/data/1/meta.properties')
+  plant(home, ['data/kafka/t-0/partition.metadata'])
+  writeFileSync(join(home, 'data/kafka/meta.properties'), 'version=1\ncluster.id=other\n')
+  await run('jackdaw reset --yes')
+  expect(listFiles(home)).toEqual([
+    'data/kafka/meta.properties',
+    'data/kafka/t-0/partition.metadata',
+  ])
+})
+
+test('a second reset finds nothing to remove, but refuses a directory with any other file', async () => {
+  const { run, sh, home } = openSession()
+  await run('jackdaw start && jackdaw reset --yes')
+  expect(await run('jackdaw reset --yes')).toMatchObject({
+    stdout: `nothing to remove: ${home} is empty\n`,
+    stderr: '',
+  })
+  expect(listAll(home)).toEqual([])
+  plant(home, ['.hidden'])
+  expect(await sh('jackdaw reset --yes')).toMatchObject({ code: 1 })
+})
+
+test("start escapes the name of a user's directory among the partitions", async () => {
+  const { run, sh, home } = openSession()
+  const directory = join(home, 'data', '1', 'a\x1b[31m\nb')
+  const escaped = String.raw`a\u001b[31m\nb`
+  mkdirSync(directory, { recursive: true })
+  expect((await sh('jackdaw start')).stderr).toContain(`but it contains ${escaped}\n`)
+  rmSync(directory, { recursive: true })
+  await run('jackdaw start && jackdaw stop')
+  mkdirSync(directory)
+  expect((await sh('jackdaw start')).stderr).toContain(`${escaped} is not a partition directory`)
+})
+
 test.each([
   { link: 'data', remains: '/1' },
   { link: 'data/1', remains: '' },
