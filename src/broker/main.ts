@@ -169,7 +169,17 @@ async function serve(
     if (statusFile === null) return
     const ofProcess = { pid: process.pid, identity, state, startedAt, build, file: statusFile }
     const executable = process.execPath
-    tenancy.writeStatus({ ...node.status(), ...ofProcess, ...starter, directories, executable })
+    const containerRegistryPort = record
+      ? undefined
+      : (own(properties, 'jackdaw.registry.port') ?? undefined)
+    tenancy.writeStatus({
+      ...node.status(),
+      ...ofProcess,
+      ...starter,
+      directories,
+      executable,
+      containerRegistryPort,
+    })
   }
   let cancelRetry: Cancel | null = null
   const stopRetrying = () => {

@@ -59,6 +59,8 @@ export interface BrokerProcess {
   readonly file?: string
   /** Whether the overrides file beside this one is this process's. Absent in earlier releases. */
   readonly hasOverridesFile?: true
+  /** The registry port that a container's broker wants. A container has no overrides file to show it. */
+  readonly containerRegistryPort?: number | undefined
   /** The process with which the broker ends. Absent if it outlives its starter. */
   readonly starter?: { readonly pid: number; readonly identity: string | null }
 }

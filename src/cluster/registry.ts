@@ -117,11 +117,12 @@ export function findPlannedRegistry(
   home: Home,
   overrides?: Overrides,
 ): PlannedRegistry | null {
-  const id = answeringBrokers(host, home)[0]?.id ?? brokerIds(host, home)[0]
+  const [running] = answeringBrokers(host, home)
+  const id = running?.id ?? brokerIds(host, home)[0]
   if (id === undefined) return null
-  const port = registryPortIn(
-    readSettings(host, home, id, findOverrides(host, home, id, overrides)),
-  )
+  const port =
+    running?.containerRegistryPort ??
+    registryPortIn(readSettings(host, home, id, findOverrides(host, home, id, overrides)))
   return port ? { url: urlOf(port), port } : null
 }
 
@@ -139,12 +140,16 @@ export async function predictRegistryUrl(
 }
 
 /** A note for a running cluster whose registry has lost its port. Null otherwise. */
-export async function noteLostRegistry(host: ClusterHost, home: Home): Promise<string | null> {
+export async function noteLostRegistry(
+  host: ClusterHost,
+  home: Home,
+  wording = { namesHome: false },
+): Promise<string | null> {
   if (runningRegistry(host, home) !== null || answeringBrokers(host, home).length === 0) return null
   const planned = findPlannedRegistry(host, home)
   // A broker takes a free port within a second, and may have done so during this check.
   if (planned === null || (await canBind(planned)) || runningRegistry(host, home)) return null
-  return describeLostRegistry(host, home, { namesHome: false })
+  return describeLostRegistry(host, home, wording)
 }
 
 /** For a cluster whose planned registry isn't running. */
@@ -158,8 +163,12 @@ export function describeLostRegistry(
   const problem = `the schema registry${namesHome ? ` of the cluster in ${home.root}` : ''} isn't running`
   if (brokerIds(host, home).every((id) => runningProcess(host, home, id) === null))
     return `${problem}; run ${command('start --registry')}`
-  const port = findPlannedRegistry(host, home)?.port
-  return `${problem}, because it couldn't get port ${port}; to move it, run ${command('stop')}, then ${command('start --registry')}`
+  const planned = findPlannedRegistry(host, home)
+  // Only the user knows whose registry has the port: a copy has its original's ID and fingerprint.
+  const remedy = answeringBrokers(host, home)[0]?.containerRegistryPort
+    ? `if another node of this cluster has that port, use its registry with --registry ${planned?.url}`
+    : `to move it, run ${command('stop')}, then ${command('start --registry')}`
+  return `${problem}, because it couldn't get port ${planned?.port}; ${remedy}`
 }
 
 /** Whether a broker has a replica of this topic on its disk. Asking the registry would create it. */

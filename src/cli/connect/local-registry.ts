@@ -13,13 +13,14 @@ import {
   describeLostRegistry,
   findPlannedRegistry,
   hasStoredTopic,
+  noteLostRegistry,
   runningRegistry,
 } from '../../cluster/registry.ts'
 import { clusterHost as host } from '../../cluster/system-host.ts'
 import { findListeningBroker, searchHomes, splitAddress } from '../../cluster/user-homes.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import { schemaTopicName } from '../../protocol/names.ts'
-import { LostRegistry } from '../../registry/client/lost-registry.ts'
+import { type LostPort, LostRegistry } from '../../registry/client/lost-registry.ts'
 import { identifyRegistry, isEmptyRegistry } from '../../registry/client/probe.ts'
 import type { RegistryServer } from '../../registry/client/schema-registry.ts'
 import { printProblem } from '../output/messages.ts'
@@ -122,8 +123,23 @@ export async function chooseLocalRegistry(
   if (usual.make === 'none' && (await identify(planned)).make !== 'jackdaw') return borrow()
   // One of the cluster's brokers may have taken the port during these checks.
   if (runningRegistry(host, home) !== null) return chooseLocalRegistry(target, machine, use)
-  const isDefault = target.home === undefined && home.root === findHome(undefined, machine.env).root
-  throw new LostRegistry(terminalText(describeLostRegistry(host, home, { namesHome: !isDefault })))
+  const wording = chooseWording(home, target, machine)
+  throw new LostRegistry(terminalText(describeLostRegistry(host, home, wording)))
+}
+
+const chooseWording = (home: Home, target: TargetOptions, { env }: Machine) => ({
+  namesHome: target.home !== undefined || home.root !== findHome(undefined, env).root,
+})
+
+/** Null unless the registry of the addressed cluster has lost its port. */
+export async function findLostPort(
+  target: TargetOptions,
+  machine: Machine,
+): Promise<LostPort | null> {
+  const home = findAddressed(target, machine)?.home
+  const note = home && (await noteLostRegistry(host, home, chooseWording(home, target, machine)))
+  if (!note) return null
+  return { note: terminalText(note), hasSchemas: hasStoredTopic(host, home, schemaTopicName) }
 }
 
 /** The user's cluster whose registry has this URL. */

@@ -25,6 +25,7 @@ export async function openDecoder(
       loadFinder()
         .then(({ isRegistryNamed }) => isRegistryNamed(options, machine))
         .catch(() => true),
+    findLostPort: async () => (await import('./local-registry.ts')).findLostPort(options, machine),
     marksBorrowed,
     clock: machine.clock,
     report,

@@ -4,3 +4,10 @@ import { UserError } from '../../base/user-error.ts'
 export class LostRegistry extends UserError {
   override name = 'LostRegistry'
 }
+
+/** Another process has the port of a local cluster's registry. */
+export interface LostPort {
+  /** Says so, and names the remedy. */
+  readonly note: string
+  readonly hasSchemas: boolean
+}
