@@ -60,20 +60,21 @@ export interface Remains {
 
 /**
  * The log directories that the brokers use or have used. A stop ends the overrides, so call it before.
- * An unreadable file only loses its own directories, because a reset is the remedy of last resort.
+ * It skips a file that it can't read, because a reset is the remedy of last resort.
  */
 export function listNamedDirectories(local: LocalCluster, ids: readonly number[]): string[] {
   const { host, home } = local
   const listNamed = (id: number) => {
-    const written = unlessUnreadable(() => skimWritten(host, home, id)) ?? new Map()
+    const used =
+      unlessUnreadable(() => readOutsideDirectories(host.disk, historyPath(home, id))) ?? []
+    // Without the file, only the history can show that this is a copy.
+    const written =
+      unlessUnreadable(() => skimWritten(host, home, id)) ?? new Map([['log.dirs', used.join(',')]])
     const layers = [written, parseOverrides(readRecord(home, id)?.overrides ?? [])]
     const values = layers.flatMap((settings) =>
       ['log.dirs', 'log.dir', 'metadata.log.dir'].flatMap((name) => settings.get(name) ?? []),
     )
-    const paths = [
-      ...values.join(',').split(','),
-      ...(unlessUnreadable(() => readOutsideDirectories(host.disk, historyPath(home, id))) ?? []),
-    ]
+    const paths = [...values.join(',').split(','), ...used]
     // Until its first start, a copy's files name the original's directories.
     const former = unlessUnreadable(() => findFormerRoot(host, home, id, written))
     return paths

@@ -80,3 +80,10 @@ test("reset keeps the logs behind a link that it shares with a cluster whose fil
     ${addBadEscape} && rm -rf "$XDG_STATE_HOME/jackdaw/brokers" && jackdaw reset --yes --home other`)
   expect(existsSync(join(session.folder, 'logs', 'broker-1.log'))).toBe(true)
 })
+
+test("reset names a copy's own records, not its original's, if the copy's file can't be read", async () => {
+  const { stderr } = await run(`jackdaw start --home first --override log.dirs=$PWD/first/extra &&
+    jackdaw produce t a --home first && jackdaw stop --home first && cp -a first home &&
+    ${addBadEscape} && jackdaw reset --yes`)
+  expect(stderr).toContain(`records remain in ${realpathSync(session.home)}/extra\n`)
+})
