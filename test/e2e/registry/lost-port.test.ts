@@ -55,7 +55,7 @@ describe.skipIf(composeObstacle !== null)('after a registry has lost its port', 
   ])('consume says why records stay as bytes if the new holder $holder', async ({ handler }) => {
     await sh(`${write} && jackdaw stop && jackdaw clusters add own localhost:9092`)
     await takePort(handler)
-    const warning = expect.stringMatching(RegExp(`seats 0:0 stays as bytes: .*; ${lost}`))
+    const warning = expect.stringMatching(RegExp(`seats 0:0 stays as bytes: schema 1.*: ${lost}`))
     expect(await sh(read)).toMatchObject({ code: 1, stderr: warning })
     expect(await sh(`${read} --cluster own`)).toMatchObject({ code: 0, stderr: warning })
   })
