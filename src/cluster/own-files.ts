@@ -81,11 +81,9 @@ export const mayHoldRecords = (disk: Disk, path: string): boolean =>
   !fileExists(path) || hasPartitions(disk, path) || holdsPartition(disk, path)
 
 export function describeKeptRecords(paths: readonly string[]): [fact: string, hint: string] {
-  const [denied, known] = [
-    paths.filter(isListingDenied),
-    paths.filter((path) => !isListingDenied(path)),
-  ]
-  const [present, missing] = [known.filter(fileExists), known.filter((path) => !fileExists(path))]
+  const denied = paths.filter(isListingDenied)
+  const present = paths.filter((path) => !denied.includes(path) && fileExists(path))
+  const missing = paths.filter((path) => !denied.includes(path) && !present.includes(path))
   const facts = [
     ...(present.length > 0 ? [`records remain in ${joinSome(present)}`] : []),
     ...(missing.length > 0 ? [`records may remain in ${joinSome(missing)} (not found)`] : []),
