@@ -37,6 +37,8 @@ describe.each([1, 3])('with %i brokers', { timeout: 120_000 }, (brokers) => {
     const consumer = await connect(createClient('app').consumer({ groupId, maxWaitTimeInMs: 100 }))
     const admin = await connect(createClient('admin').admin())
     const read: string[] = []
+    const fetched = new Set<number>()
+    consumer.on(consumer.events.FETCH, ({ payload }) => fetched.add(payload.nodeId))
     await consumer.subscribe({ topic, fromBeginning })
     await consumer.run({
       eachMessage: ({ message }) => {
@@ -44,6 +46,9 @@ describe.each([1, 3])('with %i brokers', { timeout: 120_000 }, (brokers) => {
         return onRecord(`${message.value}`)
       },
     })
+    // KafkaJS looks up the end offset once per broker, and takes the last answer as committed.
+    // It never commits a record that arrives between two of the lookups.
+    if (!fromBeginning) await until(() => expect(fetched.size).toBe(brokers))
     const awaitCommit = (offset: number) =>
       until(async () => {
         const [committed] = await admin.fetchOffsets({ groupId, topics: [topic] })
