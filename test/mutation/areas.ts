@@ -1,11 +1,36 @@
-/** The code that protects data and access. Paths are prefixes. */
+/** The main job, and the code that protects data and access. Paths are prefixes. */
 export interface Area {
+  /** What `--in` accepts instead of the paths. */
+  readonly name?: string
   readonly sources: readonly string[]
   /** The thorough tests that judge a mutant if it survives the quick ones. */
   readonly tests: readonly string[]
 }
 
 export const areas: readonly Area[] = [
+  {
+    name: 'main-job',
+    sources: [
+      'src/cli/tools/topics/',
+      'src/cli/tools/console-producer/',
+      'src/cli/tools/console-consumer/',
+      'src/cli/tools/consumer-groups/',
+      'src/cli/groups/',
+      'src/inspect/lag/',
+      'src/record-input/',
+    ],
+    tests: [
+      'test/cli/',
+      'test/inspect/',
+      'test/sim/world/reverted-lag',
+      'test/transcripts/',
+      'test/e2e/tools/',
+      'test/e2e/groups/',
+      'test/e2e/screens/',
+      'test/e2e/registry/',
+      'test/e2e/broken-clusters/',
+    ],
+  },
   {
     sources: ['src/log/'],
     tests: ['test/log/', 'test/sim/logs/', 'test/sim/world/', 'test/e2e/cluster/damage'],
@@ -45,3 +70,9 @@ export const areas: readonly Area[] = [
 
 export const findArea = (file: string): Area | undefined =>
   areas.find(({ sources }) => sources.some((prefix) => file.startsWith(prefix)))
+
+/** Whether a file belongs to one of the named areas, or begins with one of the paths. */
+export function isSelected(file: string, selection: readonly string[]): boolean {
+  const area = findArea(file)
+  return area !== undefined && selection.some((word) => word === area.name || file.startsWith(word))
+}

@@ -3,50 +3,76 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { projectRoot, scratchFolder } from '../support/project.ts'
-import { areas, findArea } from './areas.ts'
+import { findArea, isSelected } from './areas.ts'
 import { judgeMutant, selectTests, type Trace, traceTests } from './judge.ts'
-import { drawMutants, listMutants, type Mutant } from './mutants.ts'
+import { drawMutants, formatMutant, listMutants, type Mutant } from './mutants.ts'
+import { describeScore, type Round } from './score.ts'
 import { createCopy } from './scratch-copy.ts'
 import { describeUntaken } from './untaken.ts'
 
 const usage = `npm run mutate -- [options] [test files]
 
+  --in PLACES   only main-job, or paths such as src/raft, separated by commas (all areas)
   --seed N      decides which mutants are drawn (1)
   --count N     how many (100)
   --only IDS    these mutants instead, separated by commas
   --budget S    seconds of quick tests for each mutant, and as many of thorough ones (60)
   --jobs N      how many mutants run at once (2)
+  --quick       leave out the thorough tests
   --list        print the mutants without running tests
-  --untaken     list the conditions that are never true, or never false, in any test
+  --untaken     list the conditions that are never true, or never false, in a quick test,
+                and say which of them a thorough test takes (slow without --quick)
 
 This command requires Linux.`
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: {
+    in: { type: 'string', default: 'src/' },
     seed: { type: 'string', default: '1' },
     count: { type: 'string', default: '100' },
     only: { type: 'string' },
     budget: { type: 'string', default: '60' },
     jobs: { type: 'string', default: '2' },
+    quick: { type: 'boolean', default: false },
     list: { type: 'boolean', default: false },
     untaken: { type: 'boolean', default: false },
     help: { type: 'boolean', default: false },
   },
 })
 
-const formatMutant = ({ id, file, line, condition, value }: Mutant): string =>
-  `${id} ${file}:${line}: ${condition} → ${value}`
-
 function readNumber(name: 'count' | 'budget' | 'jobs'): number {
   if (!/^[1-9]\d*$/.test(values[name])) throw new Error(`--${name} must be a positive integer`)
   return Number(values[name])
 }
 
+/** The quick tests are those of `npm test`. */
+function listRounds(): { name: string; listTests(mutants: readonly Mutant[]): string[] }[] {
+  if (positionals.length > 0) return [{ name: 'given', listTests: () => positionals }]
+  const quick = {
+    name: 'quick',
+    listTests: () => ['--project=quick', '--project=main-job', '--tagsFilter=!slow'],
+  }
+  const thorough = {
+    name: 'thorough',
+    listTests: (mutants: readonly Mutant[]) => [
+      '--project=thorough',
+      ...new Set(mutants.flatMap(({ file }) => findArea(file)!.tests)),
+    ],
+  }
+  return values.quick ? [quick] : [quick, thorough]
+}
+
 function listAllMutants(): Mutant[] {
-  return readdirSync(join(projectRoot, 'src'), { recursive: true })
+  const selection = (values.in.match(/[^,]+/g) ?? []).map((word) => word.replace(/^\.\//, ''))
+  const files = readdirSync(join(projectRoot, 'src'), { recursive: true })
     .map((name) => `src/${name}`)
-    .filter((file) => file.endsWith('.ts') && findArea(file) !== undefined)
+    .filter((file) => file.endsWith('.ts'))
+  const unknown = selection.find((word) => !files.some((file) => isSelected(file, [word])))
+  if (selection.length === 0) throw new Error('--in needs an area or a path')
+  if (unknown !== undefined) throw new Error(`no area in areas.ts has a file for --in ${unknown}`)
+  return files
+    .filter((file) => isSelected(file, selection))
     .flatMap((file) => listMutants(file, readFileSync(join(projectRoot, file), 'utf8')))
 }
 
@@ -92,33 +118,31 @@ async function runRound(
   return [...survivors]
 }
 
-async function findSurvivors(mutants: readonly Mutant[]): Promise<Mutant[]> {
-  const root = join(scratchFolder(), 'project')
-  createCopy(root, mutants)
-  if (positionals.length > 0) return runRound(root, mutants, positionals)
-  const rest = await runRound(root, mutants, ['--project=quick'])
-  const related = new Set(rest.flatMap(({ file }) => findArea(file)!.tests))
-  return runRound(root, rest, ['--project=thorough', ...related])
-}
-
+/** Each round only gets the mutants that have survived so far. */
 async function reportScore(): Promise<void> {
   const mutants = chooseMutants()
-  const survivors = await findSurvivors(mutants)
-  for (const mutant of survivors) console.log(`SURVIVED ${formatMutant(mutant)}`)
-  console.log(`${mutants.length - survivors.length} of ${mutants.length} caught`)
+  const root = join(scratchFolder(), 'project')
+  createCopy(root, mutants)
+  const rounds: Round[] = []
+  let survivors = mutants
+  for (const { name, listTests } of listRounds()) {
+    survivors = await runRound(root, survivors, listTests(survivors))
+    rounds.push({ name, survivors })
+  }
+  for (const line of describeScore(mutants, rounds)) console.log(line)
   process.exitCode = survivors.length === 0 ? 0 : 1
 }
 
-/** Traces all conditions at once, in the quick tests and in the thorough ones of every area. */
+/** Traces all conditions at once. */
 async function reportUntaken(): Promise<void> {
   const mutants = listAllMutants()
   const root = join(scratchFolder(), 'project')
   createCopy(root, mutants)
-  const thorough = ['--project=thorough', ...new Set(areas.flatMap(({ tests }) => tests))]
-  const traces: Trace[] = []
-  for (const args of positionals.length > 0 ? [positionals] : [['--project=quick'], thorough]) {
+  const traces: (Trace & { name: string })[] = []
+  for (const { name, listTests } of listRounds()) {
+    const args = listTests(mutants)
     console.log(`tracing ${args.join(' ')}`)
-    traces.push(await traceTests(root, args))
+    traces.push({ name, ...(await traceTests(root, args)) })
   }
   for (const { path, hasFailed } of traces.flatMap(({ files }) => files)) {
     if (hasFailed) console.log(`${path} has failed, so it may not have reached all its conditions`)

@@ -1,5 +1,7 @@
 import { expect, test } from 'vitest'
+import { isSelected } from './areas.ts'
 import { drawMutants, instrument, listMutants } from './mutants.ts'
+import { describeScore } from './score.ts'
 import { describeUntaken } from './untaken.ts'
 
 test.each([
@@ -34,11 +36,40 @@ test('instrumented code behaves like the source with only the active mutant in i
 test('a guard that has only been false is listed as never true, and counted for its area', () => {
   const mutants = listMutants('src/raft/a.ts', 'if (isStale) drop()')
   const [forcedTrue, forcedFalse] = mutants
-  const lines = describeUntaken(mutants, [{ hits: new Set([`${forcedTrue!.id} test-1`]) }])
-  expect(lines.filter((line) => !line.startsWith('0 of 0'))).toEqual([
+  const quick = { name: 'quick', hits: new Set([`${forcedTrue!.id} test-1`]) }
+  const lines = describeUntaken(mutants, [quick])
+  expect(lines).toEqual([
     `${forcedFalse!.id} src/raft/a.ts:1: never true: isStale`,
-    '1 of 2 untaken in src/raft/',
+    'src/raft/: 1 of the selected 2 untaken by the quick tests',
   ])
+  const thorough = { name: 'thorough', hits: new Set(mutants.map(({ id }) => `${id} test-2`)) }
+  expect(describeUntaken(mutants, [quick, thorough])).toEqual([
+    `${forcedFalse!.id} src/raft/a.ts:1: only true in thorough tests: isStale`,
+    'src/raft/: 1 of the selected 2 untaken by the quick tests, and 0 by all',
+  ])
+})
+
+test('the score tells what the quick tests catch from what only the thorough ones do', () => {
+  const mutants = listMutants('a.ts', 'if (a) b(); if (c) d()')
+  const rounds = [
+    { name: 'quick', survivors: mutants.slice(2) },
+    { name: 'thorough', survivors: mutants.slice(3) },
+  ]
+  expect(describeScore(mutants, rounds)).toEqual([
+    `ONLY THOROUGH ${mutants[2]!.id} a.ts:1: c → true`,
+    `SURVIVED ${mutants[3]!.id} a.ts:1: c → false`,
+    '2 of 4 caught by the quick tests',
+    '3 of 4 caught by the quick and thorough tests',
+  ])
+})
+
+test.each([
+  ['src/inspect/lag/rows.ts', 'main-job', true],
+  ['src/raft/step.ts', 'main-job', false],
+  ['src/raft/step.ts', 'main-job,src/raft', true],
+  ['src/base/bytes.ts', 'src/', false],
+])('%s is selected by --in %s: %s', (file, selection, expected) => {
+  expect(isSelected(file, selection.split(','))).toBe(expected)
 })
 
 test('a draw depends on its seed, but not on the order of the files', () => {

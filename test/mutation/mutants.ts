@@ -21,6 +21,9 @@ interface Node {
   readonly callee?: { readonly name?: string }
 }
 
+export const formatMutant = ({ id, file, line, condition, value }: Mutant): string =>
+  `${id} ${file}:${line}: ${condition} → ${value}`
+
 const hash = (text: string): string => createHash('sha256').update(text).digest('hex')
 
 /**
