@@ -35,6 +35,9 @@ test.each([
   ['two connections could be its own', [fetch(2100, 50), fetch(2200, 0)], 60_000, 0n],
   ['its own first fetch may still be on the way', [fetch(2100, 50)], 2500, null],
   ['it reconnected in the middle of the partition', [fetch(40_000, 50)], 60_000, null],
+  ['it reconnected after its first fetch', [fetch(2100, 0), fetch(40_000, 50)], 60_000, 0n],
+  ['the only fetch came before its assignment', [fetch(1500, 50)], 60_000, null],
+  ['the fetch came from another host', [{ ...fetch(2100, 50), clientHost: 'b' }], 60_000, null],
 ])('the start of a member without a commit, if %s', (_, fetches, now, start) => {
   expect(findMemberStart(member, { events, fetches, now })).toBe(start)
 })
@@ -46,4 +49,23 @@ test.each([
   ['that reader has another ID', [fetch(2100, 100, 'other'), fetch(2200, 0)], 0n, false],
 ])("whether a member's start is only a bound, if %s", (_, fetches, start, isBound) => {
   expect(mayBeStranger(start, { events, fetches, now: 60_000 })).toBe(isBound)
+})
+
+const joinLater = (memberId: string, at: bigint) =>
+  events.map((event) => ({
+    ...event,
+    memberId,
+    clientId: memberId,
+    timestamp: event.timestamp + at,
+  }))
+const emptied = { ...events[0]!, kind: 'emptied', timestamp: 9000n }
+
+test.each([
+  ['a later member starts further on', [], 80, 50n],
+  ['a later member starts further back', [], 20, 20n],
+  ['it was empty before the later member', [emptied], 80, 80n],
+])("a group's start, if %s", (_, between, offset, start) => {
+  const all = [...events, ...between, ...joinLater('n', 20_000n)]
+  const fetches = [fetch(2100, 50), fetch(22_100, offset, 'n')]
+  expect(findPastStart({ events: all, fetches, now: 60_000 })).toBe(start)
 })

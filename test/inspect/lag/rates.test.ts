@@ -23,9 +23,10 @@ test.each(kinds)('with %s, the read rate and the time to drain hold', (kind) => 
     const neverDrains = members.some((member) => member.written > member.read)
     // Bursts have no rate until they have repeated.
     const steadyAt = Math.max(pause[1], ...members.map(({ burstMs }) => 1.5 * burstMs))
+    const described = JSON.stringify(workload)
     for (const sample of play(workload, random)) {
       const { at, consumed, drainedInMs, leftMs, commits } = sample
-      const about = `seed ${seed} at ${at} ms: ${JSON.stringify(workload)}`
+      const about = `seed ${seed} at ${at} ms: ${described}`
       if (neverDrains && drainedInMs) expect.fail(`an estimate for ${about}`)
       if (!sample.hasMembers && consumed) expect.fail(`a read rate for ${about}`)
       if (sample.isPaused && at > pause[0] + 17_000 && drainedInMs) expect.fail(about)

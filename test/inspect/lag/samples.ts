@@ -3,16 +3,18 @@ import type { GroupDescription } from '../../../src/client/admin/describe-groups
 import { computeLag } from '../../../src/inspect/lag/compute.ts'
 import type { LagRow, SampledGroup } from '../../../src/inspect/lag/sampler.ts'
 
+const blankRow = {
+  ...{ group: 'g', topic: 't', partition: 0, currentOffset: 0n, leaderEpoch: null },
+  ...{ logStartOffset: 0n, lastStableOffset: 0n, logEndOffset: 0n, unread: null },
+  ...{ timeLagMs: 0, oldestAt: null, error: null, leaderId: 1 },
+  ...{ retentionMs: null, retentionBytes: null, sizeBytes: null },
+  ...{ consumerId: null, host: null, clientId: null },
+}
+
 export function buildRow(given: Partial<LagRow> = {}): LagRow {
-  const row = {
-    ...{ group: 'g', topic: 't', partition: 0, currentOffset: 0n, leaderEpoch: null },
-    ...{ logStartOffset: 0n, lastStableOffset: given.logEndOffset ?? 0n, logEndOffset: 0n },
-    ...{ timeLagMs: 0, oldestAt: null, error: null, leaderId: 1 },
-    ...{ retentionMs: null, retentionBytes: null, sizeBytes: null },
-    ...{ consumerId: null, host: null, clientId: null },
-    ...given,
-  }
-  return { unread: computeLag(row), ...row }
+  // The workloads build millions of rows, and a second spread is several times slower.
+  const row = Object.assign({ ...blankRow, lastStableOffset: given.logEndOffset ?? 0n }, given)
+  return 'unread' in given ? row : Object.assign(row, { unread: computeLag(row) })
 }
 
 const member = {
