@@ -1,4 +1,4 @@
-import { defineConfig } from 'vitest/config'
+import { defineConfig, type Plugin } from 'vitest/config'
 import { BaseSequencer, type TestSpecification } from 'vitest/node'
 import { level } from './test/support/level.ts'
 import { workerCount } from './test/support/workers.ts'
@@ -8,6 +8,7 @@ const longRunning = [
   /transcripts\/(kafka|reference|at-terminal)\.test\.ts$/,
   /e2e\/.*\/(clients|connected-writers|guesses|pages|slow|upgrades|verdicts)\.test\.ts$/,
   /sim\/world\/(deletions|transactions)\.test\.ts$/,
+  /cli\/simulated\/\w+\.test\.ts$/,
 ]
 
 /** Files that mostly wait, longest first. Side by side, they would leave the processor idle. */
@@ -44,6 +45,9 @@ class Sequencer extends BaseSequencer {
   }
 }
 
+/** Thorough files that the quick level also runs, with fewer seeds. */
+const sampled = 'test/inspect/lag/{figures,pauses,stalls,trend}.test.ts'
+
 /** Tests that run dist/, simulate failures or take several seconds: the quick level omits them. */
 const thorough = [
   'test/broker/{tls,unauthorized-requests}.test.ts',
@@ -54,7 +58,7 @@ const thorough = [
   'test/e2e/**/*.test.ts',
   'test/groups/streams/random.test.ts',
   'test/host/stdio.test.ts',
-  'test/inspect/lag/{figures,pauses,stalls,trend}.test.ts',
+  sampled,
   'test/log/crash/**/*.test.ts',
   'test/log/{restart,reader-in-the-middle,first-segment,interrupted-compaction}.test.ts',
   'test/metadata/placement.test.ts',
@@ -82,7 +86,19 @@ const portable = [
   'test/log/{file-names,deletion,cleaner}.test.ts',
 ]
 
+/** Lets a simulated clock stand still while the source loads a module. See test/cli/simulated. */
+const trackImports: Plugin = {
+  name: 'track-imports',
+  enforce: 'post',
+  transform(code, id) {
+    if (!id.includes('/src/') || !code.includes('import(')) return null
+    const tracked = code.replace(/\bimport\("[^"]+"\)/g, '(globalThis.trackImport?.($&) ?? $&)')
+    return { code: tracked, map: null }
+  },
+}
+
 export default defineConfig({
+  plugins: [trackImports],
   test: {
     projects: [
       {
@@ -97,7 +113,8 @@ export default defineConfig({
         extends: true as const,
         test: {
           name: 'main-job',
-          include: process.platform === 'win32' ? [] : [mainJob],
+          include: process.platform === 'win32' ? [] : [mainJob, sampled],
+          env: { JACKDAW_LAG_SEEDS: '3' },
           globalSetup: ['test/support/current-build.ts'],
         },
       },

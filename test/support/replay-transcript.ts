@@ -41,7 +41,13 @@ export type ReplayCluster = {
    * are then retried for a while.
    */
   isReadLate?: boolean
+  /** Replaces real processes and real time. */
+  simulation?: System
 }
+
+type System = { start: typeof start; pause(ms: number): Promise<void>; now(): number }
+
+const realSystem: System = { start, pause, now: () => performance.now() }
 
 /**
  * A command with an unexpected answer: its line in the transcript, the command, and the difference.
@@ -67,6 +73,7 @@ export async function replay(
     transcript,
     tools,
     cluster,
+    system: cluster.simulation ?? realSystem,
     heard,
     folder,
     bindings: new Map(),
@@ -100,6 +107,7 @@ type Scene = {
   transcript: Transcript
   tools: Tools
   cluster: ReplayCluster
+  system: System
   heard: Heard
   folder: string
   bindings: Bindings
@@ -176,20 +184,21 @@ function patternOf(text: string): RegExp {
 }
 
 async function foreground(scene: Scene, step: CommandStep): Promise<void> {
+  const { pause, now } = scene.system
   const { until, untilEmpty } = step.modifiers
   const pattern = until === null ? null : patternOf(until)
   const enough = (finished: Finished) =>
     pattern !== null
       ? pattern.test(latin(finished.stdout)) || pattern.test(latin(finished.stderr))
       : !untilEmpty || /^\n*$/.test(latin(finished.stdout))
-  const deadline = performance.now() + untilMs
+  const deadline = now() + untilMs
   let finished = await finish(scene, step)
-  while (!enough(finished) && performance.now() < deadline) {
+  while (!enough(finished) && now() < deadline) {
     await pause(100)
     finished = await finish(scene, step)
   }
-  const late = performance.now() + lateMs
-  while (isToReadAgain(scene, step, finished) && performance.now() < late) {
+  const late = now() + lateMs
+  while (isToReadAgain(scene, step, finished) && now() < late) {
     await pause(100)
     finished = await finish(scene, step)
   }
@@ -208,7 +217,7 @@ function isToReadAgain(scene: Scene, step: CommandStep, finished: Finished): boo
 
 function launch(scene: Scene, step: CommandStep): Running {
   const { command, options } = prepare(scene, step)
-  return start(command, options)
+  return scene.system.start(command, options)
 }
 
 /** Runs a command to its end, in a shared process unless it names a file of its folder. */
@@ -219,7 +228,7 @@ function finish(scene: Scene, step: CommandStep): Promise<Finished> {
     return file !== null && step.source.includes(file)
   })
   if (command.runShared === undefined || namesFile || options.keepStdinOpen) {
-    return start(command, options).finished
+    return scene.system.start(command, options).finished
   }
   return command.runShared(options)
 }

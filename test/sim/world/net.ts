@@ -38,6 +38,8 @@ export class SimNet {
   hiccupMs = 0
   /** Every message takes this much longer. */
   slowMs = 0
+  /** The address from which every connection seems to come. */
+  clientHost = '10.0.0.1'
   /** The number of requests from machines that aren't brokers. */
   clientRequests = 0
   /** Called when a request is sent. A cut that it makes holds this request back too. */
@@ -112,6 +114,8 @@ export class SimNet {
         if (listener === undefined) {
           const refused = Object.assign(new Error(`connect ECONNREFUSED ${keyOf(address)}`), {
             code: 'ECONNREFUSED',
+            address: host,
+            ...('port' in address && { port: address.port }),
           })
           return reject(refused)
         }
@@ -214,7 +218,7 @@ class Pair {
 }
 
 class End implements Socket {
-  readonly remoteHost = '10.0.0.1'
+  readonly remoteHost: string
   readonly machine: Machine
   readonly #net: SimNet
   readonly #pair: Pair
@@ -228,6 +232,7 @@ class End implements Socket {
 
   constructor(net: SimNet, machine: Machine, pair: Pair) {
     this.#net = net
+    this.remoteHost = net.clientHost
     this.machine = machine
     this.#pair = pair
   }

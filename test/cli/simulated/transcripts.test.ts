@@ -1,0 +1,83 @@
+/** The recorded sessions of the four main tools, which `test/transcripts` runs with real processes. */
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import type { Signal } from '../../../src/cli/run/machine.ts'
+import { noCluster } from '../../support/jackdaw-cluster.ts'
+import type { Command, Running, StartOptions } from '../../support/processes.ts'
+import { projectRoot } from '../../support/project.ts'
+import { type ReplayCluster, replay } from '../../support/replay-transcript.ts'
+import { report, scenariosIn } from '../../support/scenarios.ts'
+import { asAnsweredBy, isToDiffer } from '../../support/tools-and-brokers.ts'
+import { SimulatedCluster } from './cluster.ts'
+import { Process } from './process.ts'
+
+const mainTools = [
+  'kafka-topics/*',
+  'kafka-console-producer/*',
+  'kafka-console-consumer/*',
+  'kafka-consumer-groups/*',
+  // It shares `src/cli/groups` with `consumer-groups`.
+  'kafka-share-groups/*',
+]
+const scenarios = [
+  ...scenariosIn(join(projectRoot, 'test/kafka/transcripts'), mainTools),
+  ...scenariosIn(join(projectRoot, 'test/transcripts/kafka'), mainTools),
+  ...scenariosIn(join(projectRoot, 'test/transcripts/jackdaw'), [
+    'a-topic-twice',
+    'files',
+    'json*',
+    'select',
+  ]),
+].filter((scenario) => !isToDiffer(scenario, 'jackdaw'))
+
+function launch(cluster: SimulatedCluster, command: Command, options: StartOptions = {}): Running {
+  const { stdin = '', keepStdinOpen, timeoutMs } = options
+  process.chdir(command.cwd!)
+  const running = new Process(cluster, {
+    words: [command.command.replace(/^kafka-/, ''), ...command.args],
+    env: noCluster,
+    input: { kind: 'pipe', pieces: [Buffer.from(stdin), keepStdinOpen ? Infinity : 0] },
+  })
+  const [stdout, stderr] = [() => running.read('stdout'), () => running.read('stderr')]
+  return {
+    child: { kill: (signal: Signal) => running.signal(signal) } as unknown as Running['child'],
+    stdout,
+    stderr,
+    get finished() {
+      return cluster
+        .until(() => running.code !== null, timeoutMs)
+        .then((hasEnded) => {
+          running.exit(137)
+          return { code: running.code!, stdout: stdout(), stderr: stderr(), timedOut: !hasEnded }
+        })
+    },
+    async outputs(isReady, waitMs) {
+      const read = () => `${stdout()}\n${stderr()}`
+      expect(await cluster.until(() => isReady(read()), waitMs), read()).toBe(true)
+    },
+  }
+}
+
+test.for(scenarios)('$name: $transcript.title', async (scenario) => {
+  const { transcript } = asAnsweredBy({ tools: 'jackdaw', broker: 'jackdaw' }, scenario)
+  // Kafka's 50 partitions take time to create, and only one session depends on them.
+  const offsets = scenario.name.endsWith('/consumer-offsets') && {
+    'offsets.topic.num.partitions': '50',
+  }
+  const cluster = await SimulatedCluster.start(transcript.cluster, {
+    ...offsets,
+    ...transcript.config,
+  })
+  const stage: ReplayCluster = {
+    bootstrap: cluster.bootstrap,
+    startBroker: (id) => cluster.control('start', id),
+    stopBroker: (id) => cluster.control('stop', id),
+    simulation: {
+      start: (command, options) => launch(cluster, command, options),
+      pause: (ms) => cluster.sleep(ms),
+      now: () => cluster.time.now,
+    },
+  }
+  const differences = await replay(transcript, (command, args) => ({ command, args }), stage)
+  expect(report(scenario.name, differences)).toBe('')
+})
