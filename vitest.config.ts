@@ -45,7 +45,7 @@ class Sequencer extends BaseSequencer {
   }
 }
 
-/** Thorough files that the quick level also runs, with fewer seeds. */
+/** Files that are both quick and thorough. The quick run has fewer seeds. */
 const sampled = 'test/inspect/lag/{figures,pauses,stalls,trend}.test.ts'
 
 /** Tests that run dist/, simulate failures or take several seconds: the quick level omits them. */
@@ -58,7 +58,6 @@ const thorough = [
   'test/e2e/**/*.test.ts',
   'test/groups/streams/random.test.ts',
   'test/host/stdio.test.ts',
-  sampled,
   'test/log/crash/**/*.test.ts',
   'test/log/{restart,reader-in-the-middle,first-segment,interrupted-compaction}.test.ts',
   'test/metadata/placement.test.ts',
@@ -107,14 +106,14 @@ export default defineConfig({
           name: 'quick',
           include: process.platform === 'win32' ? portable : ['test/**/*.test.ts'],
           exclude: [...thorough, mainJob],
+          provide: { isQuick: true },
         },
       },
       {
         extends: true as const,
         test: {
           name: 'main-job',
-          include: process.platform === 'win32' ? [] : [mainJob, sampled],
-          env: { JACKDAW_LAG_SEEDS: '3' },
+          include: process.platform === 'win32' ? [] : [mainJob],
           globalSetup: ['test/support/current-build.ts'],
         },
       },
@@ -122,7 +121,7 @@ export default defineConfig({
         extends: true as const,
         test: {
           name: 'thorough',
-          include: thorough,
+          include: [...thorough, sampled],
           globalSetup: ['test/support/current-build.ts'],
         },
       },

@@ -29,6 +29,7 @@ const defaults = {
   'group.initial.rebalance.delay.ms': '0',
   'group.min.session.timeout.ms': '6000',
   'group.consumer.session.timeout.ms': '45000',
+  'transaction.abort.timed.out.transaction.cleanup.interval.ms': '10000',
   'metadata.log.max.record.bytes.between.snapshots': '20971520',
 }
 

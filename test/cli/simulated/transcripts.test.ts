@@ -19,6 +19,17 @@ const mainTools = [
   // It shares `src/cli/groups` with `consumer-groups`.
   'kafka-share-groups/*',
 ]
+/** Slow sessions that take no branch of the tools beyond what the other quick tests take. */
+const thoroughOnly = [
+  'kafka-console-consumer/consumer-offsets',
+  'kafka-console-consumer/follow',
+  'kafka-console-consumer/unauthorized',
+  'kafka-consumer-groups/several',
+  'kafka-share-groups/delete-offsets',
+  'kafka-share-groups/describe-active',
+  'kafka-topics/life',
+  'kafka-topics/three-brokers',
+]
 const scenarios = [
   ...scenariosIn(join(projectRoot, 'test/kafka/transcripts'), mainTools),
   ...scenariosIn(join(projectRoot, 'test/transcripts/kafka'), mainTools),
@@ -28,7 +39,7 @@ const scenarios = [
     'json*',
     'select',
   ]),
-].filter((scenario) => !isToDiffer(scenario, 'jackdaw'))
+].filter((scenario) => !isToDiffer(scenario, 'jackdaw') && !thoroughOnly.includes(scenario.name))
 
 function launch(cluster: SimulatedCluster, command: Command, options: StartOptions = {}): Running {
   const { stdin = '', keepStdinOpen, timeoutMs } = options
@@ -60,14 +71,7 @@ function launch(cluster: SimulatedCluster, command: Command, options: StartOptio
 
 test.for(scenarios)('$name: $transcript.title', async (scenario) => {
   const { transcript } = asAnsweredBy({ tools: 'jackdaw', broker: 'jackdaw' }, scenario)
-  // Kafka's 50 partitions take time to create, and only one session depends on them.
-  const offsets = scenario.name.endsWith('/consumer-offsets') && {
-    'offsets.topic.num.partitions': '50',
-  }
-  const cluster = await SimulatedCluster.start(transcript.cluster, {
-    ...offsets,
-    ...transcript.config,
-  })
+  const cluster = await SimulatedCluster.start(transcript.cluster, transcript.config)
   const stage: ReplayCluster = {
     bootstrap: cluster.bootstrap,
     startBroker: (id) => cluster.control('start', id),

@@ -18,8 +18,9 @@ import { scriptedMachine } from '../../cli/machine.ts'
 import { play } from '../../client/support/time.ts'
 import { SeededRandom } from '../../sim/random.ts'
 import { type Entry, findStable, type Model, type ModelLog, startModel } from './model-cluster.ts'
+import { countSeeds } from './seeds.ts'
 
-const seeds = Number(process.env.JACKDAW_LAG_SEEDS ?? 8)
+const seeds = countSeeds(8)
 const hourMs = 3_600_000
 
 function append(log: ModelLog, entry: Omit<Entry, 'offset'>): void {

@@ -3,9 +3,10 @@ import { expect, test } from 'vitest'
 import { GroupTracker } from '../../../src/inspect/lag/tracker.ts'
 import { SeededRandom } from '../../sim/random.ts'
 import { buildGroup, buildRow } from './samples.ts'
+import { countSeeds } from './seeds.ts'
 import { play, type Workload } from './workloads.ts'
 
-const seeds = Number(process.env.JACKDAW_LAG_SEEDS ?? 12)
+const seeds = countSeeds(12)
 const firstSeed = Number(process.env.JACKDAW_LAG_FIRST_SEED ?? 1)
 
 /** Over a whole cycle, the member reads `share` of what is written. */

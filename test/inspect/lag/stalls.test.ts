@@ -3,8 +3,9 @@ import { expect, test } from 'vitest'
 import { type GroupLag, GroupTracker } from '../../../src/inspect/lag/tracker.ts'
 import { SeededRandom } from '../../sim/random.ts'
 import { buildGroup, buildRow } from './samples.ts'
+import { countSeeds } from './seeds.ts'
 
-const seeds = Number(process.env.JACKDAW_LAG_SEEDS ?? 12)
+const seeds = countSeeds(12)
 
 type Phase = {
   /** In an `outage`, nothing is written, read or measured. */

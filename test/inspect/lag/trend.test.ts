@@ -4,8 +4,9 @@ import { GroupTracker } from '../../../src/inspect/lag/tracker.ts'
 import type { Trend } from '../../../src/inspect/types.ts'
 import { SeededRandom } from '../../sim/random.ts'
 import { buildGroup, buildRow } from './samples.ts'
+import { countSeeds } from './seeds.ts'
 
-const seeds = Number(process.env.JACKDAW_LAG_SEEDS ?? 40)
+const seeds = countSeeds(40)
 
 type Workload = {
   readonly truth: Trend
