@@ -43,6 +43,9 @@ function compareOrdered(
   actual: string,
   bindings: Bindings,
 ): string | null {
+  // Most output has no escapes or placeholders, and compiling a pattern for it is slow.
+  const text = expected.map((line) => `${line}\n`).join('')
+  if (text === actual && !/[\\<]/.test(text)) return null
   const match = patternOf(expected, bindings, '$').exec(actual)
   if (match !== null) {
     bind(match, bindings)
