@@ -87,7 +87,8 @@ export class SimulatedCluster {
     do {
       await new Promise((resolve) => process.nextTick(resolve))
       if (this.time.steps % stepsPerTurn === 0) await nextTurn()
-      while (this.#isBusy) await nextTurn()
+      // The clean-up waits in the same way, and each loop would take the other's immediate for work.
+      while (this.#isBusy && !this.#isOver) await nextTurn()
       if (this.#isOver) throw new Error('the test has ended')
       this.hasClientRun = false
       for (const { failure } of this.brokers) if (failure !== null) throw failure
