@@ -62,7 +62,7 @@ function compareOrdered(
   }
   return [
     ...(good > 0 ? [`  (${good} lines as expected)`] : []),
-    ...expected.slice(good).map((line) => `  - ${line}`),
+    ...expected.slice(good).map((line) => `  - ${decode(line)}`),
     ...shownLines(actual.slice(end)).map((line) => `  + ${line}`),
   ].join('\n')
 }
@@ -98,7 +98,7 @@ function compareUnordered(
   }
   return [
     `  (in any order; ${expected.length - missing.length} lines as expected)`,
-    ...missing.map((line) => `  - ${line}`),
+    ...missing.map((line) => `  - ${decode(line)}`),
     ...extra.map((line) => `  + ${shown(line)}`),
   ].join('\n')
 }
@@ -214,11 +214,10 @@ function shownLines(text: string): string[] {
   return [...lines.map(shown), ...(last === '' ? [] : [`${shown(last)}\\c`])]
 }
 
-/** A line as in a transcript. */
-function shown(line: string): string {
-  const escaped = Buffer.from(line, 'latin1')
-    .toString('utf8')
-    .replace(/\\/g, '\\\\')
+/** A line of output as a transcript writes it, with one character for each byte. */
+export function escapeLine(line: string): string {
+  const escaped = line
+    .replace(/[\\<]/g, '\\$&')
     .replace(/\r/g, '\\r')
     .replace(
       /[\x00-\x08\x0b-\x1f\x7f]/g,
@@ -226,6 +225,9 @@ function shown(line: string): string {
     )
   return /[ \t]$/.test(escaped) ? `${escaped}\\` : escaped
 }
+
+const decode = (bytes: string): string => Buffer.from(bytes, 'latin1').toString()
+const shown = (line: string): string => decode(escapeLine(line))
 
 const progressLine = /^\d+ records sent, .* ms max latency\.\n/gm
 

@@ -4,7 +4,7 @@
  * committed.
  */
 import { readFileSync, writeFileSync } from 'node:fs'
-import { withoutClientWarnings, withoutProgress } from './compare-output.ts'
+import { escapeLine, withoutClientWarnings, withoutProgress } from './compare-output.ts'
 import { parseTranscript } from './parse-transcript.ts'
 import type { Finished } from './processes.ts'
 import { type ReplayCluster, replay, type Tools } from './replay-transcript.ts'
@@ -75,19 +75,11 @@ const patterns: readonly [pattern: RegExp, placeholder: string][] = [
 const anyPattern = new RegExp(patterns.map(([pattern]) => `(${pattern.source})`).join('|'), 'g')
 
 function shownLine(line: string): string {
-  const escaped = line
-    .replace(/\\/g, '\\\\')
-    .replace(/</g, '\\<')
-    .replace(/\r/g, '\\r')
-    .replace(/[\x00-\x08\x0b-\x1f\x7f]/g, (char) => `\\x${hex(char)}`)
-  const shown = escaped.replace(anyPattern, (whole, ...groups: unknown[]) => {
+  return escapeLine(line).replace(anyPattern, (whole, ...groups: unknown[]) => {
     const at = groups.slice(0, patterns.length).findIndex((group) => group !== undefined)
     return patterns[at]?.[1] ?? whole
   })
-  return /[ \t]$/.test(shown) ? `${shown}\\` : shown
 }
-
-const hex = (char: string) => char.charCodeAt(0).toString(16).padStart(2, '0')
 
 function withoutStacks(lines: readonly string[]): string[] {
   const isOfStack = (line: string) =>

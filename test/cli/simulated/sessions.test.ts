@@ -1,41 +1,39 @@
 /** Plays the tables in the text files beside this one. README.md describes their format. */
-import { readdirSync, readFileSync } from 'node:fs'
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { supportOf } from '../../../src/broker/configs/supported-configs.ts'
-import { compareOutput } from '../../support/compare-output.ts'
 import { SimulatedCluster } from './cluster.ts'
 import { Shell } from './shell.ts'
+import { describeBadRow, parseTable, playRows, recordRows } from './table.ts'
 
-const decode = (bytes: string) => Buffer.from(bytes, 'latin1').toString()
+const isRecording = process.env.JACKDAW_RECORD === '1'
+const recordHint = 'If the new output is right, accept it with "JACKDAW_RECORD=1 npm test".'
+
+const locate = (file: string) => new URL(file, import.meta.url)
+const read = (file: string) => readFileSync(locate(file), 'latin1')
 
 const sessions = readdirSync(import.meta.dirname)
   .filter((file) => file.endsWith('.txt'))
   .flatMap((file) =>
-    readFileSync(new URL(file, import.meta.url), 'latin1')
-      .split(/^== /m)
-      .slice(1)
-      .map((text) => {
-        const [head, ...rows] = text.split(/^\$ /m)
-        if (head!.trim().includes('\n')) throw new Error(`a row must begin with "$ ": ${head}`)
-        const [title, settings = ''] = decode(head!).trim().split(' | ')
-        return [`${file}: ${title}`, settings, rows] as const
-      }),
+    parseTable(read(file)).map(({ title }, index) => [`${file}: ${title}`, file, index] as const),
   )
 
-test.for(sessions)('%s', async ([, settings, rows]) => {
+test.for(sessions)('%s', async ([, file, index]) => {
+  // Recording an earlier session moves the lines of this one.
+  const text = read(file)
+  const { settings, rows } = parseTable(text)[index]!
   const pairs = settings.match(/\S+/g)?.map((setting) => setting.split('=')) ?? []
   const { brokers = '1', ...config } = Object.fromEntries(pairs)
   expect(Object.keys(config).filter((name) => !supportOf('broker', name))).toEqual([])
   const shell = new Shell(await SimulatedCluster.start(Number(brokers), config))
-  for (const row of rows) {
-    const [line, ...expected] = row.trimEnd().split('\n')
-    const output = await shell.run(decode(line!).split('  # ')[0]!)
-    const difference = compareOutput(
-      expected,
-      output.map((text) => `${text}\n`).join(''),
-      new Map(),
-    )
-    if (difference !== null) expect.fail(decode(`$ ${line}\n${difference}\n`))
+  const badRows = await playRows(rows, (command) => shell.run(command))
+  const hasError = badRows.some(({ output }) => output === null)
+  if (badRows.length > 0 && isRecording && !hasError) {
+    if (read(file) !== text) expect.fail(`${file} was edited meanwhile, so it wasn't recorded`)
+    writeFileSync(locate(file), recordRows(text, badRows), 'latin1')
+  } else if (badRows.length > 0) {
+    const report = badRows.map((badRow) => describeBadRow(file, badRow))
+    expect.fail([...report, ...(hasError ? [] : [recordHint])].join('\n'))
   }
   expect(shell.listFailedJobs()).toEqual([])
 })
