@@ -3,6 +3,7 @@
  * ever deleted there. Instead of rolling back, reads skip the records of earlier tests.
  */
 
+import { plural } from '../base/format.ts'
 import { describeCluster } from '../client/admin/cluster.ts'
 import { describeTopics, type TopicDescription } from '../client/admin/describe-topics.ts'
 import { listOffsets } from '../client/admin/offsets.ts'
@@ -118,7 +119,7 @@ async function ensureSamePartitions(cluster: Cluster, { name, partitions }: NewT
   if (actual === partitions) return
   throw new KafkaError(
     'TOPIC_ALREADY_EXISTS',
-    `the test needs topic ${name} with ${partitions} partitions, but the existing cluster has it ` +
+    `the test needs topic ${name} with ${plural(partitions, 'partition')}, but the existing cluster has it ` +
       `with ${actual}. Delete the topic there, or use another name.`,
   )
 }

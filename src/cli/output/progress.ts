@@ -1,4 +1,4 @@
-import { bytesText, exactText } from '../../base/format.ts'
+import { bytesText, plural } from '../../base/format.ts'
 import type { Machine } from '../run/machine.ts'
 import { StatusLine } from './status-line.ts'
 
@@ -33,8 +33,8 @@ export class Progress {
     if (now - this.#shownAt < everyMs) return
     this.#shownAt = now
     const seconds = (now - this.#startedAt) / 1000
-    const rate = `${bytesText(Math.round(this.bytes / seconds))}/s, ${exactText(Math.round(this.records / seconds))} records/s`
-    const line = `${this.#bar()}${exactText(this.records)} records  ${bytesText(this.bytes)}  ${rate}`
+    const rate = `${bytesText(Math.round(this.bytes / seconds))}/s, ${plural(Math.round(this.records / seconds), 'record')}/s`
+    const line = `${this.#bar()}${plural(this.records, 'record')}  ${bytesText(this.bytes)}  ${rate}`
     this.#line.show(line)
   }
 

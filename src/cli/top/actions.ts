@@ -1,6 +1,6 @@
 /** Forms that change the cluster, or go to a place in it. */
 
-import { bytesText, formatRecordsMax } from '../../base/format.ts'
+import { bytesText, formatRecordsMax, plural } from '../../base/format.ts'
 import { momentForms, momentText, parseMoment } from '../../base/moment.ts'
 import { createTopics } from '../../client/admin/topics.ts'
 import { orThrow } from '../../client/result.ts'
@@ -52,7 +52,9 @@ export function addPartitionsForm(
     async submit({ count = '' }) {
       const wanted = countOf(count, 'Partitions')
       if (wanted <= partitions)
-        throw refused(`The topic already has ${partitions} partitions. Enter a higher number.`)
+        throw refused(
+          `The topic already has ${plural(partitions, 'partition')}. Enter a higher number.`,
+        )
       await addPartitions(cluster, { topic: name, count: wanted })
       return `${name} now has ${wanted} partitions.`
     },

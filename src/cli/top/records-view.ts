@@ -4,7 +4,7 @@
  */
 
 import { dayTime, recordTime } from '../../base/clock-time.ts'
-import { exactText } from '../../base/format.ts'
+import { exactText, plural } from '../../base/format.ts'
 import { terminalText } from '../../base/terminal-text.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { filterOf } from '../../inspect/messages/filter-text.ts'
@@ -462,9 +462,9 @@ export class RecordsView implements View {
     const found = this.#messages.length
     if (this.#state === 'reading') {
       const percent = Math.floor(share * 100)
-      return `${text}: ${found} found in ${exactText(tested)} records${back} (${percent}%). Esc stops`
+      return `${text}: ${found} found in ${plural(tested, 'record')}${back} (${percent}%). Esc stops`
     }
-    if (found === 0) return `${text}: no matches in ${exactText(tested)} records. Esc shows all`
+    if (found === 0) return `${text}: no matches in ${plural(tested, 'record')}. Esc shows all`
     if (this.#older === null) return `${text}: ${found} found, all records searched. Esc shows all`
     return `${text}: ${found} found${back}. g finds the oldest, Esc shows all`
   }

@@ -14,6 +14,8 @@ import { isBelowMinIsr, isUnderReplicated, lacksReplica, listCopying } from './p
 interface Wording {
   /** A console hides internal topics, so it counts them apart, and has one line for an outage. */
   readonly isConsole?: boolean
+  /** The text is for a terminal. Pipes and JSON keep their words, such as `1 of 1 partitions`. */
+  readonly isScreen?: boolean
 }
 
 /** Causes come before their effects. */
@@ -212,7 +214,7 @@ const describeUnknown = (subject: string, { reason }: Unknown): ClusterFinding =
 /** The part of the list that `topics` needs. */
 export function listPartitionFindings(
   topics: readonly TopicEvidence[],
-  { isConsole = false }: Wording = {},
+  { isConsole = false, isScreen = isConsole }: Wording = {},
 ): ClusterFinding[] {
   const impaired = topics.flatMap(({ name: topic, minIsr, partitions }) =>
     partitions
@@ -229,12 +231,13 @@ export function listPartitionFindings(
       ? []
       : [finding(kind, severity, describe(partitions), { partitions })]
   }
-  const formatShare = (some: readonly AffectedPartition[]) => describeShare(some, topics, isConsole)
+  const formatShare = (some: readonly AffectedPartition[]) =>
+    describeShare(some, topics, { isConsole, isScreen })
   return [
     ...find(
       ['no-leader', 'outage'],
       ({ leader }) => leader === null,
-      (some) => (isConsole ? `${formatShare(some)} are offline` : describeLeaderless(some.length)),
+      (some) => (isConsole ? `${formatShare(some)} offline` : describeLeaderless(some.length)),
     ),
     ...find(
       ['too-few-in-sync', 'problem'],
@@ -245,25 +248,27 @@ export function listPartitionFindings(
     ...find(
       ['under-replicated', 'warning'],
       isUnderReplicated,
-      (some) => `${formatShare(some)} are under-replicated`,
+      (some) => `${formatShare(some)} under-replicated`,
     ),
     ...find(['moving', 'note'], (partition) => listCopying(partition).length > 0, describeMoves),
   ]
 }
 
+/** The subject and verb of a sentence, such as `2 of 6 partitions are`. */
 function describeShare(
   partitions: readonly AffectedPartition[],
   topics: readonly TopicEvidence[],
-  countsApart: boolean,
+  { isConsole: countsApart, isScreen }: Required<Wording>,
 ): string {
   const shares = [false, true].flatMap((isApart) => {
     const some = topics.filter(({ isInternal }) => (countsApart && isInternal) === isApart)
     const names = new Set(some.map(({ name }) => name))
     const count = partitions.filter(({ topic }) => names.has(topic)).length
     const total = some.reduce((sum, topic) => sum + topic.partitions.length, 0)
-    return count === 0 ? [] : [`${count} of ${total} ${isApart ? 'internal ' : ''}partitions`]
+    const noun = isApart ? 'internal partition' : 'partition'
+    return count === 0 ? [] : [`${count} of ${total} ${noun}${isScreen && total === 1 ? '' : 's'}`]
   })
-  return shares.join(' and ')
+  return `${shares.join(' and ')} ${isScreen && partitions.length === 1 ? 'is' : 'are'}`
 }
 
 function describeMoves(partitions: readonly AffectedPartition[]): string {

@@ -173,17 +173,25 @@ test('a stopped node that the cluster does not list fails no client', () => {
 })
 
 test.each([
-  [[1, 0], '1 of 1 partitions'],
-  [[0, 1], '1 of 1 internal partitions'],
-  [[1, 1], '1 of 1 partitions and 1 of 1 internal partitions'],
+  [[1, 0], '1 of 1 partition is'],
+  [[0, 1], '1 of 1 internal partition is'],
+  [[1, 1], '1 of 1 partition and 1 of 1 internal partition are'],
 ])('a console counts the partitions of internal topics apart: %j', (behind, counted) => {
   const topics = behind.map((count, index) => ({
     ...topic(`t${index}`, count === 0 ? '1: 1,2 / 1,2' : '1: 1,2 / 1'),
     isInternal: index === 1,
   }))
   expect(listFindings(evidence({ topics }), { isConsole: true })).toMatchObject([
-    { text: `${counted} are under-replicated` },
+    { text: `${counted} under-replicated` },
   ])
+})
+
+test.each([
+  ['a terminal gets the singular', true, '1 of 1 partition is under-replicated'],
+  ['a pipe keeps its words', false, '1 of 1 partitions are under-replicated'],
+])('for a single partition, %s', (_, isScreen, text) => {
+  const topics = [topic('t', '1: 1,2 / 1')]
+  expect(listFindings(evidence({ topics }), { isScreen })).toMatchObject([{ text }])
 })
 
 const soleVoter = { voters: [1] }

@@ -94,7 +94,7 @@ export async function doctor(
       evidence = yield* examineCluster(client, { examined, isPlain: settings === null, isLocal })
     }
     const unanswered = client?.details.listUnanswered() ?? []
-    findings = listFindings(evidence)
+    findings = listFindings(evidence, { isScreen: shows('layout', machine) })
     yield* toChecks(findings, evidence, client)
     if (examining !== null) {
       const { drifts, gaps } = await examining

@@ -265,7 +265,7 @@ test.each([
   const shown = lines.filter((line) => /\b99\d\d +9,9\d\d\b/.test(line.replaceAll('│', ' ')))
   expect(shown).toHaveLength(tableLines)
   if (tableLines > 1)
-    expect(lines.at(-1)).toBe(`and ${10_000 - tableLines} more partitions with equal or lower lag`)
+    expect(lines.at(-1)).toBe(`and 9,${1000 - tableLines} more partitions with equal or lower lag`)
 })
 
 test('of many groups, those with the most lag are shown and the others are counted', () => {
@@ -286,6 +286,8 @@ test('the report counts records behind an open transaction, and partitions that 
   expect(text).toContain('up to 3 records are waiting for an open transaction\n')
   expect(text).toContain('group g: t 0: records were deleted before they were consumed\n')
   expect(text).toContain('retention will delete records in 1 partitions before they are read\n')
+  const screen = lagText(groups, { top: 3, machine: scriptedMachine({ terminal: true }) })
+  expect(screen).toContain('retention will delete records in 1 partition before they are read')
 })
 
 test.each([

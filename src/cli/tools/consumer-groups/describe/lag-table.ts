@@ -97,7 +97,8 @@ export function printLag(groups: readonly SampledGroup[], { verbose, form, machi
   for (const [index, { description, rows, state }] of groups.entries()) {
     if (description !== null) remark(viewOf(description), machine)
     if (rows.length === 0 || state === 'Dead') continue
-    const notes = [...listNotes(rows), ...listHeld(rows)].map((note) => `${note}\n`).join('')
+    const held = listHeld(rows, { isPiped: form === 'table' })
+    const notes = [...listNotes(rows), ...held].map((note) => `${note}\n`).join('')
     if (form === 'table') stdout.write(formatPipedTable(rows, totals[index]!, machine) + notes)
     else {
       const offsets = rows.map((row) => ({ ...row, lag: row.unread }))
