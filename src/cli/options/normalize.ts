@@ -7,6 +7,8 @@ export type Normalized = {
   readonly operands: readonly string[]
   /** Where operands are, and flags with a value such as `--list=x`, which Kafka's tools ignore. */
   readonly ignored: readonly number[]
+  /** Where the `--` that ends the options is. Without one, the number of words. */
+  readonly end: number
   /** The first word that looks like an option but is not declared. */
   readonly unknown?: string
   /** The same word as it was typed, without a value. */
@@ -32,8 +34,7 @@ export function normalize(argv: readonly string[], declarations: Declarations): 
     const word = argv[i]!
     if (word === '--') {
       for (let rest = i + 1; rest < argv.length; rest++) ignored.push(rest)
-      operands.push(...argv.slice(i + 1))
-      break
+      return { words, operands: [...operands, ...argv.slice(i + 1)], ignored, end: i }
     }
     if (!looksLikeOption(word)) {
       ignored.push(i)
@@ -46,7 +47,8 @@ export function normalize(argv: readonly string[], declarations: Declarations): 
       // After a single dash, jopt-simple reads the word letter by letter and reports the first
       // letter.
       const unknown = word.startsWith('--') ? name : ([...name][0] ?? '')
-      return { words, operands, ignored, unknown, unknownAsTyped: word.split('=')[0]! }
+      const unknownAsTyped = word.split('=')[0]!
+      return { words, operands, ignored, end: argv.length, unknown, unknownAsTyped }
     }
     if (declaration.argument === undefined && value !== undefined) ignored.push(i)
     const rest = argv.slice(i + 1)
@@ -54,7 +56,7 @@ export function normalize(argv: readonly string[], declarations: Declarations): 
     i += taken.words
     words.push(taken.value === undefined ? `--${name}` : `--${name}=${taken.value}`)
   }
-  return { words, operands, ignored }
+  return { words, operands, ignored, end: argv.length }
 }
 
 export function looksLikeOption(word: string): boolean {

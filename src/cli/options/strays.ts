@@ -11,18 +11,21 @@ import type { Declarations, OptionDeclaration, ToolDeclaration } from './declare
 import { emptyVariableHint } from './empty-values.ts'
 import { formerName } from './former-names.ts'
 import { looksLikeOption, normalize, splitOption } from './normalize.ts'
+import { hideTexts } from './words.ts'
 
 /** Tools that use such words, or refuse them themselves. */
 const readsWords = ['producer-perf-test', 'verifiable-consumer', 'verifiable-producer']
 
 /** Throws for the first word that the tool would ignore, and for names from earlier releases. */
-export function refuseStrays({ argv, verb }: Machine, tool: ToolDeclaration): void {
+export function refuseStrays(machine: Machine, tool: ToolDeclaration): void {
+  const { argv, verb } = machine
   const { name, commands = [], options } = tool
   const all = [...options, ...commands.flatMap((command) => command.options)]
+  const checked = listCheckedWords(machine, options)
   // Check this first: the option before may take such a word as its value.
-  const dashed = argv.find((word) => all.some((each) => each.name === nameBehindDash(word)))
+  const dashed = checked.find((word) => all.some((each) => each.name === nameBehindDash(word)))
   if (dashed !== undefined) throw refused(dashed, dashHint(dashed))
-  const former = formerName(argv, all)
+  const former = formerName(checked, all)
   if (former !== null) {
     throw new ToolError(`Kafka 4 has no ${former.name}`, { hint: former.hint })
   }
@@ -30,17 +33,26 @@ export function refuseStrays({ argv, verb }: Machine, tool: ToolDeclaration): vo
   // The deprecated form of e2e-latency has arguments instead of options.
   if (name === 'e2e-latency' && !argv.some((word) => word.startsWith('--'))) return
 
-  const { words, ignored } = normalize(argv, options)
+  const { words, ignored, end } = normalize(argv, options)
   if (words.includes('--help') || words.includes('--version')) return
   for (const index of ignored) {
     const word = argv[index]!
-    if (looksLikeOption(word) && !argv.slice(0, index).includes('--')) {
+    if (looksLikeOption(word) && index < end) {
       throw new ToolError(`--${splitOption(word).name} takes no value`, { hint: tryHelp })
     }
     // `jackdaw produce orders VALUE`
-    if (verb !== 'produce') throw refused(word, strayHint(argv, index, options))
+    if (verb === 'produce') continue
+    if (verb === undefined || index < end || word === '')
+      throw refused(word, strayHint(argv, index, options))
+    throw refused(word, looksLikeOption(word) ? afterDashesHint : null)
   }
 }
+
+const afterDashesHint = 'Options go before "--", and only the first name may begin with a dash.'
+
+/** Jackdaw's own commands take names and values as they are typed, even if they look like options. */
+const listCheckedWords = ({ argv, verb }: Machine, options: Declarations): readonly string[] =>
+  verb === undefined ? argv : hideTexts(argv, options)
 
 const destructiveTools = ['delete-records', 'streams-application-reset']
 
@@ -53,7 +65,8 @@ export const isDestructive = (
   normalize(argv, options).words.some((word) => /^--(delete|remove|reset-offsets)\b/.test(word))
 
 /** Kafka's parser ignores a flag's value, so `--allow-writes=false` would allow writes. */
-export function refuseAllowWritesValue({ argv }: Machine): void {
+export function refuseAllowWritesValue(machine: Machine, { options }: ToolDeclaration): void {
+  const argv = listCheckedWords(machine, options)
   const hasValue = argv.some((word, index) => {
     if (!looksLikeOption(word)) return false
     const { name, value } = splitOption(word)

@@ -1,7 +1,7 @@
 /** Inspects and rewrites a command line before a tool parses it. */
 import { expandConfigDuration, expandConfigDurations } from '../../base/duration.ts'
 import type { Declarations } from './declare.ts'
-import { looksLikeOption, splitOption } from './normalize.ts'
+import { looksLikeOption, normalize, splitOption } from './normalize.ts'
 
 export const hasOption = (words: readonly string[], name: string): boolean =>
   words.some((word) => looksLikeOption(word) && splitOption(word).name === name)
@@ -76,15 +76,44 @@ const configOptions = /^(config|add-config|(command|consumer|producer)-property)
 
 /** Converts durations such as `7d` wherever a tool expects milliseconds. */
 export function expandDurations(words: readonly string[], declarations: Declarations): string[] {
-  return words.map((word, index) => {
-    const isJoined = word.startsWith('--') && word.includes('=')
-    const option = isJoined ? word : (words[index - 1] ?? '')
-    if (!looksLikeOption(option) || (!isJoined && option.includes('='))) return word
-    const { name, value = word } = splitOption(option)
-    const type = declarations.find((declared) => declared.name === name)?.argument?.type
-    const lead = isJoined ? `--${name}=` : ''
-    if (type === 'String' && configOptions.test(name)) return lead + expandConfigDurations(value)
-    if (type !== 'Integer' && type !== 'Long') return word
-    return lead + expandConfigDuration(millisecondOptions.test(name) ? `${name}-ms` : name, value)
-  })
+  const expanded = [...words]
+  for (const { index, lead, name, type } of listValues(words, declarations)) {
+    const value = words[index]!.slice(lead.length)
+    const config = millisecondOptions.test(name) ? `${name}-ms` : name
+    if (type === 'String' && configOptions.test(name))
+      expanded[index] = lead + expandConfigDurations(value)
+    else if (type === 'Integer' || type === 'Long')
+      expanded[index] = lead + expandConfigDuration(config, value)
+  }
+  return expanded
+}
+
+/** Options whose value is a record's text, or a search for it. */
+const textOptions = ['value', 'key', 'header', 'grep']
+
+/** The words that may be meant as options: none after `--`, and no record's text. */
+export function hideTexts(words: readonly string[], declarations: Declarations): string[] {
+  const shown = words.slice(0, normalize(words, declarations).end)
+  for (const { index, lead, name } of listValues(shown, declarations))
+    if (textOptions.includes(name)) shown[index] = lead
+  return shown
+}
+
+/** Where the options have their values. `lead` is `--name=` if the option is in the same word. */
+function* listValues(
+  words: readonly string[],
+  declarations: Declarations,
+): Generator<{ index: number; lead: string; name: string; type: string }> {
+  for (let index = 0; index < words.length && words[index] !== '--'; index++) {
+    const word = words[index]!
+    if (!looksLikeOption(word)) continue
+    const { name, value } = splitOption(word)
+    const argument = declarations.find((declared) => declared.name === name)?.argument
+    if (argument === undefined) continue
+    const { type, optional } = argument
+    const next = words[index + 1]
+    if (value !== undefined) yield { index, lead: word.slice(0, word.indexOf('=') + 1), name, type }
+    else if (next !== undefined && !(optional && looksLikeOption(next)))
+      yield { index: ++index, lead: '', name, type }
+  }
 }

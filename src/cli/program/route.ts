@@ -73,7 +73,8 @@ export async function findRoute(machine: Machine): Promise<Route> {
     }
     const translate = () => translateWords(declaration, form)
     if (form.flag !== undefined) {
-      if (form.words.some(isHelp)) return toHelp(form.action)
+      const end = form.words.includes('--') ? form.words.indexOf('--') : undefined
+      if (form.words.slice(0, end).some(isHelp)) return toHelp(form.action)
       const title = `${called} ${form.action ?? 'list'}`
       const named = { ...own, commands: { ...commands, own: title } }
       return { kind: 'tool', tool, machine: named, translate, ...guess }

@@ -10,6 +10,7 @@ import { rejectEmptyName } from '../options/empty-values.ts'
 import { normalize } from '../options/normalize.ts'
 import { beginsWithName, expandAliases, hasOption, type Spellings } from '../options/words.ts'
 import type { Machine } from '../run/machine.ts'
+import { formatOption, takeNames } from './take-names.ts'
 
 const shorthands = [produceCommand, consumeCommand, lagCommand]
 
@@ -31,7 +32,7 @@ export function translateShorthand(
 ): { argv: string[]; spellings: Spellings } {
   const { subject, presets, inapplicable = [], tool } = shorthand
   const { words, spellings } = expandAliases(machine.argv, listAliases(shorthand), options)
-  const { words: given, ignored } = normalize(words, options)
+  const { words: given, unknownAsTyped = '' } = normalize(words, options)
   const rejected = inapplicable.find((name) => hasOption(given, name))
   if (rejected !== undefined) {
     throw new ToolError(`--${rejected} doesn't apply to this command`, {
@@ -39,20 +40,25 @@ export function translateShorthand(
     })
   }
   // The name may follow options, as in `jackdaw consume --from-beginning orders`.
-  const position = ignored.find((index) => !words[index]!.startsWith('-'))
-  if (position !== undefined && !hasOption(given, subject) && !hasOption(given, 'include')) {
-    if (words[position] === '') throw rejectEmptyName(subject)
-    // A number or an option's name is more likely a mistake, which refuseStrays explains.
-    const isName = (word = '') =>
-      /^(?!\d+$)[\w.,][\w.,-]*$/.test(word) && !options.some(({ name }) => name === word)
-    let count = 1
-    while (shorthand.takesSeveral && isName(words[position + count])) count++
-    words.unshift(words.splice(position, count).join(','))
+  const isNamed = hasOption(given, subject) || hasOption(given, 'include')
+  const found = isNamed
+    ? null
+    : takeNames(words, options, shorthand.takesSeveral ? topicForms : null)
+  if (found?.names[0] === '') throw rejectEmptyName(subject)
+  if (
+    shorthand === produceCommand &&
+    (isNamed || found) &&
+    /^-+([^A-Za-z-]|$)/.test(unknownAsTyped)
+  ) {
+    throw new ToolError(`unknown option ${unknownAsTyped}`, {
+      hint: 'If that is the value, put --value before it.',
+    })
   }
-  const argv = [
-    ...presets(words, machine),
-    ...(beginsWithName(words) ? [`--${subject}`] : []),
-    ...words,
-  ]
-  return { argv, spellings }
+  const named = found
+    ? [...formatOption(`--${subject}`, found.names.join(',')), ...found.others]
+    : [...(beginsWithName(words) ? [`--${subject}`] : []), ...words]
+  return { argv: [...presets(named, machine), ...named], spellings }
 }
+
+/** A number is more likely a mistake than a name, which `refuseStrays` explains. */
+const topicForms = { form: /^(?!\d+$)[\w.,][\w.,-]*$/, formAfterDashes: /^[\w.,-]+$/ }

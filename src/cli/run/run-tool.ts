@@ -69,7 +69,7 @@ export async function runTool(
 
 /** Refuses the words that the tool's parser would misread, converts durations, and decides who reads. */
 export async function prepareWords(tool: Tool, machine: Machine): Promise<Machine> {
-  refuseAllowWritesValue(machine)
+  refuseAllowWritesValue(machine, tool.declaration)
   await tool.checkWords?.(machine)
   const expanded = applies('acceptMoreForms', machine)
     ? { ...machine, argv: expandDurations(machine.argv, tool.declaration.options) }

@@ -1,5 +1,5 @@
 import type { Shorthand } from '../../options/command.ts'
-import { beginsWithName, hasOption } from '../../options/words.ts'
+import { hasOption } from '../../options/words.ts'
 
 export const lagCommand: Shorthand = {
   name: 'lag',
@@ -15,7 +15,7 @@ export const lagCommand: Shorthand = {
   presets: (words) => [
     '--describe',
     '--any-type',
-    ...(beginsWithName(words) || hasOption(words, 'group') ? [] : ['--all-groups']),
+    ...(hasOption(words, 'group') ? [] : ['--all-groups']),
   ],
   main: {
     '--topic': 'Only this topic',
