@@ -6,6 +6,7 @@
 import { plainWord, shellWord } from '../../base/shell-word.ts'
 import { ToolError, tryHelp } from '../../compat/tool-error.ts'
 import { fileExists } from '../../host/files.ts'
+import { isOwnCommand } from '../run/audience.ts'
 import type { Machine } from '../run/machine.ts'
 import type { Declarations, OptionDeclaration, ToolDeclaration } from './declare.ts'
 import { emptyVariableHint } from './empty-values.ts'
@@ -42,7 +43,7 @@ export function refuseStrays(machine: Machine, tool: ToolDeclaration): void {
     }
     // `jackdaw produce orders VALUE`
     if (verb === 'produce') continue
-    if (verb === undefined || index < end || word === '')
+    if (!isOwnCommand(machine) || index < end || word === '')
       throw refused(word, strayHint(argv, index, options))
     throw refused(word, looksLikeOption(word) ? afterDashesHint : null)
   }
@@ -51,8 +52,8 @@ export function refuseStrays(machine: Machine, tool: ToolDeclaration): void {
 const afterDashesHint = 'Options go before "--", and only the first name may begin with a dash.'
 
 /** Jackdaw's own commands take names and values as they are typed, even if they look like options. */
-const listCheckedWords = ({ argv, verb }: Machine, options: Declarations): readonly string[] =>
-  verb === undefined ? argv : hideTexts(argv, options)
+const listCheckedWords = (machine: Machine, options: Declarations): readonly string[] =>
+  isOwnCommand(machine) ? hideTexts(machine.argv, options) : machine.argv
 
 const destructiveTools = ['delete-records', 'streams-application-reset']
 
