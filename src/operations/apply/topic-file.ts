@@ -27,6 +27,7 @@ import { readRecordJson, type WrittenRecord } from '../../record-json/record-jso
 import type { SchemaType } from '../../schemas/format.ts'
 import { findAliasFault } from './aliases.ts'
 import { formatJson, isTypedNumber, keepAsTyped } from './as-typed.ts'
+import { findJsonComment } from './json-comments.ts'
 import {
   type ClusterSettings,
   formatValue,
@@ -131,6 +132,8 @@ export function parseTopicFile(text: string, name: string): TopicFile {
   const isManifest = documents.some((document) => isMap(document.contents) && document.has('kind'))
   // Only Kubernetes manifests may have several documents. `parseDocument` reports a second one.
   const read = isManifest || documents.length === 1 ? documents : [parseDocument(text, options)]
+  const comment = findJsonComment(text, documents)
+  if (comment !== null) throw errorAt([comment])
   const errors = read.flatMap((document) => document.errors)
   if (errors.length > 0) {
     throw errorAt(errors.map(({ pos, message }) => ({ offset: pos[0], message })))

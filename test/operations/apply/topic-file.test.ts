@@ -336,3 +336,34 @@ test.each([
 ])("a file whose aliases can't be expanded is refused: %s", (_, text, message) => {
   expect(() => parse(text)).toThrow(message)
 })
+
+const inValue = (members: string) => `{"topics": {"t": {"records": [{"value": {\n${members}}}]}}}`
+
+test.each([
+  ['in a value', inValue('"size": 1, // in litres\n"price": 2'), 2, '//'],
+  ['without a blank', inValue('"size": 1,\n//"old": "}",\n"price": 2,'), 3, '//'],
+  ['in a block', inValue('"url": "http://a/b", /* old */ "price": 2'), 2, '/*'],
+  ['before the document', '// topics\n{"topics": {"t": 1}}', 1, '//'],
+  ['after the document', '{"topics": {"t": 1}}\r\n// end', 2, '//'],
+  ['among the topics', '{"topics": {\n  // ours\n  "t": 1\n}}', 2, '//'],
+  [
+    'in JSON inside YAML',
+    'topics:\n t:\n  records:\n  - value: {"a": 1, // x\n     "b": 2}',
+    4,
+    '//',
+  ],
+])('a JavaScript comment %s is refused with its line', (_, text, line, start) => {
+  expect(() => parseTopicFile(text, 'f')).toThrow(`f:${line}: JSON has no ${start} comments`)
+})
+
+test.each([
+  ['a JSON string', inValue('"a": "x // y /* z */"'), { a: 'x // y /* z */' }],
+  ['a YAML comment', inValue('"a": 1, # see http://x\n"b": 2'), { a: 1, b: 2 }],
+  ['a URL in flow style', inValue('a: http://x/y, b: 2'), { a: 'http://x/y', b: 2 }],
+  ['a path in flow style', inValue('"a": //host/share,\n"b": 2'), { a: '//host/share', b: 2 }],
+  ['a list of paths', inValue('a: [\n//x/a,\n//x/b\n]'), { a: ['//x/a', '//x/b'] }],
+  ['block style', 'topics:\n t:\n  records:\n  - value:\n     a: //x // y', { a: '//x // y' }],
+])('two slashes in %s are kept', (_, text, value) => {
+  const [record] = parseTopicFile(text, 'f').topics[0]!.records
+  expect(JSON.parse(record!.json).value).toEqual(value)
+})
