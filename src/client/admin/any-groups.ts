@@ -80,7 +80,7 @@ export async function describeAnyAtCoordinator(at: DescribeAt): Promise<Descript
   return results
 }
 
-const isMissing = (result: Result<GroupDescription> | undefined): boolean =>
+export const isMissing = (result: Result<GroupDescription> | undefined): boolean =>
   result === undefined ||
   (result.ok ? result.value.state === 'Dead' : result.error.error === 'GROUP_ID_NOT_FOUND')
 

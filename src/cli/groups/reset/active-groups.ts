@@ -5,8 +5,11 @@
 
 import { compareNames } from '../../../base/compare-names.ts'
 import { trimHost } from '../../../base/host-name.ts'
+import { terminalText } from '../../../base/terminal-text.ts'
+import { describeAnyGroups, isMissing } from '../../../client/admin/any-groups.ts'
 import { describeGroups } from '../../../client/admin/describe-groups.ts'
 import { executionError, runtimeError } from '../../../compat/exceptions.ts'
+import { ToolError } from '../../../compat/tool-error.ts'
 import { pause } from '../../../host/clock.ts'
 import type { Machine } from '../../run/machine.ts'
 import type { GroupView } from '../describe/view.ts'
@@ -40,6 +43,20 @@ export async function findLiveGroups(
         stderr.write(`waiting for ${nameMembers(view)} to leave ${view.group}\n`)
     await pause(clock, lookEveryMs)
   }
+}
+
+/** To the requests for consumer groups, a share group looks like one that doesn't exist yet. */
+export const describeUnlessShared: Describe = async (cluster, groups, options) => {
+  const results = await describeGroups(cluster, groups, options)
+  const missing = groups.filter((group) => isMissing(results.get(group)))
+  if (missing.length === 0) return results
+  for (const [group, result] of await describeAnyGroups(cluster, missing, options)) {
+    if (!result.ok || result.value.type !== 'share') continue
+    throw new ToolError(`${terminalText(group)} is a share group, so nothing was changed`, {
+      hint: 'Reset it with share-groups instead. "jackdaw share-groups --help" has the options.',
+    })
+  }
+  return results
 }
 
 async function look(
