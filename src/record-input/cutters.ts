@@ -1,7 +1,7 @@
 /** The cutter for each framing, with the checks that its reading needs. */
 import { doubtQuotedField, QuotedBreakWatch } from './csv/quoted-breaks.ts'
 import type { OnDoubt } from './doubt.ts'
-import { adviseEncoding, doubtArchive } from './encodings.ts'
+import { doubtArchive, EncodingAdvice } from './encodings.ts'
 import { rejectWithAdvice } from './input-error.ts'
 import { JsonCutter } from './json-cutter.ts'
 import { KeySeparator } from './key-separator.ts'
@@ -13,7 +13,12 @@ import type { Reading } from './reading.ts'
 import { ValuesOnly } from './values-only.ts'
 
 /** CSV has `RowCutter`, which is loaded on demand. */
-export function createCutter(reading: Reading, options: InputOptions, onDoubt: OnDoubt): Cutter {
+export function createCutter(
+  reading: Reading,
+  options: InputOptions,
+  onDoubt: OnDoubt,
+  advice = new EncodingAdvice(),
+): Cutter {
   if (reading.framing === 'whole' || reading.framing === 'csv') return packedCutter
   const { meaning, key, reason, table = null } = reading
   const isText = options.encoding !== 'bytes'
@@ -22,10 +27,7 @@ export function createCutter(reading: Reading, options: InputOptions, onDoubt: O
       throw rejectWithAdvice(`Line ${line} is not valid UTF-8; check --input-encoding`)
     // Plain lines are cut without a sample, so this is the first sign of an archive.
     const archive = line === 1 ? doubtArchive(bytes) : undefined
-    if (archive !== undefined) return onDoubt(archive)
-    const problem = `line ${line} is not UTF-8, so invalid bytes become U+FFFD`
-    const advice = `${adviseEncoding(bytes)} --input-encoding bytes keeps the bytes as they are.`
-    onDoubt({ kind: 'replaced bytes', problem, advice })
+    onDoubt(archive ?? advice.doubtReplaced(line, bytes))
   }
   const watchQuotes = (cutter: Cutter) =>
     new QuotedBreakWatch(cutter, (line) => {
@@ -33,7 +35,12 @@ export function createCutter(reading: Reading, options: InputOptions, onDoubt: O
       onDoubt(doubtQuotedField(problem, key, table))
     })
   const check = (cutter: Cutter) =>
-    new ValuesOnly(cutter, { requiresUtf8: isText, rejectsRecords: reason === 'content', onDoubt })
+    new ValuesOnly(cutter, {
+      requiresUtf8: isText,
+      rejectsRecords: reason === 'content',
+      onDoubt,
+      advice,
+    })
 
   if (reading.framing === 'lines') {
     return reason === 'option'
@@ -48,5 +55,5 @@ export function createCutter(reading: Reading, options: InputOptions, onDoubt: O
   const { lineArrays } = reading
   if (meaning !== 'value') return new JsonCutter({ lineArrays, isRecords: true })
   const isStrict = reason === 'content' && lineArrays === 'all'
-  return check(new JsonCutter({ lineArrays, isStrict, onDoubt }))
+  return check(new JsonCutter({ lineArrays, isStrict, onDoubt, advice }))
 }

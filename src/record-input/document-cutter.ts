@@ -3,7 +3,7 @@ import { isUtf8 } from 'node:buffer'
 import { windowSize } from '../protocol/batch/engine/engine.ts'
 import { isBlank, openBrace, openBracket, quote } from '../record-json/json-syntax.ts'
 import { isJson, withoutBlanks } from '../record-json/json-text.ts'
-import { rejectEncoding } from './encodings.ts'
+import { EncodingAdvice } from './encodings.ts'
 import { limitJsonBytes, rejectLongInput } from './limits.ts'
 import type { CutLines } from './parts.ts'
 import { kafkaException } from './reader.ts'
@@ -21,6 +21,7 @@ interface DocumentOptions {
   /** Records are objects, and their parser checks them. Values are checked here. */
   readonly isRecords?: boolean | undefined
   readonly firstLine?: number
+  readonly advice?: EncodingAdvice | undefined
 }
 
 /** Whether the line at this position belongs to the documents. */
@@ -226,7 +227,8 @@ export class DocumentCutter {
       const isIndented = json.startsWith('[') || (this.#arrayLine > 0 && /[\n\r]/.test(json))
       return isIndented ? piece.write(withoutBlanks(json), 'latin1') : piece.length
     }
-    if (!isUtf8(piece)) throw rejectEncoding(this.#recordLine, piece)
+    if (!isUtf8(piece))
+      throw (this.#options.advice ?? new EncodingAdvice()).reject(this.#recordLine, piece)
     const text = JSON.parse(piece.toString()) as string
     if (/\p{Surrogate}/u.test(text)) {
       throw kafkaException(

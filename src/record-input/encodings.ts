@@ -4,6 +4,7 @@ import type { ToolError } from '../compat/tool-error.ts'
 import type { Doubt } from './doubt.ts'
 import { rejectWithAdvice } from './input-error.ts'
 import type { InputOptions } from './options.ts'
+import { Utf8Evidence } from './utf8-evidence.ts'
 
 const archives = [
   ['1f8b', 'compressed with gzip', 'Pipe it through gunzip first.'],
@@ -99,9 +100,44 @@ function decode(bytes: Uint8Array, label: string): string {
   }
 }
 
-/** `bytes` start with the line. The text after it helps to tell the encodings apart. */
-export const rejectEncoding = (line: number, bytes: Uint8Array, otherwise = ''): ToolError =>
-  rejectWithAdvice(`Line ${line} is not UTF-8`, adviseEncoding(bytes) + otherwise)
+/** What else gets the bytes of a line into a record, with the input's other options. */
+interface Remedies {
+  readonly asBytes?: boolean
+  readonly asFile?: boolean
+}
+
+/** The messages about a line that isn't UTF-8. Their `bytes` start with that line. */
+export class EncodingAdvice {
+  readonly #evidence: Utf8Evidence
+  readonly #remedies: Remedies
+
+  constructor(evidence = new Utf8Evidence(), remedies: Remedies = {}) {
+    this.#evidence = evidence
+    this.#remedies = remedies
+  }
+
+  reject(line: number, bytes: Uint8Array): ToolError {
+    const { asFile } = this.#remedies
+    const advice = this.#evidence.isDamaged(bytes)
+      ? damageAdvice + this.#bytesAdvice
+      : adviseEncoding(bytes) + (asFile ? fileAdvice : '')
+    return rejectWithAdvice(`Line ${line} is not UTF-8`, advice)
+  }
+
+  doubtReplaced(line: number, bytes: Uint8Array): Doubt {
+    const problem = `line ${line} is not UTF-8, so invalid bytes become U+FFFD`
+    const cause = this.#evidence.isDamaged(bytes) ? damageAdvice : adviseEncoding(bytes)
+    return { kind: 'replaced bytes', problem, advice: cause + this.#bytesAdvice }
+  }
+
+  get #bytesAdvice(): string {
+    return this.#remedies.asBytes ? ' --input-encoding bytes keeps the bytes as they are.' : ''
+  }
+}
+
+const damageAdvice =
+  'Other text in the input is valid UTF-8, so that line is probably damaged. Correct or remove it.'
+const fileAdvice = ' To write binary data as one record, use --input file.'
 
 /** The first line that isn't UTF-8, by the number of lines before it and its position. */
 export function findInvalidLine(bytes: Uint8Array): { index: number; start: number } {

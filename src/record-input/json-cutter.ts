@@ -20,6 +20,7 @@ import {
 } from '../record-json/json-syntax.ts'
 import { DocumentCutter } from './document-cutter.ts'
 import type { OnDoubt } from './doubt.ts'
+import type { EncodingAdvice } from './encodings.ts'
 import type { KeySeparator } from './key-separator.ts'
 import { limitJsonBytes, rejectLongInput } from './limits.ts'
 import { LineCutter } from './line-cutter.ts'
@@ -38,6 +39,7 @@ export interface JsonOptions {
   /** Set if the JSON may follow a key. Blank lines are then kept, and so is indentation. */
   readonly separator?: KeySeparator
   readonly onDoubt?: OnDoubt
+  readonly advice?: EncodingAdvice
 }
 
 /** How much of a line shows whether it opens a document. */
@@ -75,7 +77,8 @@ export class JsonCutter implements Cutter {
   /** With `lines`, the input is taken as lines from its start. */
   constructor(options: JsonOptions, lines?: Cutter) {
     this.#options = options
-    this.#cutter = lines ?? new DocumentCutter({ isRecords: options.isRecords })
+    this.#cutter =
+      lines ?? new DocumentCutter({ isRecords: options.isRecords, advice: options.advice })
   }
 
   clone(): JsonCutter {

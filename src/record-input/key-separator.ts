@@ -111,7 +111,13 @@ export class KeySeparator {
   }
 
   #doubtAbsence(line: string): Doubt {
-    const meant = Object.entries(usualSeparators).find(([separator]) => line.includes(separator))
+    const bytes = Buffer.from(line)
+    const find = (text: string) => new KeySeparator(text).find(bytes, 0, bytes.length)
+    const found = Object.entries(usualSeparators)
+      .filter(([text]) => find(text) >= 0)
+      .sort(([a], [b]) => find(a) - find(b))
+    // With several, any may be part of the key or the value, except for a tab before the others.
+    const meant = found.length === 1 || found[0]?.[0] === '\t' ? found[0] : undefined
     const question = meant === undefined ? '' : `; did you mean -K${meant[1]}?`
     const problem = `no line contains the key separator "${this.text}", so each line is all value`
     return { kind: 'separator', problem: problem + question }

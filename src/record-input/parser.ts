@@ -8,6 +8,7 @@ import { convertParts } from './converted-parts.ts'
 import type { CreateFormatter } from './csv/row-cutter.ts'
 import { createCutter } from './cutters.ts'
 import type { OnDoubt } from './doubt.ts'
+import { EncodingAdvice } from './encodings.ts'
 import { rejectRecord } from './input-error.ts'
 import { JsonParts } from './json-parts.ts'
 import { KeySeparator } from './key-separator.ts'
@@ -15,8 +16,9 @@ import type { InputOptions } from './options.ts'
 import { watchOwnJson } from './own-json.ts'
 import { packedParts } from './packed-records.ts'
 import type { Cutter, LateParts, Parts } from './parts.ts'
-import type { Reading } from './reading.ts'
+import { isValuePerLine, type Reading } from './reading.ts'
 import { addHeaders, addKey, nullEmptyParts, type Stage, withStages } from './stages.ts'
+import type { Utf8Evidence } from './utf8-evidence.ts'
 import { valueParts } from './value-parts.ts'
 
 export interface Parser {
@@ -41,6 +43,8 @@ export interface ParserSetup {
   readonly options: InputOptions
   readonly topic: string
   readonly onDoubt: OnDoubt
+  /** What the input so far says about its encoding. */
+  readonly evidence?: Utf8Evidence | undefined
   readonly schema?: SchemaSteps | undefined
   /** The reader of Kafka's or Confluent's tool, if its options are set. */
   readonly lineParts?: Parts | LateParts | undefined
@@ -74,12 +78,29 @@ export async function createParser(setup: ParserSetup): Promise<Parser> {
   return { ...parser, parts: withStages(parts, stages) }
 }
 
-async function loadCutter({ reading, options, onDoubt, schema }: ParserSetup): Promise<Cutter> {
-  if (reading.framing !== 'csv') return createCutter(reading, options, onDoubt)
+/** Only bare values can keep bytes that aren't text, and not if they are parsed or in an array. */
+export function createEncodingAdvice({ reading, options, evidence }: ParserSetup): EncodingAdvice {
+  const { hasSchema, valueFormat, key } = options
+  const isParsed = hasSchema || valueFormat !== undefined || key.kind === 'field'
+  const isBare = reading.meaning === 'value' && reading.framing !== 'csv' && !isParsed
+  const asBytes = isBare && (reading.framing !== 'json' || isValuePerLine(reading))
+  return new EncodingAdvice(evidence, { asBytes, asFile: isBare })
+}
+
+async function loadCutter(setup: ParserSetup): Promise<Cutter> {
+  const { reading, options, onDoubt, schema } = setup
+  const advice = createEncodingAdvice(setup)
+  if (reading.framing !== 'csv') return createCutter(reading, options, onDoubt, advice)
   const { table } = reading
   if (!table) return noRows
   const { RowCutter } = await import('./csv/row-cutter.ts')
-  return new RowCutter({ table, options, createFormatter: schema?.createFormatter, onDoubt })
+  return new RowCutter({
+    table,
+    options,
+    createFormatter: schema?.createFormatter,
+    onDoubt,
+    advice,
+  })
 }
 
 const noRows: Cutter = { *push() {}, finish: () => null, ensureFits() {}, clone: () => noRows }
@@ -91,7 +112,8 @@ function chooseParts(setup: ParserSetup): Parts | LateParts {
   if (meaning === 'value') return lineParts ?? valueParts
   if (meaning === 'kcat') return convertParts(readKcat)
   if (schema !== undefined) return schema.jsonParts
-  return reason === 'content' ? watchOwnJson(new JsonParts(), topic, onDoubt) : new JsonParts()
+  const parts = new JsonParts(createEncodingAdvice(setup))
+  return reason === 'content' ? watchOwnJson(parts, topic, onDoubt) : parts
 }
 
 function readKcat(json: Buffer, line: number): ReturnType<typeof readKcatJson> {

@@ -6,7 +6,7 @@ import { isUtf8 } from 'node:buffer'
 import { plural } from '../../base/format.ts'
 import { loadRows, packRows, type RowLayout } from '../../protocol/batch/engine/engine.ts'
 import type { OnDoubt } from '../doubt.ts'
-import { findInvalidLine, rejectEncoding } from '../encodings.ts'
+import { type EncodingAdvice, findInvalidLine } from '../encodings.ts'
 import { rejectWithAdvice } from '../input-error.ts'
 import { listFieldPaths, suggestField } from '../key-field.ts'
 import { limitJsonBytes, rejectLongInput } from '../limits.ts'
@@ -27,6 +27,7 @@ export interface RowOptions {
   /** The default makes a string of every cell. */
   readonly createFormatter?: CreateFormatter | undefined
   readonly onDoubt: OnDoubt
+  readonly advice: EncodingAdvice
 }
 
 export const formatStrings: CreateFormatter = (names) => {
@@ -136,7 +137,7 @@ export class RowCutter implements Cutter {
   #parse(bytes: Buffer, isLast: boolean): void {
     if (!isUtf8(bytes)) {
       const { index, start } = findInvalidLine(bytes)
-      throw rejectEncoding(this.#line + index, bytes.subarray(start))
+      throw this.#given.advice.reject(this.#line + index, bytes.subarray(start))
     }
     const table = this.#table
     const spentBytes = this.#rest.reparsedBytes

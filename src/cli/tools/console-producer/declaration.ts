@@ -288,7 +288,7 @@ export const consoleProducerDeclaration = {
     {
       name: 'input-encoding',
       description:
-        'Encoding of standard input, or "bytes" to pass it through unchanged. Defaults to UTF-8, or UTF-16 if the input starts with a byte-order mark.',
+        'Encoding of standard input, such as windows-1252, shift_jis or utf-16le, or "bytes" to pass it through unchanged. Defaults to UTF-8, or UTF-16 if the input starts with a byte-order mark.',
       argument: {
         type: 'String',
         name: 'encoding',

@@ -93,7 +93,14 @@ export async function open(
   const recordBytesMax = findBytesMax()
   const { reading, input, readAt } = await reader.open(given, recordBytesMax)
   const { lineParts } = lineReader
-  const setup = { reading, options: request, topic, onDoubt: doubts.raise, lineParts }
+  const setup = {
+    reading,
+    options: request,
+    topic,
+    onDoubt: doubts.raise,
+    evidence: reader.evidence,
+    lineParts,
+  }
   const hasSchema = request.hasSchema === true || lineReader.ensurePaired !== undefined
   const job = { plan, invocation, wait, recordBytesMax, hasSchema, isBufferSized: sized.memory }
   const { source, register } = request.hasSchema

@@ -8,7 +8,11 @@ import { LookAhead, replayChunks } from '../../../host/look-ahead.ts'
 import type { Input } from '../../../host/stdio.ts'
 import { type Slices, spanWidth } from '../../../protocol/batch/spans.ts'
 import { topicNameFault } from '../../../protocol/names.ts'
-import { createParser, type ParserSetup } from '../../../record-input/parser.ts'
+import {
+  createEncodingAdvice,
+  createParser,
+  type ParserSetup,
+} from '../../../record-input/parser.ts'
 import { type Side, writePrefix } from '../../../registry/client/frames.ts'
 import { planTargets, type Targets } from '../../../registry/client/targets.ts'
 import { findRegistryForWrites } from '../../connect/registry-owner.ts'
@@ -69,7 +73,11 @@ export async function encodeSource(
       request[`${side}Format`] === undefined
         ? targets[side]
         : { ...targets[side], schema: undefined }
-    const schema = createSchemaSteps({ key: choose('key'), value: choose('value') }, onDoubt)
+    const schema = createSchemaSteps(
+      { key: choose('key'), value: choose('value') },
+      onDoubt,
+      createEncodingAdvice(setup),
+    )
     const source: Source = { ...(await createParser({ ...setup, onDoubt, schema })), input }
     return { source, encoder: schema.encoder }
   }

@@ -4,7 +4,7 @@ import { decodeHeaders } from '../../../protocol/batch/headers.ts'
 import { spanWidth } from '../../../protocol/batch/spans.ts'
 import { convertParts } from '../../../record-input/converted-parts.ts'
 import type { Doubt, OnDoubt } from '../../../record-input/doubt.ts'
-import { rejectEncoding } from '../../../record-input/encodings.ts'
+import { EncodingAdvice } from '../../../record-input/encodings.ts'
 import { rejectRecord, rejectWithAdvice } from '../../../record-input/input-error.ts'
 import { packEach, RecordPacker } from '../../../record-input/packed-records.ts'
 import type { SchemaSteps } from '../../../record-input/parser.ts'
@@ -21,6 +21,7 @@ import { type ImplausibleDate, watchDates } from '../../../schemas/avro/encode.t
 export function createSchemaSteps(
   targets: Targets,
   onDoubt: OnDoubt,
+  advice = new EncodingAdvice(),
 ): SchemaSteps & { readonly encoder: RecordEncoder } {
   const { schema, message } = targets.value
   const encoder = new RecordEncoder(targets)
@@ -35,7 +36,7 @@ export function createSchemaSteps(
   return {
     encoder,
     jsonParts: convertParts((json, line) => {
-      if (!isUtf8(json)) throw rejectEncoding(line, json)
+      if (!isUtf8(json)) throw advice.reject(line, json)
       return encode(line, () => encoder.encode(json.toString()))
     }),
     stage: (taken, lines) =>
