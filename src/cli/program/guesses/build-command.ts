@@ -3,9 +3,16 @@ import { expandConfigDurations } from '../../../base/duration.ts'
 import { plainWord } from '../../../base/shell-word.ts'
 import { topicConfigs } from '../../../protocol/configs/topic.ts'
 import { bracketList } from '../../tools/configs/changes.ts'
-import { commonNouns, commonVerbs } from './phrases.ts'
-import { fill, listPlaceholders, matchForm } from './placeholders.ts'
+import { commonNouns, commonVerbs, timeOrOffset } from './phrases.ts'
+import {
+  type Bindings,
+  fill,
+  listPlaceholders,
+  matchForm,
+  type Placeholder,
+} from './placeholders.ts'
 import { type GivenOption, isReplaced, type Respelled } from './respell-flags.ts'
+import { findMisread, listOperands } from './roles.ts'
 
 export interface Line {
   /** As a shell takes it. */
@@ -17,14 +24,21 @@ export interface Line {
 export interface Built extends Line {
   /** How many placeholders the user still has to fill in. */
   readonly blanks: number
+  /** What fills the text that is piped into the command, if there is any. */
+  readonly piped?: Bindings
 }
 
 /** An option with its value, an argument or a plain word. */
 const part = /(\[)?(?:(--[\w-]+) (?!--))?([^\s\]]+)\]?/g
 
-/** Null if the template has no room for one of the arguments. */
-export function buildCommand(template: string, given: Respelled): Built | null {
-  const operands = joinConfigs(given.operands)
+/** A time in seconds since 2001, or in a smaller unit. */
+const epochTime = /^(1\d{9}|\d{13,})$/
+
+/** Null if the template has no room for one of the arguments, and a reason if it would misread one. */
+export function buildCommand(template: string, given: Respelled): Built | string | null {
+  const linked = listOperands(given.operands)
+  const operands = joinConfigs(linked.map(({ word }) => word))
+  const roles = new Map<string, Placeholder>()
   const bindings = { ...given.bindings }
   const options = [...given.options]
   const words: string[] = []
@@ -48,7 +62,10 @@ export function buildCommand(template: string, given: Respelled): Built | null {
       (commonVerbs.has(word) || (deletes && commonNouns.has(word.toLowerCase())))
     const fitting = operands.filter((word) => matchForm(name, word) !== null && !isKeyword(word))
     const taken = isList ? fitting : fitting.slice(0, 1)
-    for (const word of taken) operands.splice(operands.indexOf(word), 1)
+    for (const word of taken) {
+      operands.splice(operands.indexOf(word), 1)
+      roles.set(word, name)
+    }
     return taken
   }
 
@@ -73,9 +90,14 @@ export function buildCommand(template: string, given: Respelled): Built | null {
     else bindings[name] = value
   }
   if (operands.length > 0 || !hasRoom) return null
+  const misread = findMisread(template, linked, roles)
+  if (misread !== null) return misread
+  if (words.some((word, at) => words[at - 1] === '--to-offset' && epochTime.test(word)))
+    return timeOrOffset
   const { command, argv } = formatLine(words, { options, tail: given.tail })
   const other = fill(piped, bindings)
-  if (operator === '<<') return { command: `echo ${plainWord(other)} | ${command}`, argv, blanks }
+  if (operator === '<<')
+    return { command: `echo ${plainWord(other)} | ${command}`, argv, blanks, piped: bindings }
   if (operator === '<') return { command: `${command} < ${plainWord(other)}`, argv, blanks }
   return { command: operator === undefined ? command : `${command} | ${other}`, argv, blanks }
 }

@@ -10,12 +10,13 @@ import { commands, findNestedName } from '../commands.ts'
 import { formatShortForms, listActions, toolAliases } from '../short-forms.ts'
 import { buildCommand, formatLine } from './build-command.ts'
 import { carryOptions } from './carry-options.ts'
+import { describeEffect } from './describe-effect.ts'
 import { flags } from './flags.ts'
 import { isInTable, type Match, matchPhrases } from './match-phrase.ts'
-import { fill, fillBlank } from './placeholders.ts'
+import { type Bindings, fill, fillBlank } from './placeholders.ts'
 import { type Respelled, respellFlags } from './respell-flags.ts'
 import { findSyntax, type Syntax } from './syntax.ts'
-import { tryCommand } from './try-command.ts'
+import { parseCall, tryCommand } from './try-command.ts'
 
 export interface Correction {
   /** The command that reports the problem, such as `jackdaw topics`. */
@@ -29,6 +30,8 @@ export interface Correction {
 interface Suggestion extends Pick<Correction, 'command' | 'notes'> {
   /** The words of the command. Absent if it only prints help. */
   readonly argv?: readonly string[]
+  /** What fills the text that is piped into the command, if there is any. */
+  readonly piped?: Bindings
   /** Whether the notes explain why there is no command. They then replace the line's own error. */
   readonly isExplained?: true
   /** Whether the user's verb gives no leave to read as a member of a group. */
@@ -41,6 +44,9 @@ export const destructiveCommands = [
   ...['delete-records', 'streams-application-reset'],
 ]
 
+const noCommits =
+  'That joins no group and commits nothing, because it names its own start. With --from-beginning instead, a new group starts at the oldest record.'
+
 /** `typed` follows `jackdaw`. Null if the line is valid, or if its own error says more. */
 export async function correct(
   typed: readonly string[],
@@ -48,10 +54,17 @@ export async function correct(
 ): Promise<Correction | null> {
   const found = await findCorrection(typed)
   if (found === null) return null
-  const { title, problem, command, notes, argv, onlyLooks } = found
+  const { title, problem, command, notes, argv, piped, onlyLooks } = found
   if (argv === undefined) return { title, problem, command, notes }
   const { refusal, joinsGroup } = await tryCommand(argv.map(fillBlank), machine)
-  if (refusal === null && !(onlyLooks && joinsGroup)) return { title, problem, command, notes }
+  if (refusal === null && !(onlyLooks && joinsGroup)) {
+    const call = await parseCall(argv, machine)
+    const effect = call && describeEffect(call, piped)
+    const leavesGroup =
+      call?.tool === 'console-consumer' && call.options.has('group') && !joinsGroup
+    const more = [...(effect === null ? [] : [effect]), ...(leavesGroup ? [noCommits] : [])]
+    return { title, problem, command, notes: [...more, ...notes] }
+  }
   const name = `"jackdaw ${(await findSyntax(argv))!.path.join(' ')}"`
   const note =
     refusal === null
@@ -170,6 +183,7 @@ async function suggestFromTable(
       return best ?? explain(given.differences) ?? { command: null, notes: isKnown ? [help] : [] }
     }
     const built = buildCommand(template, given)
+    if (typeof built === 'string') return best ?? explain([built])
     if (built === null || (best !== null && built.blanks >= best.blanks)) continue
     const isApplied = given.options.some(({ name }) => name === '--execute')
     const notes = [

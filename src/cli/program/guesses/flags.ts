@@ -1,5 +1,5 @@
 /** The options that people type, and Jackdaw's spelling. `phrases.ts` has the commands. */
-import { configFlags } from './phrases.ts'
+import { configFlags, timeOrOffset } from './phrases.ts'
 
 /**
  * `typed` is an option's names and, if it has a value, the forms of that value. Words in capitals
@@ -124,8 +124,9 @@ const consume: readonly Flag[] = [
   ['--read-uncommitted', '--isolation-level read_uncommitted'],
   ['!-i|--isolation-level ReadCommitted', '--isolation-level read_committed'],
   ['!-i|--isolation-level ReadUncommitted', '--isolation-level read_uncommitted'],
-  ['--idle-timeout TEXT', '--timeout-ms TEXT'],
+  ['--idle-timeout TEXT', '--timeout-ms TEXT', 'A number without a unit is in milliseconds.'],
   ['--config CONFIG', '--command-property CONFIG'],
+  ['--pretty-print false', '--json'],
   ['-C|-u|--print-value|--print-values|--pretty-print', ''],
 ]
 
@@ -165,7 +166,11 @@ const produce: readonly Flag[] = [
   ['-S|--separator|--key-delimiter TEXT', '--key-separator TEXT'],
   ['!--delimiter TEXT', '--key-separator TEXT'],
   ['--parse-key', '--key-separator :'],
-  ['--null-value|--null|--tombstone', '--no-value'],
+  [
+    '--null-value|--null|--tombstone',
+    '--no-value',
+    'That writes one tombstone, and reads no input. To turn empty values of the input into tombstones, use -Z instead.',
+  ],
   ['!-H|--header HEADER:VALUE', '--header HEADER=VALUE'],
   ['--headers HEADERS', '--header HEADERS'],
   ['--headers TEXT', null, 'Repeat --header NAME=VALUE for each header.'],
@@ -186,6 +191,11 @@ const produce: readonly Flag[] = [
     '--key-separator splits each line into a key and a value, and --input csv turns rows into JSON.',
   ],
   ['--format csv', '--input csv'],
+  [
+    '-f|--format TEXT',
+    null,
+    'There are no format strings. --key-separator splits each line, and --key-format and --value-format convert its parts.',
+  ],
   ['--csv', '--input csv'],
   ['--key-column|--key-from|--key-path NAME', '--key-field NAME'],
   ['--key-encoding hex', '--key-format hex'],
@@ -225,6 +235,7 @@ const reset: readonly Flag[] = [
     '--to-datetime TIME',
   ],
   ['--to SHIFT', '--shift-by SHIFT'],
+  ['--to NANOS', null, timeOrOffset],
   ['--to N', '--to-offset N'],
   [
     '--to TEXT',

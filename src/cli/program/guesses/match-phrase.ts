@@ -1,9 +1,19 @@
 /** Finds the rows of `phrases.ts` that fit a command line. */
-import { fillers, isNoun, type Phrase, phrases, synonyms } from './phrases.ts'
+import { splitAlias } from '../../options/words.ts'
+import {
+  fillers,
+  isNoun,
+  type Phrase,
+  phrases,
+  prepositions,
+  programNames,
+  synonyms,
+} from './phrases.ts'
+import { isSwitchedOn } from './placeholders.ts'
 
 export interface Match {
   readonly phrase: Phrase
-  /** The words that the pattern has left over. */
+  /** The words that the pattern has left over, each after its preposition if it has one. */
   readonly rest: readonly string[]
   /** How many words the pattern has. */
   readonly size: number
@@ -40,6 +50,7 @@ export function matchPhrases(words: readonly string[]): Match[] {
         const spoken = matchWords(
           slots.filter((slot) => !isFlagSlot(slot)),
           lead,
+          phrase[1] ?? '',
         )
         const kept = matchFlags(slots.filter(isFlagSlot), options)
         if (spoken === null || kept === null) return []
@@ -55,20 +66,29 @@ export function matchPhrases(words: readonly string[]): Match[] {
       }),
     )
     .sort((a, b) => b.size - a.size || a.last - b.last)
-  const keywords = lead.filter((word) => matches.some(({ rest }) => !rest.includes(word)))
+  const keywords = lead.filter(
+    (word) => !fillers.includes(word) && matches.some(({ rest }) => !rest.includes(word)),
+  )
   // In `topics peek --size`, a pattern without a verb would take `peek` for a name.
   return matches.filter(
     ({ verbs, rest }) => verbs.length > 0 || !rest.some((word) => keywords.includes(word)),
   )
 }
 
+const nounPrepositions = new Map([
+  ['topic', 'in'],
+  ['group', 'of'],
+])
+
 /** `last` is the index of the last word that fills a slot. */
 function matchWords(
   slots: readonly string[],
   words: readonly string[],
+  template: string,
 ): { rest: string[]; verbs: string[]; last: number } | null {
   let free = slots
   let last = -1
+  let preposition: string | undefined
   const rest: string[] = []
   const verbs: string[] = []
   for (const [index, word] of words.entries()) {
@@ -76,12 +96,27 @@ function matchWords(
     const left = fillSlots(free, parts)
     if (left !== null && left.length < free.length) {
       if (free.some((slot) => !left.includes(slot) && !isNoun(slot))) verbs.push(word)
+      // In `send hello topic orders`, the noun does the job of a preposition.
+      if (rest.length > 0)
+        preposition ??= nounPrepositions.get(free.find((slot) => !left.includes(slot))!)
       free = left
       last = index
-    } else if (fillers.includes(word)) continue
+      continue
+    }
+    const isLast = index === words.length - 1
+    const isArgument =
+      free.length === 0 &&
+      ((programNames.includes(word) && /TOPIC|GROUP|NAME/.test(template)) ||
+        // The text of `send lights on`
+        (isLast && rest.length > 0 && /TEXT|WORDS/.test(template)))
+    if (fillers.includes(word) && !isArgument) {
+      if (prepositions.includes(word)) preposition = word
+      continue
+    }
     // An unknown first word could mean anything.
-    else if (last < 0) return null
-    else rest.push(word)
+    if (last < 0) return null
+    rest.push(...(preposition === undefined ? [] : [preposition]), word)
+    preposition = undefined
   }
   return free.length === 0 ? { rest, verbs, last } : null
 }
@@ -101,11 +136,12 @@ function fillSlots(slots: readonly string[], parts: readonly string[]): readonly
 function matchFlags(slots: readonly string[], words: readonly string[]): readonly string[] | null {
   let kept = words
   for (const slot of slots) {
-    const index = kept.findIndex((word) => listWords(slot).includes(word.split('=')[0]!))
+    const index = kept.findIndex((word) => listWords(slot).includes(splitAlias(word)[0]!))
     if (index < 0) return null
     if (slot.startsWith('+')) continue
-    // `--count 5` is not `--count`.
-    if (/^\d+$/.test(kept[index + 1] ?? '') || /=\d+$/.test(kept[index]!)) return null
+    // Neither `--count 5` nor `--count=false` is `--count`.
+    const [, joined] = splitAlias(kept[index]!)
+    if (/^\d+$/.test(kept[index + 1] ?? '') || !isSwitchedOn(joined)) return null
     kept = kept.toSpliced(index, 1)
   }
   return kept

@@ -55,9 +55,18 @@ export const commonVerbs: ReadonlySet<string> = new Set(
   verbLists.flatMap((list) => list.split(' ')),
 )
 
-/** Words that add nothing to a phrase, unless its pattern has them. */
-export const fillers: readonly string[] =
-  'kafka kcat kafkacat rpk local admin prefix factor all from to in of for on the'.split(' ')
+/** What other CLIs' command lines begin with. */
+export const programNames: readonly string[] = 'kafka kcat kafkacat rpk admin'.split(' ')
+
+/** `roles.ts` checks the word that follows one of these. */
+export const prepositions: readonly string[] = 'from to in of for on'.split(' ')
+
+/** Words that add nothing to a phrase, unless its pattern has them or they stand for an argument. */
+export const fillers: readonly string[] = [
+  ...programNames,
+  ...prepositions,
+  ...'local prefix factor all the'.split(' '),
+]
 
 /**
  * `typed` has patterns separated by commas. A pattern's words may be typed in any order, or joined
@@ -87,6 +96,8 @@ const setsConfig = [
 ].join('|')
 const removesConfig = '+--delete|-d|--delete-config|--unset'
 export const addExecute = 'That is a preview. Add --execute to apply it.'
+export const timeOrOffset =
+  'That number looks like a time. Pass seconds or milliseconds to --to-datetime, or an offset to --to-offset.'
 const figures = 'In a terminal, that shows the records and the size.'
 const copying =
   'Create the new topic with the partitions and configs that "jackdaw topics describe" shows, because a pipe ' +
@@ -96,6 +107,8 @@ const onlyNew = 'Unless you name a start, such as --from-beginning, that only pr
 const somePartitions = '+--topic|--partition'
 const remote = '+--cluster|-b|--bootstrap-server|--brokers'
 const before = '+--offset|-o|--before|--before-offset'
+const kcatKeys =
+  "To put keys into kcat's partitions, add --command-property partitioner=consistent_random."
 
 const topics: readonly Phrase[] = [
   ['topic, topic list, list, metadata, -L, topic --list|--ls', 'topics list'],
@@ -164,8 +177,15 @@ const topics: readonly Phrase[] = [
     'delete-records --topic TOPIC',
   ],
   [
-    `purge ${before}, topic purge ${before}, delete record ${before}, topic delete record ${before}`,
+    // Only with Kafka's own word, `records`, is an offset certain to be the first one that stays.
+    `purge ${before}, topic purge ${before}, delete records ${before}, topic delete records ${before}, ` +
+      'delete record +--before|--before-offset, topic delete record +--before|--before-offset',
     'delete-records --offset-json-file /dev/stdin << {"partitions":[{"topic":"TOPIC","partition":PARTITION,"offset":N}]}',
+  ],
+  [
+    'delete|purge record +--offset|-o, topic delete|purge record +--offset|-o',
+    null,
+    `Kafka can't delete a single record. A tombstone deletes a key from a compacted topic, and "jackdaw delete-records" deletes all records before an offset.`,
   ],
   [
     'config, topic config, config describe, topic config describe, config list, topic config list, ' +
@@ -230,8 +250,13 @@ const records: readonly Phrase[] = [
     'Redirect that to a file.',
   ],
   ['produce, topic produce, produce record', 'produce TOPIC [TEXT]'],
-  ['-P', 'produce TOPIC --input plain'],
-  ['-P', 'produce TOPIC --file FILE'],
+  ['-P', 'produce TOPIC --input plain', `Unlike kcat, that also writes blank lines. ${kcatKeys}`],
+  ['-P', 'produce TOPIC --file FILE', kcatKeys],
+  [
+    '-P +-k +-Z',
+    null,
+    'Unlike kcat, "jackdaw produce" writes blank lines, so with -k and -Z each would be a tombstone that deletes the key. Leave out -Z, or write one tombstone with --no-value.',
+  ],
   ['console consume', 'console-consumer --topic TOPIC'],
   ['console produce', 'console-producer --topic TOPIC'],
   ['restore|import|load, topic restore|import|load', 'produce TOPIC < FILE'],

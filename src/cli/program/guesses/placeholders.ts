@@ -3,7 +3,7 @@ import { formatNames } from '../../../base/format-names.ts'
 import { topicConfigs } from '../../../protocol/configs/topic.ts'
 
 const duration = String.raw`(?:\d+(?:ms|[smhdw]))+`
-const time = String.raw`-?${duration}|\d{9,15}|\d{4}-\d\d-\d\d(?:[T ][\d:.]+(?:Z|[+-][\d:]+)?)?|today|yesterday`
+const time = String.raw`-?${duration}|\d{9,13}|\d{4}-\d\d-\d\d(?:[T ][\d:.]+(?:Z|[+-][\d:]+)?)?|today|yesterday`
 /** A time that other CLIs read as we do. To rpk, a date is in UTC, and `1h` is in the future. */
 const instant = String.raw`\d{10}|\d{13}|\d{4}-\d\d-\d\dT[\d:.]+(?:Z|[+-]\d\d:\d\d)`
 const header = String.raw`[\w.-]+`
@@ -14,6 +14,8 @@ const name = String.raw`(?!-|\d+$)[^=\s]+?`
 const forms = {
   N: String.raw`\d+`,
   M: String.raw`\d+`,
+  /** A time in microseconds or nanoseconds. No partition has that many records. */
+  NANOS: String.raw`\d{14,}`,
   SHIFT: String.raw`[-+]\d+`,
   PARTITION: String.raw`\d+`,
   /** Only the user can work it out. */
@@ -22,7 +24,7 @@ const forms = {
   /** A topic, on a command line that names no other. */
   LONE_TOPIC: String.raw`(?!localhost$)[A-Za-z_][\w.-]*`,
   GROUP: name,
-  NAME: name,
+  NAME: String.raw`(?!.+:\d+$)${name}`,
   TEXT: text,
   FILE: text,
   /** A file, where a format could stand too. */
@@ -48,8 +50,8 @@ const forms = {
   KIND: formatNames.join('|'),
   /** Literal text for a format string. */
   SEPARATOR: String.raw`(?!--|-[A-Za-z])(?:[^%\\]|\\[nrt])+`,
-  /** A separator without escapes. */
-  SIGN: String.raw`[^%\\]+`,
+  /** A separator without escapes. To rpk, braces after a field say how it's encoded. */
+  SIGN: String.raw`(?!\{)[^%\\]+`,
   /** These are `TEXT` in another syntax. */
   ESCAPED: '(?!)',
   QUOTED: '(?!)',
@@ -75,6 +77,8 @@ export function matchForm(form: string, word: string): Bindings | null {
     .map((part, index) =>
       index % 2 === 1 ? `(?<${part}>${forms[part as Placeholder]})` : escapePattern(part),
     )
+  // As in HTTP, the blanks after a header's colon are not part of its value.
+  if (form.startsWith('HEADER:')) source[2] = ':[ \\t]*(?![ \\t])'
   const match = new RegExp(`^${source.join('')}$`, 'su').exec(word)
   if (match === null) return null
   const bindings: Bindings = { ...match.groups }
@@ -87,12 +91,16 @@ export function matchForm(form: string, word: string): Bindings | null {
 
 const escapePattern = (text: string): string => text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')
 
+/** `joined` follows a switch's equals sign, as Go's CLIs allow: `--compact=false`. */
+export const isSwitchedOn = (joined: string | undefined): boolean =>
+  joined === undefined || /^true$/i.test(joined)
+
 /** The values of an option. A list gives one for each of its items. */
 export function fillValues(template: string, bindings: Bindings): string[] {
   const value = fill(template, bindings)
   if (template === 'TOPICS') return value.split(',')
   if (template !== 'HEADERS') return [value]
-  return value.split(',').map((item) => item.replace(/[=:]/, '='))
+  return value.split(',').map((item) => item.replace(/=|:[ \t]*/, '='))
 }
 
 /**

@@ -3,7 +3,7 @@ import { nearest } from '../../../base/nearest.ts'
 import { describeSwallowed, listSwallowed } from '../../options/swallowed.ts'
 import { splitAlias } from '../../options/words.ts'
 import { type Flag, flags } from './flags.ts'
-import { type Bindings, fill, fillValues, matchForm } from './placeholders.ts'
+import { type Bindings, fill, fillValues, isSwitchedOn, matchForm } from './placeholders.ts'
 import type { Syntax } from './syntax.ts'
 
 export interface GivenOption {
@@ -30,6 +30,15 @@ export interface Respelled {
   lacksValue?: true
 }
 
+/** What the rows leave for the end of the line. */
+interface Pending {
+  readonly defaults: string[][]
+  /** Values that become arguments. They follow the names, as in `clusters add NAME ADDRESS`. */
+  readonly operands: string[]
+  /** Set by another CLI's key separator. */
+  splitsLines?: true
+}
+
 const isFlag = (word: string): boolean => /^--?[A-Za-z]/.test(word)
 
 /** `template` is the command that the words are for, and selects the rows. */
@@ -52,18 +61,24 @@ export function respellFlags(
     .flatMap((start) => flags[start]!)
   const rows = [...scoped, ...flags['*']!]
   const rest = [...words]
-  const defaults: string[][] = []
+  const pending: Pending = { defaults: [], operands: [] }
   while (rest.length > 0) {
     if (!isFlag(rest[0]!)) {
       result.operands.push(...(rest[0] === '--' ? rest.splice(0) : rest.splice(0, 1)))
       continue
     }
-    if (!applyRow(rows, rest, syntax, { result, defaults }) && !takeOption(rest, syntax, result))
+    if (!applyRow(rows, rest, syntax, { result, pending }) && !takeOption(rest, syntax, result))
       respellTypo(rest, syntax, result)
     if (syntax.path[0] === 'topics') completeKey(rest, result)
   }
+  // `find --grep x` lacks its topic, so `x` would take that place.
+  const isDisplaced = pending.operands.length > 0 && result.operands.length === 0
+  if (isDisplaced && Number.isFinite(syntax.operandsMax) && syntax.operandsMax > 1)
+    result.isComplete = false
+  result.operands.push(...pending.operands)
+  if (pending.splitsLines) splitFile(result)
   if (result.tail.at(-1) === 'PATH') redirectFile(result)
-  for (const option of defaults) {
+  for (const option of pending.defaults) {
     if (!isReplaced(option[0]!, result.options)) takeOption(option, syntax, result)
   }
   return result
@@ -97,6 +112,14 @@ const replacements: { readonly [flag: string]: RegExp } = {
 export const isReplaced = (flag: string, options: readonly GivenOption[]): boolean =>
   options.some(({ name }) => name === flag || replacements[flag]?.test(name))
 
+/** The `--file` of kafkactl has a record per line, and ours is one record. */
+function splitFile(result: Respelled): void {
+  const files = result.options.filter(({ name }) => name === '--file')
+  if (files.length > 1) rejectRepeat('--file', result)
+  else if (files[0]?.value === '-') result.options.splice(result.options.indexOf(files[0]), 1)
+  else if (files.length === 1 && result.tail.length === 0) result.tail.push('<', 'PATH')
+}
+
 /** kcat's `-l` may stand apart from its file, which is then the last argument. */
 function redirectFile({ options, operands, tail }: Respelled): void {
   const file = options.findIndex(({ name }) => name === '--file')
@@ -127,7 +150,7 @@ function applyRow(
   rows: readonly Flag[],
   rest: string[],
   syntax: Syntax,
-  { result, defaults }: { result: Respelled; defaults: string[][] },
+  { result, pending }: { result: Respelled; pending: Pending },
 ): boolean {
   const [flag = '', joined] = splitAlias(rest[0]!)
   const own = syntax.options.get(flag)
@@ -142,7 +165,8 @@ function applyRow(
     const lacksValue = own?.value === 'required' && isFlag(value ?? '-x')
     if (own !== undefined && !lacksValue && !typed.startsWith('!')) continue
     const bindings = forms === undefined ? {} : matchValue(forms, value)
-    if (bindings === null || (bindings.LONE_TOPIC && namesTopic(rest, result))) continue
+    const hasTopic = pending.operands.length > 0 || namesTopic(rest, result)
+    if (bindings === null || (bindings.LONE_TOPIC && hasTopic)) continue
     const [, fixed = '', optional] = /^(.*?)(?:\[(--.*)\])?$/.exec(ours ?? '')!
     const tokens = fixed.split(' ').filter((token) => token !== '')
     const end = tokens.findIndex((token) => token === '|' || token === '<')
@@ -152,12 +176,17 @@ function applyRow(
     const taken = rest.splice(0, forms !== undefined && joined === undefined ? 2 : 1)
     result.problem ??=
       own === undefined ? `unknown option ${flag}` : `"${taken.join(' ')}" isn't valid here`
-    if (ours === null) {
+    if (ours === null || (forms === undefined && !isSwitchedOn(joined))) {
       result.isComplete = false
-      result.differences.push(note!)
+      result.differences.push(
+        ours === null
+          ? note!
+          : `${taken[0]} has no equivalent, because a switch takes no value here.`,
+      )
       return true
     }
-    if (optional !== undefined) defaults.push(optional.split(' '))
+    if (optional !== undefined) pending.defaults.push(optional.split(' '))
+    if (head.includes('--key-separator')) pending.splitsLines = true
     // An option is repeated for each item of a list.
     const filled = head.flatMap((token, index) =>
       isFlag(token)
@@ -167,7 +196,7 @@ function applyRow(
           ),
     )
     while (filled.length > 0)
-      if (!takeOption(filled, syntax, result)) result.operands.push(filled.shift()!)
+      if (!takeOption(filled, syntax, result)) pending.operands.push(filled.shift()!)
     if (end >= 0 && result.tail.length > 0) rejectRepeat(flag, result)
     if (end >= 0) result.tail.push(...tokens.slice(end).map((token) => fill(token, bindings)))
     // A row without a replacement hands its value to the command's template.
