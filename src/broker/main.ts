@@ -14,6 +14,7 @@ import { chooseLogFilesMax } from '../host/open-files.ts'
 import { canPollProcesses, receiveSignals, systemProcesses } from '../host/processes.ts'
 import { systemRandom } from '../host/random.ts'
 import { standardOutput, watchTerminal } from '../host/stdio.ts'
+import { nameUnknownError } from '../host/system-errors.ts'
 import { allowThreads } from '../host/threads.ts'
 import { withoutSyncs, withoutSyncsWhile } from '../host/unsynced-disk.ts'
 import { syncsAtOnce } from '../log/flushing/flush-rounds.ts'
@@ -108,7 +109,7 @@ export async function run(args: readonly string[], options: RunOptions = {}): Pr
 
 /** "jackdaw start" finds this line in the log and prints it. */
 function reportFailure(error: Error): void {
-  process.stderr.write(`jackdaw broker: ${error.message}\n`)
+  process.stderr.write(`jackdaw broker: ${nameUnknownError(error.message, error)}\n`)
 }
 
 async function serve(

@@ -5,7 +5,7 @@ import { ClusterError } from './brokers.ts'
 import type { LocalCluster } from './local-cluster.ts'
 import { findLogDirectories } from './own-files.ts'
 import { withHome } from './start.ts'
-import { isFullDisk } from './start-failure.ts'
+import { describeFullDisk, isFullDisk } from './start-failure.ts'
 
 /** `remove` must be safe to repeat. */
 export async function withRemovalLock<T>(
@@ -24,7 +24,7 @@ export async function withRemovalLock<T>(
   return withHome(host, home, remove).catch((error) => {
     if (!isFullDisk(error)) throw error
     throw new ClusterError(
-      `the disk of ${home.root} is full\nFree some space on it, and run the command again.`,
+      `${describeFullDisk(error, home.root)}\nFree some space on it, and run the command again.`,
       { cause: error },
     )
   })

@@ -6,6 +6,7 @@ import { joinWords, nameBrokers } from '../base/format.ts'
 import { groupBy } from '../base/group-by.ts'
 import { plainWord } from '../base/shell-word.ts'
 import { terminalText } from '../base/terminal-text.ts'
+import { isDiskFull, isQuotaSpent } from '../host/full-disk.ts'
 import { ClusterError } from './brokers.ts'
 import type { Exit } from './foreground-link.ts'
 import { type Home, logPath } from './home.ts'
@@ -15,19 +16,26 @@ export interface FailedHome extends Home {
   readonly isTemporary?: boolean | undefined
 }
 
-/** Looks for the system's error codes, which a broker's last message also contains. */
-export const isFullDisk = (error: unknown): boolean => /\b(ENOSPC|EDQUOT)\b/.test(String(error))
+/** Of a broker's error, only its message arrives, which contains the system's code. */
+export const isFullDisk = (error: unknown): boolean =>
+  isDiskFull(error) || /\b(ENOSPC|EDQUOT)\b/.test(String(error))
+
+/** A spent quota is named, because `df` then shows free space. */
+export const describeFullDisk = (error: unknown, path: string): string =>
+  isQuotaSpent(error) || /\bEDQUOT\b/.test(String(error))
+    ? `your quota on the disk of ${path} is spent`
+    : `the disk of ${path} is full`
 
 /** Returns any other error as it is. */
 export function explainFullDisk(error: unknown, { root, isTemporary }: FailedHome): unknown {
   if (!isFullDisk(error)) return error
   if (isTemporary) {
     return new ClusterError(
-      `the disk of ${dirname(root)} is full, and starting requires about 1 MB`,
+      `${describeFullDisk(error, dirname(root))}, and starting requires about 1 MB`,
     )
   }
   return new ClusterError(
-    `the disk of ${root} is full, and starting requires about 1 MB. While no broker is ` +
+    `${describeFullDisk(error, root)}, and starting requires about 1 MB. While no broker is ` +
       `running, you can delete ${join(root, 'logs')}, and the ` +
       `directories of topics that you no longer need from ${join(root, 'data')}`,
   )

@@ -1,11 +1,11 @@
 import type { Disk, File } from './disk.ts'
+import { hasErrorCode } from './system-errors.ts'
+
+export const isQuotaSpent = (error: unknown): boolean => hasErrorCode(error, 'EDQUOT')
 
 /** Whether the error or its cause says that the disk is full, or the user's quota is spent. */
-export function isDiskFull(error: unknown): boolean {
-  if (!(error instanceof Error)) return false
-  const { code } = error as NodeJS.ErrnoException
-  return code === 'ENOSPC' || code === 'EDQUOT' || isDiskFull(error.cause)
-}
+export const isDiskFull = (error: unknown): boolean =>
+  hasErrorCode(error, 'ENOSPC') || isQuotaSpent(error)
 
 /**
  * A disk that repeats a write once if it finds no room and `freeSpace` makes some. A failed sync is

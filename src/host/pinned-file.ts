@@ -1,5 +1,6 @@
 import fs from 'node:fs'
 import { isWindows } from './platform.ts'
+import { findErrorCode } from './system-errors.ts'
 
 /**
  * A file or directory that is kept open, to notice when its path leads to another one. File systems
@@ -21,7 +22,7 @@ export class PinnedFile {
       const pinned = fs.fstatSync(this.#descriptor, { bigint: true })
       return there.ino === pinned.ino && there.dev === pinned.dev
     } catch (error) {
-      return !['ENOENT', 'ENOTDIR', 'ESTALE'].includes((error as NodeJS.ErrnoException).code ?? '')
+      return !['ENOENT', 'ENOTDIR', 'ESTALE'].includes(findErrorCode(error) ?? '')
     }
   }
 

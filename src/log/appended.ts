@@ -1,6 +1,6 @@
 /** The options and results of an append. */
 
-import { isDiskFull } from '../host/full-disk.ts'
+import { isDiskFull, isQuotaSpent } from '../host/full-disk.ts'
 import type { ErrorName } from '../protocol/errors.ts'
 
 export interface Appended {
@@ -25,6 +25,8 @@ export interface Refused {
   readonly message: string | null
   readonly recordErrors: readonly { batchIndex: number; message: string | null }[]
   readonly isDiskFull?: true
+  /** Set together with `isDiskFull`. */
+  readonly isQuotaSpent?: true
 }
 
 export interface AppendOptions {
@@ -56,5 +58,6 @@ export function refused({
     message,
     recordErrors: [],
     ...(isDiskFull(cause) && { isDiskFull: true }),
+    ...(isQuotaSpent(cause) && { isQuotaSpent: true }),
   }
 }

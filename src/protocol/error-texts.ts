@@ -233,3 +233,4 @@ const irregular: { readonly [name in ErrorName]?: string } = {
  * releases recognize it, so don't reword it.
  */
 export const diskFullText = 'The disk of the broker is full.'
+export const quotaSpentText = 'The disk quota of the broker is spent.'

@@ -6,6 +6,7 @@ import { DiskSpace } from '../../src/log/directories/disk-space.ts'
 import { reserveFile } from '../../src/log/directories/names.ts'
 import { SimDisk } from '../sim/disk.ts'
 import { SeededRandom } from '../sim/random.ts'
+import { createUnnamedError } from '../support/unnamed-error.ts'
 import { append, batch, defaults, topicId, world } from './support.ts'
 
 /** On a disk of this size, records leave 8000 bytes free, copies 4000 and state 1000. */
@@ -98,4 +99,23 @@ test.each([
   await setImmediate()
   expect(disk.names('/data').filter((name) => name.startsWith('t-0'))).toHaveLength(foldersLeft)
   expect(logs.directories()[0]!.online).toBe(true)
+})
+
+test('records wait while a quota has no room for the reserve, and state uses what is left', () => {
+  const disk = new SimDisk()
+  disk.makeDirectory('/data')
+  disk.space = () => ({ totalBytes, usableBytes: totalBytes })
+  const writeFile = disk.writeFile.bind(disk)
+  const spy = vi.spyOn(disk, 'writeFile').mockImplementation((path, bytes) => {
+    writeFile(path, bytes.subarray(0, 10))
+    throw createUnnamedError('EDQUOT')
+  })
+  const space = new DiskSpace({ disk, random: new SeededRandom(1) }, '/data', { removeNow() {} })
+  space.keepsReserve = true
+  const uses = ['records', 'state', 'copies', 'records'] as const
+  expect(uses.map((use) => space.admits(100, use))).toEqual([false, true, false, false])
+  expect(disk.stat(`/data/${reserveFile}`)).toBeNull()
+  spy.mockRestore()
+  expect(space.admits(100, 'records')).toBe(true)
+  expect(disk.stat(`/data/${reserveFile}`)).not.toBeNull()
 })

@@ -18,6 +18,7 @@ import {
   type Stat,
 } from '../../src/host/disk.ts'
 import { adaptToWindows } from '../../src/host/windows/disk.ts'
+import { createUnnamedError } from '../support/unnamed-error.ts'
 import type { SeededRandom } from './random.ts'
 import { enforceWindowsRules } from './windows-rules.ts'
 
@@ -573,6 +574,7 @@ function copyOf(
 }
 
 function failure(code: string, path: string): NodeJS.ErrnoException {
+  if (code === 'EDQUOT') return createUnnamedError(code)
   return Object.assign(new Error(`${code}: ${path}`), { code })
 }
 

@@ -7,7 +7,7 @@ import {
   producerEpochOf,
   producerIdOf,
 } from '../../protocol/batch/layout.ts'
-import { diskFullText } from '../../protocol/error-texts.ts'
+import { diskFullText, quotaSpentText } from '../../protocol/error-texts.ts'
 import { code, type ErrorName, errorName } from '../../protocol/errors.ts'
 import { isInternalTopic } from '../../protocol/names.ts'
 import { refusalPrefixes } from '../../protocol/reasons.ts'
@@ -238,6 +238,7 @@ function afterHandOver(
 
 function refused(index: number, outcome: AppendOutcome & { ok: false }): PartitionResponse {
   const { error, message, recordErrors, logStartOffset } = outcome
+  const fullText = outcome.isQuotaSpent ? quotaSpentText : diskFullText
   return {
     ...produceError(index, error),
     // Kafka finds these errors before it accesses the log.
@@ -248,7 +249,7 @@ function refused(index: number, outcome: AppendOutcome & { ok: false }): Partiti
       batchIndexErrorMessage: text,
     })),
     // Kafka only sends a message for errors of single records (KIP-467).
-    errorMessage: recordErrors.length > 0 ? message : outcome.isDiskFull ? diskFullText : null,
+    errorMessage: recordErrors.length > 0 ? message : outcome.isDiskFull ? fullText : null,
   }
 }
 

@@ -2,6 +2,7 @@ import { terminalText } from '../../base/terminal-text.ts'
 import { UserError } from '../../base/user-error.ts'
 import { ClusterError } from '../../cluster/brokers.ts'
 import { isClosedPipe } from '../../compat/tool-error.ts'
+import { nameUnknownError } from '../../host/system-errors.ts'
 import { describeError } from '../../protocol/describe-error.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import { rewordKafkaText } from '../output/kafka-wording.ts'
@@ -26,7 +27,12 @@ export function reportError(
   const name = command === undefined ? 'jackdaw' : `jackdaw ${command}`
   // A system error quotes a path as it is.
   const sentence = isSystemError(error) ? terminalText(error.message) : describeError(error)
-  printProblem({ stderr }, name, rewordKafkaText(sentence), ...(hint === null ? [] : [hint]))
+  printProblem(
+    { stderr },
+    name,
+    rewordKafkaText(nameUnknownError(sentence, error)),
+    ...(hint === null ? [] : [hint]),
+  )
   return 1
 }
 

@@ -1,5 +1,6 @@
 import { exceptionText, isException } from '../../compat/exceptions.ts'
 import { isClosedPipe, isFinal, ToolError } from '../../compat/tool-error.ts'
+import { nameUnknownError } from '../../host/system-errors.ts'
 import { describeError } from '../../protocol/describe-error.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import { HungUp } from '../../wire/hung-up.ts'
@@ -87,7 +88,7 @@ function printForScript(error: unknown, { declaration }: Tool, machine: Machine)
  */
 function printForPerson(error: unknown, { declaration }: Tool, machine: Machine): number {
   const { stdout, stderr, argv, commands } = machine
-  const sentence = describeError(error)
+  const sentence = nameUnknownError(describeError(error), error)
   if (isHelp(sentence, declaration)) {
     const wasAsked = argv.length > 0
     const output = wasAsked ? stdout : stderr

@@ -3,7 +3,7 @@ import { zeroUuid } from '../../base/uuid.ts'
 import { produce } from '../../protocol/apis/produce.ts'
 import { RecordCursor } from '../../protocol/batch/cursor.ts'
 import { headerSize } from '../../protocol/batch/layout.ts'
-import { diskFullText, errorTexts } from '../../protocol/error-texts.ts'
+import { diskFullText, errorTexts, quotaSpentText } from '../../protocol/error-texts.ts'
 import { type ErrorName, fateOf, KafkaError } from '../../protocol/errors.ts'
 import type { RequestOf, ResponseOf } from '../../protocol/schema.ts'
 import type { Cluster } from '../cluster.ts'
@@ -115,7 +115,8 @@ const inconclusiveErrors: readonly ErrorName[] = [
 
 /** Whether a response with this error leaves it open if the batch is stored. */
 export function isInconclusive(error: ErrorName, response: PartitionResponse): boolean {
-  if (inconclusiveErrors.includes(error)) return response.errorMessage !== diskFullText
+  if (inconclusiveErrors.includes(error))
+    return ![diskFullText, quotaSpentText].includes(response.errorMessage ?? '')
   // A leader that loses the partition while it waits for its followers still reports the offset.
   return fateOf(error) === 'refresh' && response.baseOffset >= 0n
 }

@@ -5,6 +5,7 @@
  */
 
 import type { Disk } from '../../host/disk.ts'
+import { isQuotaSpent } from '../../host/full-disk.ts'
 import type { Random } from '../../host/random.ts'
 import { reserveFile } from './names.ts'
 
@@ -47,6 +48,8 @@ type Trash = { removeNow(): void }
 export class DiskSpace {
   /** Whether to create the reserve file, with the next write that leaves room for it. */
   keepsReserve = false
+  /** Set while the user's quota has no room for the reserve. Free space doesn't show a quota. */
+  quotaError: unknown = null
   readonly #host: SpaceHost
   readonly #path: string
   readonly #trash: Trash
@@ -73,8 +76,11 @@ export class DiskSpace {
     this.#creditBytes = Math.min(creditBytesMax, Math.max(0, spareBytes / creditShares))
     if (spareBytes >= 0) {
       const size = Math.floor(reserveBytes * findScale(space))
-      if (this.keepsReserve && !this.#hasReserve && spareBytes > 2 * size) this.#reserve(size)
-      return true
+      const isDue = this.keepsReserve && !this.#hasReserve && spareBytes > 2 * size
+      if (isDue && (this.quotaError === null || use !== 'state')) this.#reserve(size)
+      if (this.quotaError === null) return true
+      this.#creditBytes = 0
+      return use === 'state'
     }
     this.#trash.removeNow()
     if (findSpareBytes(space, use) >= bytes) return true
@@ -105,12 +111,17 @@ export class DiskSpace {
   #reserve(size: number): void {
     const { disk, random } = this.#host
     const path = `${this.#path}/${reserveFile}`
+    this.quotaError = null
     try {
       // Zeros would take no room on a file system that compresses.
       if (disk.stat(path)?.size !== size) disk.writeFile(path, random.bytes(size))
       this.#hasReserve = true
-    } catch {
+    } catch (error) {
       // The write that follows reports a disk that fails.
+      if (!isQuotaSpent(error)) return
+      this.quotaError = error
+      // What was written of the reserve is the room that is left for metadata.
+      this.free()
     }
   }
 }

@@ -9,6 +9,7 @@ import { uuidFrom } from '../../base/uuid.ts'
 import type { DirectoryLock } from '../../host/directory-lock.ts'
 import { DirectorySyncError, type Disk } from '../../host/disk.ts'
 import { isDiskFull } from '../../host/full-disk.ts'
+import { nameUnknownError } from '../../host/system-errors.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import { isInternalTopic } from '../../protocol/names.ts'
 import type { LogContext } from '../context.ts'
@@ -393,6 +394,7 @@ export class LogDirectory {
   #claimSpace(topic: string, bytes: number, use: SpaceUse): void {
     if (topic === metadataTopic) return
     if (this.space.admits(bytes, isInternalTopic(topic) ? 'state' : use)) return
+    if (this.space.quotaError !== null) throw this.handleDiskError(this.space.quotaError)
     const error = new Error('ENOSPC: the rest is reserved for metadata')
     throw this.handleDiskError(Object.assign(error, { code: 'ENOSPC' }))
   }
@@ -405,11 +407,12 @@ export class LogDirectory {
     if (code === undefined) throw error
     const full = isDiskFull(error)
     const advice = adviceOn(code)
+    const reason = nameUnknownError(error.message, error)
     const failure = new KafkaError(
       'KAFKA_STORAGE_ERROR',
       full
-        ? `the disk of ${this.path} is full (${error.message}): free some space, or set a retention limit`
-        : `the log directory ${this.path} failed (${error.message})${advice === null ? '' : `: ${advice}`}`,
+        ? `the disk of ${this.path} is full (${reason}): free some space, or set a retention limit`
+        : `the log directory ${this.path} failed (${reason})${advice === null ? '' : `: ${advice}`}`,
       { cause: error },
     )
     if (full && !final && !(error instanceof DirectorySyncError)) return failure

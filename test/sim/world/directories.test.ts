@@ -263,6 +263,7 @@ test.each([
 
 test.each([
   ['ENOSPC', 'The disk of the broker is full.'],
+  ['EDQUOT', 'The disk quota of the broker is spent.'],
   ['EIO', null],
 ] as const)('a producer is told whether the disk is full after %s', async (fault, errorMessage) => {
   const { world, broker } = await started(1)

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { WriteLedger } from '../../../../src/cli/tools/console-producer/ledger.ts'
 import type { ProducerOptions, RecordFate } from '../../../../src/client/producer/settings.ts'
 import { produce } from '../../../../src/protocol/apis/produce.ts'
-import { diskFullText } from '../../../../src/protocol/error-texts.ts'
+import { diskFullText, quotaSpentText } from '../../../../src/protocol/error-texts.ts'
 import { code, type ErrorName } from '../../../../src/protocol/errors.ts'
 import type { Fault } from '../../../client/support/scripted-cluster.ts'
 import { pass, play } from '../../../client/support/time.ts'
@@ -126,6 +126,15 @@ test.each([
     },
     fate: 'refused',
     why: 'the disk is full',
+  },
+  {
+    response: {
+      errorCode: code('KAFKA_STORAGE_ERROR'),
+      baseOffset: -1n,
+      errorMessage: quotaSpentText,
+    },
+    fate: 'refused',
+    why: 'the disk quota is spent',
   },
   { response: null, fate: 'unknown', why: 'the response leaves its partition out' },
 ])('a record is $fate if $why', async ({ response, fate }) => {
