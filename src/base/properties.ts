@@ -1,4 +1,5 @@
 import { isUtf8 } from 'node:buffer'
+import { terminalText } from './terminal-text.ts'
 import { decodeText, isUnicode } from './text.ts'
 
 /**
@@ -22,7 +23,7 @@ export function parsePropertiesFile(text: string, file: string): Map<string, str
     return parseProperties(text)
   } catch (cause) {
     const advice = 'Write a literal backslash as \\\\.'
-    throw new SyntaxError(`${file}: ${(cause as Error).message} ${advice}`, { cause })
+    throw new SyntaxError(`${terminalText(file)}: ${(cause as Error).message} ${advice}`, { cause })
   }
 }
 

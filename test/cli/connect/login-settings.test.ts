@@ -207,3 +207,13 @@ test("a malformed escape names the file for a person, and keeps Java's text for 
     )
   }
 })
+
+test("a malformed file's name can't control the terminal", () => {
+  const directory = mkdtempSync(join(tmpdir(), 'settings-'))
+  onTestFinished(() => rmSync(directory, { recursive: true }))
+  const path = join(directory, 'a\x1b[2J.properties')
+  for (const content of [String.raw`a=C:\users`, 'a=\x80']) {
+    writeFileSync(path, content, 'latin1')
+    expect(() => readProperties(path)).toThrow(String.raw`a\u001b[2J.properties`)
+  }
+})

@@ -1,5 +1,6 @@
 import { decodeProperties, parsePropertiesFile } from '../../../base/properties.ts'
 import { findSwallowedSecret } from '../../../base/secret-settings.ts'
+import { terminalText } from '../../../base/terminal-text.ts'
 import { illegalArgument, isException, javaError, noSuchFile } from '../../../compat/exceptions.ts'
 import type { ToolError } from '../../../compat/tool-error.ts'
 import { isNamedPipe, readBinaryFile, readTextFile } from '../../../host/files.ts'
@@ -50,7 +51,8 @@ function readSettings(path: string, parse: typeof parsePropertiesFile): Map<stri
   try {
     return parse(decodeProperties(bytes, path), path)
   } catch (error) {
-    const { message, cause } = error as Error
+    const { cause } = error as Error
+    const message = terminalText((error as Error).message)
     // A script gets Java's text, which doesn't name the file.
     throw illegalArgument(cause instanceof Error ? cause.message : message, message)
   }
