@@ -20,6 +20,7 @@ interface Printing {
 const prefixBytes = 5
 /** A `long` of more than 2^24, such as a timestamp, begins like a prefix. */
 const longBytes = 8
+const probeTimeoutMs = 2000
 
 export class SchemaIdWatch {
   readonly #printing: Printing
@@ -72,11 +73,20 @@ export class SchemaIdWatch {
 
   async #explain(): Promise<void> {
     const { target, machine, isPlain, warn } = this.#printing
-    const { findServersOfRecords } = await import('../connect/find-registry.ts')
+    const { findServersOfRecords, isRegistryNamed } = await import('../connect/find-registry.ts')
     const problem = 'records that start with a schema ID are printed as bytes'
     let servers: RegistryServer[] | null = null
     try {
       servers = await findServersOfRecords(target, machine, { isRead: true, isTentative: true })
+      // The usual port is only a guess, and any program may have it.
+      const [guess] = isRegistryNamed(target, machine) ? [] : (servers ?? [])
+      const { isRegistry } = await import('../../registry/client/probe.ts')
+      if (guess !== undefined && !(await isRegistry(guess, { timeoutMs: probeTimeoutMs }))) {
+        servers = null
+        const { findLostPort } = await import('../connect/local-registry.ts')
+        const lost = await findLostPort(target, machine)
+        if (lost !== null) return warn(`${problem}, and ${lost.note}`)
+      }
     } catch (error) {
       const { LostRegistry } = await import('../../registry/client/lost-registry.ts')
       if (error instanceof LostRegistry) return warn(`${problem}, and ${error.message}`)

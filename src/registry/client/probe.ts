@@ -27,6 +27,17 @@ export async function identifyRegistry(url: string, limits: Limits): Promise<Reg
   return { make: 'jackdaw', clusterId: await registry.getKafkaClusterId() }
 }
 
+/** Whether the server answers as a registry of any make does, even if that is a refusal. */
+export async function isRegistry(server: RegistryServer, limits: Limits): Promise<boolean> {
+  try {
+    await new SchemaRegistry([server], limits).hasSubjects()
+    return true
+  } catch (error) {
+    if (!(error instanceof RegistryError)) throw error
+    return error.errorCode !== null
+  }
+}
+
 /** Whether a Jackdaw registry shows that it has no schemas. ACLs may keep it from showing that. */
 export async function isEmptyRegistry(server: RegistryServer, limits: Limits): Promise<boolean> {
   const registry = new SchemaRegistry([server], limits)

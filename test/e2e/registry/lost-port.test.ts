@@ -70,6 +70,26 @@ describe.skipIf(composeObstacle !== null)('after a registry has lost its port', 
     })
   })
 
+  test("a read goes on if the running broker's file has become malformed", async () => {
+    await sh(String.raw`printf '\0\0\0\0\1\16\n' | console-producer --topic seats; jackdaw stop`)
+    await takePort(webServer)
+    await sh(
+      String.raw`jackdaw start; printf '%s\n' 'x=C:\users' >> "$JACKDAW_HOME"/broker-1.properties`,
+    )
+    for (const line of [read, 'jackdaw find seats', 'jackdaw consume seats --to end'])
+      expect(await sh(line), line).toMatchObject({ code: 0, stdout: expect.stringMatching(/./) })
+  })
+
+  test('a piped read advises a registry, but not a web server on its port', async () => {
+    const piped = 'jackdaw consume seats --to end'
+    expect((await sh(`${write} && ${piped}`)).stderr).toContain('--registry http://127.0.0.1:8081')
+    await sh('jackdaw stop')
+    await takePort(webServer)
+    expect((await sh(piped)).stderr).toContain(`printed as bytes, and ${lost}`)
+    const { stderr } = await sh(`jackdaw stop && jackdaw start --no-registry && ${piped}`)
+    expect(stderr).toContain('to decode them, add --registry URL')
+  })
+
   test('a container node names the port, and an option that reaches the other node', async () => {
     const inNode = (id: number) => `JACKDAW_HOME=$PWD/${id} XDG_STATE_HOME=$PWD/state-${id}`
     const nodes = [
