@@ -45,6 +45,11 @@ export function skimClusterId(directory: string): string | null {
   return /^version=\d/m.test(text) ? (/^cluster\.id=(\S+)/m.exec(text)?.[1] ?? null) : null
 }
 
+/** Whether the directory has a `meta.properties` that this user can't read. */
+export const hidesClusterId = (directory: string): boolean =>
+  listFiles(directory).includes(metaPropertiesFile) &&
+  readStart(join(directory, metaPropertiesFile), 1) === null
+
 /** Any one sign is enough, so that a damaged or half-formatted directory counts. */
 export function isLogDirectory(disk: Disk, directory: string): boolean {
   const isSign = (name: string) =>

@@ -4,6 +4,7 @@ import { basename, dirname, join, resolve, sep } from 'node:path'
 import {
   hasJackdawFiles,
   hasPartitions,
+  hidesClusterId,
   isLogDirectory,
   listForeignDirectories,
   skimClusterId,
@@ -85,8 +86,8 @@ export function listNamedDirectories(local: LocalCluster, ids: readonly number[]
 }
 
 /**
- * The log directories in `data`, except those that show another cluster's ID and no sign of Jackdaw,
- * such as the volume of a container with Apache Kafka.
+ * The log directories in `data`, except those that show another cluster's ID, or hide theirs, and
+ * have no sign of Jackdaw, such as the volume of a container with Apache Kafka.
  */
 export function listOwnLogDirectories(
   { host, home }: LocalCluster,
@@ -96,8 +97,11 @@ export function listOwnLogDirectories(
   const clusterIds = own.flatMap((path) => skimClusterId(path) ?? [])
   const isOthers = (path: string) => {
     const clusterId = skimClusterId(path)
-    if (clusterId === null || clusterIds.includes(clusterId)) return false
-    return !hasJackdawFiles(path)
+    const isOfOther =
+      clusterId === null
+        ? hidesClusterId(path) && !own.includes(findLinkTarget(path))
+        : !clusterIds.includes(clusterId)
+    return isOfOther && !hasJackdawFiles(path)
   }
   return findLogDirectories(host.disk, home).filter((path) => !isOthers(path))
 }
@@ -125,9 +129,12 @@ export function removeCluster(
     disk,
     ids.map((id) => propertiesPath(home, id)),
   )
+  // A closed directory in `data` is among what is left.
+  const data = join(findLinkTarget(home.root), basename(dataRoot(home))) + sep
+  const isClosed = (path: string) => !path.startsWith(data) && isListingDenied(path)
   const records = [
     ...linked.filter((path) => mayHoldRecords(disk, path)),
-    ...named.filter((path) => hasPartitions(disk, path) || isListingDenied(path)),
+    ...named.filter((path) => hasPartitions(disk, path) || isClosed(path)),
   ]
   return {
     records: [...new Set(records)],

@@ -2,6 +2,7 @@
 import { existsSync, readdirSync, realpathSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
+import { lockDirectory } from '../../../src/host/directory-lock.ts'
 import { optionalRows } from '../../support/optional-rows.ts'
 import { which } from '../../support/project.ts'
 import { newSession, type Session } from '../session.ts'
@@ -53,6 +54,49 @@ test.each([
     'data/kafka/t-0',
     'data/kafka/t-0/partition.metadata',
   ])
+})
+
+const startWithSecond = `jackdaw start --override log.dirs=$JACKDAW_HOME/data/1,$JACKDAW_HOME/data/1b &&
+  jackdaw topics create t -p 2 && jackdaw stop && echo log.dirs=$JACKDAW_HOME/data/1b >> ${file}`
+
+test.runIf(canBeDenied)(
+  "reset spares a directory whose meta.properties it may not open, unless it's a broker's",
+  async () => {
+    await run(`${startWithSecond} && ${plantKafka} && rm -f home/data/1*/.jackdaw* &&
+    chmod 0 home/data/*/meta.properties`)
+    const { stderr } = await run(`${asUser} jackdaw reset --yes`)
+    expect(stderr).toContain("kept what it can't identify as the cluster's: data/kafka\n")
+    expect(readdirSync(join(session.home, 'data'))).toEqual(['kafka'])
+    expect(existsSync(join(session.home, 'data/kafka/t-0/partition.metadata'))).toBe(true)
+  },
+)
+
+test.runIf(canBeDenied)(
+  "reset names a log directory in data that it can't list, and doesn't call it outside",
+  async () => {
+    await run(`${startWithSecond} && chmod 0 home/data/1b`)
+    const { stdout, stderr } = await run(
+      `${asUser} jackdaw reset --yes; code=$?; chmod 700 home/data/1b; exit $code`,
+    )
+    expect(stdout).toBe(`removed the cluster in ${session.home}\n`)
+    expect(stderr).toContain("kept what it can't identify as the cluster's: data/1b\n")
+  },
+)
+
+test("reset removes the lock of a failed first start, but not a user's file of that name", async () => {
+  await run('mkdir home && touch home/.lock && jackdaw reset --yes')
+  expect(readdirSync(session.home)).toEqual([])
+  expect(await session.sh('echo mine > home/.lock && jackdaw reset --yes')).toMatchObject({
+    code: 1,
+  })
+  expect(readdirSync(session.home)).toEqual(['.lock'])
+})
+
+test('reset leaves a lock that a start holds', async () => {
+  await run('mkdir home')
+  const lock = lockDirectory(session.home)
+  const said = await session.sh('jackdaw reset --yes').finally(() => lock.release())
+  expect(said).toMatchObject({ code: 1, stderr: expect.stringContaining('is in use by') })
 })
 
 test('an error about the file names it, and another cluster starts on other ports', async () => {
