@@ -45,7 +45,9 @@ describe.skipIf(!hasTools)('the commands run (needs bash, jq and `script` of uti
       const isCompared = output !== null && !note.isLive
       const normalize = (text: string) => mask(hideVariation(text, note), output!)
       const isUnsettled = (text: string) =>
-        isCompared && hasLateFigures.test(line) && normalize(text) !== normalize(output)
+        isCompared &&
+        (note.isAwaited || hasLateFigures.test(line)) &&
+        normalize(text) !== normalize(output)
       let screen = await runCommand(session, line, note)
       while (isUnsettled(screen.text) && performance.now() < deadline)
         screen = await runCommand(session, line, note)

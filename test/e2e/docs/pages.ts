@@ -12,6 +12,8 @@ export interface Note {
   readonly code?: number
   /** The page shows one moment of a changing screen, which isn't compared. */
   readonly isLive?: boolean
+  /** The page tells the reader to wait, so the command is repeated until it shows the output. */
+  readonly isAwaited?: boolean
   /** The parts of the output that differ between runs. */
   readonly varies?: RegExp
   /** The parts of the output that only some runs print. */
@@ -87,6 +89,7 @@ export const pages: readonly Page[] = [
       'broker balance': { varies: /(?<=→ \d+) +\d+ → \d+(?= +\d+ → 3\d|$)|\d+ leaders?/gm },
       'produce visits': { typed: pressCtrlC('records/s'), code: 130 },
       'consume visits': { typed: pressCtrlC('"id"'), code: 130 },
+      'consume news prices': { isAwaited: true },
       'lag stats --watch': { typed: pressCtrlC('\n'), code: 130, isLive: true },
     },
   },

@@ -1,5 +1,6 @@
 import { refused } from '../../../compat/tool-error.ts'
 import { explainIgnored } from '../../connect/ineffective-configs.ts'
+import { createLateExplainer } from '../../connect/late-configs.ts'
 import { isScreen } from '../../output/form.ts'
 import { announce } from '../../output/messages.ts'
 import type { Run } from '../../run/admin-tool.ts'
@@ -31,13 +32,15 @@ export function prepareConfigChange(
     const notes = isScreen(run.form, run.machine)
       ? await explainIgnored(cluster, 'topic', changes.set)
       : []
+    const explainLate = createLateExplainer(cluster, changes)
     for (const name of topics) {
       const change = { type: 'topics', name, changes } as const
       const unset = isScreen(run.form, run.machine) ? await listUnset(cluster, change) : []
       await alterResource(cluster, change)
+      const late = isScreen(run.form, run.machine) ? await explainLate(name) : []
       announce(
         run,
-        [describeChanges(changes, name, unset), ...notes].join(' '),
+        [describeChanges(changes, name, unset), ...notes, ...late].join(' '),
         `Completed updating config for topic ${name}.\n`,
       )
     }

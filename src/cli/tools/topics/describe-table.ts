@@ -72,6 +72,7 @@ export async function formatDescriptions(
   const partitions = all.flatMap((topic) => topic.partitions)
   const notes = [
     ...(amounts === null ? [] : explainFigures(amounts, listedNames)),
+    ...(listed.some((topic) => exceedsRetention(topic, amounts)) ? [sizeNote] : []),
     ...(isLate && signs.outage === null ? [lateNote] : []),
     ...describeReplication(
       all.map((topic) => ({ ...topic, isInternal: false, minIsr: minIsrOf(topic) })),
@@ -152,9 +153,22 @@ function listRareColumns(
   ]
 }
 
-/** The values in effect, whether the topic, the broker or a default sets them. */
-function describeRetention({ configs }: TopicView): string {
-  const read = (name: string) => configs.find((config) => config.name === name)?.value ?? null
+/** The value in effect, whether the topic, the broker or a default sets it. */
+const readConfig = ({ configs }: TopicView, name: string): string | null =>
+  configs.find((config) => config.name === name)?.value ?? null
+
+const sizeNote =
+  'A partition is larger than retention.bytes, because a broker only deletes whole segments, and checks every 5m by default.'
+
+function exceedsRetention(topic: TopicView, amounts: Measurement | null): boolean {
+  const limit = Number(readConfig(topic, 'retention.bytes') ?? -1)
+  if (limit < 0 || !readConfig(topic, 'cleanup.policy')?.includes('delete')) return false
+  const partitions = amounts?.topics.get(topic.name)?.partitions ?? []
+  return partitions.some(({ bytes }) => bytes !== null && bytes > limit)
+}
+
+function describeRetention(topic: TopicView): string {
+  const read = (name: string) => readConfig(topic, name)
   const [policy, ms, bytes] = ['cleanup.policy', 'retention.ms', 'retention.bytes'].map(read)
   if (policy == null || ms == null || bytes == null) return 'retention unknown'
   const limits = [
