@@ -32,7 +32,7 @@ export function toPositive(value: number): number {
   return value & 0x7fffffff
 }
 
-/** The partition for a key, as the default partitioner of every Kafka client chooses it. */
+/** The partition for a key, as the default partitioner of Kafka's Java client chooses it. */
 export function partitionForKey(
   key: Uint8Array,
   partitionCount: number,

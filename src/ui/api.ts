@@ -240,6 +240,12 @@ export interface ProduceInput {
   readonly key: Written | null
   readonly value: Written | null
   readonly headers: readonly { readonly key: string; readonly value: Written | null }[]
+  /** The record that is copied, with its key as it's stored. */
+  readonly original?: {
+    readonly topic: string
+    readonly partition: number
+    readonly key: Written | null
+  }
 }
 
 /** A subject of the schema registry: a name, under which each change of a schema is a version. */

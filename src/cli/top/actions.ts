@@ -127,6 +127,8 @@ export function produceForm({ cluster }: Console, { topic, like }: WrittenTo): F
       }
       const { partition, offset } = await produceMessage(cluster, {
         topic,
+        original:
+          like && old ? { topic: like.topic, partition: like.partition, key: old.key } : undefined,
         key: old !== null && key === texts.key ? old.key : key === '' ? null : Buffer.from(key),
         value: old !== null && value === texts.value ? old.value : Buffer.from(value),
         headers: old !== null && headers === texts.headers ? old.headers : headersOf(headers),

@@ -131,7 +131,8 @@ async function produce(
     else [parts[side], headers] = [encoded.bytes, encoded.headers]
   }
   if (faults.length > 0) return { faults }
-  return produceMessage(cluster, { topic, partition, ...parts, headers })
+  const original = input.original && { ...input.original, key: bytesOf(input.original.key) }
+  return produceMessage(cluster, { topic, partition, ...parts, headers, original })
 }
 
 /** A browser can't name a schema file, because it must not read the server's files. */

@@ -58,6 +58,24 @@ describe.skipIf(!hasTerminals)('jackdaw top (needs `script` of util-linux)', () 
     expect((await top.finished).code).toBe(0)
   })
 
+  test("a copy of librdkafka's key stays in its partition", async () => {
+    await session.sh(`jackdaw topics create hashed -p 12 &&
+      jackdaw produce hashed old -k u4 --command-property partitioner=consistent_random`)
+    const top = begin()
+    await top.until(/^hashed/m)
+    top.type('/hashed\r\r')
+    await top.until(/u4 +old/)
+    top.type('\r')
+    await top.until(/Value/)
+    top.type('w')
+    await top.until('Produce a record to hashed')
+    top.type('\r')
+    await top.until('Produced to partition 5,')
+    top.type('\u0003')
+    await top.finished
+    await session.sh('jackdaw topics delete hashed')
+  })
+
   test('a user creates a topic, writes a record, and lets a group read it again', async () => {
     const top = begin()
     await top.until('healthy')

@@ -295,6 +295,15 @@ describe.skipIf(!hasBrowser)(`schemas in a browser${missingBrowser}`, { timeout:
     return lines.map((line) => JSON.parse(line))
   }
 
+  test("a copy of librdkafka's key stays in its partition", async () => {
+    await session.sh(`jackdaw topics create hashed -p 12 &&
+      jackdaw produce hashed old -k u4 --command-property partitioner=consistent_random`)
+    await open('/topics/hashed?open=5-0')
+    await page.getByRole('button', { name: 'Produce a copy' }).click()
+    await press('Produce')
+    await dialog().getByText('Produced to partition 5 at offset 1').waitFor()
+  })
+
   test('an edited copy keeps the line breaks of its value and its headers', async () => {
     const line = JSON.stringify({ value: 'a\r\nb\rc', headers: { trace: 'x\ny' } })
     writeFileSync(join(session.folder, 'breaks.jsonl'), line)

@@ -160,6 +160,28 @@ test('a record is produced with headers, and a tombstone without a value', async
   expect(scripted.topics.has('oders')).toBe(false)
 })
 
+// Of 12 partitions, the key u4 has 6 in Java, 5 in librdkafka and 0 in Sarama.
+test.each([
+  { why: "librdkafka's hash explains its place", from: 5, to: 5 },
+  { why: "Sarama's hash explains its place", from: 0, to: 0 },
+  { why: 'it is a tombstone', from: 3, changes: { value: null }, to: 3 },
+  { why: 'no hash explains its place', from: 3, to: 6 },
+  { why: 'the user names a partition', from: 5, changes: { partition: 1 }, to: 1 },
+  { why: 'its key has changed', from: 5, original: { key: bytes('u5') }, to: 6 },
+  { why: 'its topic has changed', from: 5, original: { topic: 'other' }, to: 6 },
+  { why: 'its partition is gone', from: 12, changes: { value: null }, to: 6 },
+])('a copy from partition $from goes to $to if $why', async ({ from, to, changes, original }) => {
+  const { scripted, cluster } = await begin()
+  scripted.addTopic('users', new Array(12).fill(1))
+  const record = { topic: 'users', key: bytes('u4') }
+  const copy = { ...record, value: bytes('v'), ...changes }
+  const writing = produceMessage(cluster, {
+    ...copy,
+    original: { ...record, partition: from, ...original },
+  })
+  expect((await play(scripted.clock, writing)).partition).toBe(to)
+})
+
 test('a record is read with all its bytes, or is null if it was deleted', async () => {
   const { scripted, cluster, dead } = await begin()
   append(dead, [letter('a'), letter('x'.repeat(100_000))])

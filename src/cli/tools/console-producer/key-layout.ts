@@ -1,9 +1,12 @@
-/** Warns if the input puts keys into other partitions than a producer would choose for them. */
-import { crc32 } from '../../../base/checksum.ts'
+/** Notices keys that may end up in two partitions, because clients hash them differently. */
 import { plural } from '../../../base/format.ts'
+import { partitionByCrc32 } from '../../../base/key-hashes.ts'
 import { partitionForKey } from '../../../base/murmur2.ts'
 import { listOffsets } from '../../../client/admin/offsets.ts'
+import { findKeyPartition } from '../../../client/producer/key-partition.ts'
+import type { ProducerSettings } from '../../../client/producer/settings.ts'
 import { type Slices, spanWidth } from '../../../protocol/batch/spans.ts'
+import { librdkafkaDefault } from '../../connect/settings/librdkafka-partitioners.ts'
 import type { FirstWait } from './first-wait.ts'
 
 const shownKeyBytes = 40
@@ -12,11 +15,16 @@ type Target = {
   readonly topic: string
   /** Whether the topic is known to have no records yet. */
   readonly isEmpty: boolean
+  /** Whether the one record is the tombstone of `--no-value`. */
+  readonly isTombstone: boolean
+  readonly settings: ProducerSettings
   readonly warn: (message: string, hint: string) => void
 }
 
 /** Prints the warning once. */
 export class KeyLayoutWarning {
+  /** Set if the tombstone may have missed its key's records. */
+  tombstoneNote: string | null = null
   readonly #target: Target
   #isWarned = false
 
@@ -24,24 +32,42 @@ export class KeyLayoutWarning {
     this.#target = target
   }
 
-  note({ source, spans, count }: Slices, partitions: Int32Array, partitionCount: number): void {
-    const { topic, isEmpty, warn } = this.#target
+  /** `partitions` are those that the input names. */
+  note(slices: Slices, partitions: Int32Array | null, partitionCount: number): void {
+    if (this.#target.isTombstone) this.#noteTombstone(slices, partitionCount)
+    if (partitions === null) return
+    const { source, spans, count } = slices
+    const { topic, isEmpty, settings, warn } = this.#target
     for (let i = 0; i < count && !this.#isWarned && partitionCount > 1; i++) {
       const start = spans[i * spanWidth]!
       if (start < 0 || partitions[i]! < 0) continue
       const end = spans[i * spanWidth + 1]!
-      const usual = partitionForKey(source, partitionCount, start, end)
-      if (usual === partitions[i]) continue
+      const usual = findKeyPartition(settings, partitionCount, source, start, end)
+      if (usual === null || usual === partitions[i]) continue
       const key = source.subarray(start, end)
-      // librdkafka hashes keys with CRC-32, and an empty topic may as well get that layout.
-      if (isEmpty && crc32(key) % partitionCount === partitions[i]) continue
+      // An empty topic may as well get the layout of librdkafka or Java.
+      const fits = (hash: typeof partitionByCrc32) => hash(key, partitionCount) === partitions[i]
+      if (isEmpty && [partitionByCrc32, partitionForKey].some(fits)) continue
       this.#isWarned = true
       const shown = JSON.stringify(Buffer.from(key.subarray(0, shownKeyBytes)).toString())
+      const [hash, unlike] = settings.partitioner
+        ? ['your partitioner', '']
+        : ["Java's hash", ", which librdkafka (kcat) and Sarama don't by default"]
       warn(
-        `the input puts the key ${shown} into partition ${partitions[i]}, but it belongs in partition ${usual} of ${topic}, which has ${plural(partitionCount, 'partition')}`,
-        'A key in two partitions breaks ordering and compaction. Add --partition -1 to repartition the records by key.',
+        `the input puts the key ${shown} into partition ${partitions[i]}, but it belongs in partition ${usual} of ${topic}, which has ${plural(partitionCount, 'partition')}, according to ${hash}`,
+        `A key in two partitions breaks ordering and compaction. Add --partition -1 only if the topic's producers use ${hash}${unlike}.`,
       )
     }
+  }
+
+  #noteTombstone({ source, spans, count }: Slices, partitionCount: number): void {
+    const { partitioner, ignoreKeys, roundRobin } = this.#target.settings
+    if (count === 0 || spans[0]! < 0 || partitioner || ignoreKeys || roundRobin) return
+    const key = source.subarray(spans[0], spans[1])
+    const own = partitionForKey(key, partitionCount)
+    const other = librdkafkaDefault(key, partitionCount) ?? own
+    if (other === own) return
+    this.tombstoneNote = `The tombstone went to partition ${own}. If kcat or another librdkafka client wrote this key, it's in partition ${other}, so repeat the command with --partition ${other}.`
   }
 }
 

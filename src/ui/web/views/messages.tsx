@@ -428,7 +428,10 @@ function Found({ search, asked }: { search: Search; asked: MessageQuery }) {
       )}
       {partitionOfKey !== null && (
         <>
-          <span class="quiet"> · only in partition {partitionOfKey}, which this key maps to </span>
+          <span class="quiet">
+            {' '}
+            · only in partition {partitionOfKey}, where Java puts this key{' '}
+          </span>
           <button type="button" onClick={() => changeQuery({ anywhere: '1' })}>
             Search all partitions
           </button>
