@@ -133,6 +133,8 @@ export default defineConfig({
       { name: 'slow-file', description: 'A file that .ci/run leaves out, and test:ci runs' },
     ],
     globalSetup: ['test/support/global-setup.ts'],
+    // The same switch records the tables of test/cli/simulated.
+    update: process.env.JACKDAW_RECORD === '1',
     // Only for a test that hangs: a busy laptop may need ten times as long as a quiet one.
     testTimeout: 300_000,
     // Longer than the timeouts of whatever a hook waits for, so that their messages are shown.

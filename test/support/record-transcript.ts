@@ -22,8 +22,13 @@ export async function record(path: string, tools: Tools, cluster: ReplayCluster)
 }
 
 /** The text of a transcript with these answers, by the lines of their steps. */
-export function rewritten(text: string, answers: ReadonlyMap<number, Finished>): string {
+export function rewritten(
+  text: string,
+  answers: ReadonlyMap<number, Finished>,
+  format: (answer: Finished, oldLines: readonly string[]) => string[] = answerLines,
+): string {
   const out: string[] = []
+  const oldLines: string[] = []
   let answer: Finished | undefined
   const lines = text.replace(/\n+$/, '').split('\n')
   const isAnswer = (line: string) => /^[>![]/.test(line)
@@ -31,13 +36,13 @@ export function rewritten(text: string, answers: ReadonlyMap<number, Finished>):
     if (answer === undefined) return
     const blanks = []
     while (out.at(-1) === '') blanks.push(out.pop()!)
-    out.push(...answerLines(answer), ...blanks)
+    out.push(...format(answer, oldLines.splice(0)), ...blanks)
     answer = undefined
   }
   for (const [index, line] of lines.entries()) {
     if (/^[$&@#]/.test(line)) finish()
-    if (isAnswer(line) && answer !== undefined) continue
-    out.push(line)
+    const isReplaced = isAnswer(line) && answer !== undefined
+    ;(isReplaced ? oldLines : out).push(line)
     answer = answers.get(index + 1) ?? answer
   }
   finish()

@@ -1,15 +1,19 @@
 /** The recorded sessions of the four main tools, which `test/transcripts` runs with real processes. */
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import type { Signal } from '../../../src/cli/run/machine.ts'
+import { escapeLine } from '../../support/compare-output.ts'
 import { noCluster } from '../../support/jackdaw-cluster.ts'
-import type { Command, Running, StartOptions } from '../../support/processes.ts'
+import type { Command, Finished, Running, StartOptions } from '../../support/processes.ts'
 import { projectRoot } from '../../support/project.ts'
+import { rewritten } from '../../support/record-transcript.ts'
 import { type ReplayCluster, replay } from '../../support/replay-transcript.ts'
 import { report, scenariosIn } from '../../support/scenarios.ts'
 import { asAnsweredBy, isToDiffer } from '../../support/tools-and-brokers.ts'
 import { SimulatedCluster } from './cluster.ts'
 import { Process } from './process.ts'
+import { updateLines } from './update-lines.ts'
 
 const mainTools = [
   'kafka-topics/*',
@@ -30,15 +34,13 @@ const thoroughOnly = [
   'kafka-topics/life',
   'kafka-topics/three-brokers',
 ]
+/** Only these have Jackdaw's own output. The others were recorded from Apache Kafka. */
+const ownFolder = join(projectRoot, 'test/transcripts/jackdaw')
+const own = scenariosIn(ownFolder, ['a-topic-twice', 'files', 'json*', 'select'])
 const scenarios = [
   ...scenariosIn(join(projectRoot, 'test/kafka/transcripts'), mainTools),
   ...scenariosIn(join(projectRoot, 'test/transcripts/kafka'), mainTools),
-  ...scenariosIn(join(projectRoot, 'test/transcripts/jackdaw'), [
-    'a-topic-twice',
-    'files',
-    'json*',
-    'select',
-  ]),
+  ...own,
 ].filter((scenario) => !isToDiffer(scenario, 'jackdaw') && !thoroughOnly.includes(scenario.name))
 
 function launch(cluster: SimulatedCluster, command: Command, options: StartOptions = {}): Running {
@@ -69,6 +71,18 @@ function launch(cluster: SimulatedCluster, command: Command, options: StartOptio
   }
 }
 
+function updateAnswer({ stdout, stderr, code }: Finished, oldLines: readonly string[]): string[] {
+  const update = (mark: string, output: Buffer) => {
+    const expected = oldLines.filter((line) => line[0] === mark).map((line) => line.slice(2))
+    const lines = output.toString('latin1').split('\n')
+    const unfinished = lines.pop()!
+    const updated = updateLines(expected, lines)
+    if (unfinished !== '') updated.push(`${escapeLine(unfinished).replace(/\\$/, '')}\\c`)
+    return updated.map((line) => (line === '' ? mark : `${mark} ${line}`))
+  }
+  return [...update('>', stdout), ...update('!', stderr), ...(code === 0 ? [] : [`[${code}]`])]
+}
+
 test.for(scenarios)('$name: $transcript.title', async (scenario) => {
   const { transcript } = asAnsweredBy({ tools: 'jackdaw', broker: 'jackdaw' }, scenario)
   const cluster = await SimulatedCluster.start(transcript.cluster, transcript.config)
@@ -82,6 +96,18 @@ test.for(scenarios)('$name: $transcript.title', async (scenario) => {
       now: () => cluster.time.now,
     },
   }
-  const differences = await replay(transcript, (command, args) => ({ command, args }), stage)
+  const answers = new Map<number, Finished>()
+  const differences = await replay(
+    transcript,
+    (command, args) => ({ command, args }),
+    stage,
+    (line, finished) => answers.set(line, finished),
+  )
+  const isRecordable = own.includes(scenario) && differences.every(({ line }) => answers.has(line))
+  if (process.env.JACKDAW_RECORD === '1' && isRecordable && answers.size > 0) {
+    const path = join(ownFolder, `${scenario.name}.txt`)
+    writeFileSync(path, rewritten(readFileSync(path, 'latin1'), answers, updateAnswer), 'latin1')
+    return
+  }
   expect(report(scenario.name, differences)).toBe('')
 })

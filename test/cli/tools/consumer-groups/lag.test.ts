@@ -226,26 +226,31 @@ test('of 10,000 partitions, those with the most lag are shown and the others are
   ])
 })
 
-test.each([
-  {
-    columns: 80,
-    summary: 'billing  lag 1,000, 5ms behind, written 0/s, read 0/s, 1 partition, Stable',
-    head: 'PARTITION    LAG  BEHIND  WRITTEN  READ  TREND  DRAINED IN',
-    why: 'no column repeats the group',
-  },
-  {
-    columns: 50,
-    summary: 'billing  lag 1,000, 5ms behind, read 0/s, Stable',
-    head: 'PARTITION    LAG  BEHIND  READ  TREND  DRAINED IN',
-    why: 'columns that the first line sums up are left out',
-  },
-])('lag at a terminal of $columns columns: $why', ({ columns, summary, head }) => {
+function drawHead(columns: number): string {
   const rows = [row({ group: 'billing', topic: 'shop.orders', logEndOffset: 1000n, timeLagMs: 5 })]
   const { groups } = report(rows, rows)
   const machine = scriptedMachine({ terminal: true, columns, env: { NO_COLOR: '1' } })
-  const text = lagText(groups, { top: 3, machine })
-  const lines = text.split('\n').map((line) => line.trimEnd())
-  expect(lines.slice(0, 3)).toEqual([summary, 'shop.orders', head])
+  const lines = lagText(groups, { top: 3, machine }).split('\n')
+  return lines
+    .slice(0, 3)
+    .map((line) => line.trimEnd())
+    .join('\n')
+}
+
+test('at a terminal of 80 columns, no column of the lag repeats the group', () => {
+  expect(drawHead(80)).toMatchInlineSnapshot(`
+    "billing  lag 1,000, 5ms behind, written 0/s, read 0/s, 1 partition, Stable
+    shop.orders
+    PARTITION    LAG  BEHIND  WRITTEN  READ  TREND  DRAINED IN"
+  `)
+})
+
+test('at a terminal of 50 columns, those that the first line sums up are left out', () => {
+  expect(drawHead(50)).toMatchInlineSnapshot(`
+    "billing  lag 1,000, 5ms behind, read 0/s, Stable
+    shop.orders
+    PARTITION    LAG  BEHIND  READ  TREND  DRAINED IN"
+  `)
 })
 
 test.each([
@@ -262,7 +267,7 @@ test.each([
   expect(lines.pop()).toBe('')
   expect(lines.length).toBeLessThanOrEqual(linesMax)
   expect(lines[0]).toContain('g  lag 49,995,000')
-  const shown = lines.filter((line) => /\b99\d\d +9,9\d\d\b/.test(line.replaceAll('│', ' ')))
+  const shown = lines.filter((line) => /\b99\d\d .*\b9,9\d\d\b/.test(line.replaceAll('│', ' ')))
   expect(shown).toHaveLength(tableLines)
   if (tableLines > 1)
     expect(lines.at(-1)).toBe(`and 9,${1000 - tableLines} more partitions with equal or lower lag`)
