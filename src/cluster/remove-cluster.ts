@@ -51,6 +51,8 @@ export interface Removal {
 export interface Remains {
   /** Where records remain or may remain, by real path. */
   readonly records: readonly string[]
+  /** The log directories in `data` that the user may not list. */
+  readonly closed: readonly string[]
   /** The removed links in place of other subdirectories than `data`. */
   readonly links: readonly { readonly path: string; readonly target: string }[]
   /** What is left in the cluster's subdirectories. A log directory is listed by its entries. */
@@ -129,17 +131,21 @@ export function removeCluster(
     disk,
     ids.map((id) => propertiesPath(home, id)),
   )
-  // A closed directory in `data` is among what is left.
   const data = join(findLinkTarget(home.root), basename(dataRoot(home))) + sep
-  const isClosed = (path: string) => !path.startsWith(data) && isListingDenied(path)
+  const denied = [...new Set(named)].filter(isListingDenied)
+  const closed = denied.filter((path) => path.startsWith(data))
   const records = [
     ...linked.filter((path) => mayHoldRecords(disk, path)),
-    ...named.filter((path) => hasPartitions(disk, path) || isClosed(path)),
+    ...named.filter((path) => hasPartitions(disk, path)),
+    ...denied.filter((path) => !closed.includes(path)),
   ]
   return {
     records: [...new Set(records)],
+    closed,
     links,
-    left: directories.flatMap((directory) => listLeft(directory, cleared)),
+    left: directories
+      .flatMap((directory) => listLeft(directory, cleared))
+      .filter((path) => !closed.includes(path)),
     obstacles: listObstacles(local, [...new Set([...cleared, dataPath(home, 1)])]),
   }
 }

@@ -71,15 +71,16 @@ test.runIf(canBeDenied)(
   },
 )
 
-test.runIf(canBeDenied)(
-  "reset names a log directory in data that it can't list, and doesn't call it outside",
-  async () => {
-    await run(`${startWithSecond} && chmod 0 home/data/1b`)
+test.runIf(canBeDenied).each(['0', '300'])(
+  "reset names a log directory in data with mode %s, and doesn't call it outside",
+  async (mode) => {
+    await run(`${startWithSecond} && chmod ${mode} home/data/1b`)
     const { stdout, stderr } = await run(
       `${asUser} jackdaw reset --yes; code=$?; chmod 700 home/data/1b; exit $code`,
     )
     expect(stdout).toBe(`removed the cluster in ${session.home}\n`)
-    expect(stderr).toContain("kept what it can't identify as the cluster's: data/1b\n")
+    expect(stderr).toMatch(/records may remain in \S+data\/1b \(permission denied\)/)
+    expect(stderr).not.toContain('outside')
   },
 )
 

@@ -12,7 +12,7 @@ const command = 'jackdaw reset'
 
 export function reportRemains(
   { machine, home }: Context,
-  { records, links, left, obstacles }: Remains,
+  { records, closed, links, left, obstacles }: Remains,
 ): void {
   const tell = (text: string) => printProblem(machine, command, terminalText(text))
   const list = (paths: readonly string[]) =>
@@ -23,6 +23,13 @@ export function reportRemains(
   for (const { path, target } of links)
     tell(`removed only the link ${list([path])}, so its files remain in ${target}`)
   if (records.length > 0) warnAboutData(machine, command, ...describeKeptRecords(records))
+  if (closed.length > 0)
+    warnAboutData(
+      machine,
+      command,
+      describeKeptRecords(closed)[0],
+      'Delete them as a user who may.',
+    )
   if (obstacles.length > 0)
     tell(`before you start another cluster in ${home.root}, move ${list(obstacles)} away`)
 }
