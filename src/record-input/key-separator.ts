@@ -11,7 +11,14 @@ import type { Doubt, OnDoubt } from './doubt.ts'
 import { expandEscapes } from './options.ts'
 import type { Stage } from './stages.ts'
 
-const usualSeparators = { '\t': "'\\t'", ';': "';'", ',': ',', '|': "'|'", ':': ':' }
+const usualSeparators: Readonly<Record<string, string>> = {
+  '\t': "'\\t'",
+  ';': "';'",
+  ',': ',',
+  '|': "'|'",
+  ':': ':',
+}
+const sampledLinesMax = 20
 const absent = -1
 /** The line has the separator, but only inside JSON. */
 const onlyInJson = -2
@@ -36,7 +43,7 @@ export class KeySeparator {
   split(onDoubt: OnDoubt, confirmation: string | null): { stage: Stage; review(): void } {
     const size = this.bytes.length
     let [isFound, hasBlankLine, isDoubted] = [false, false, false]
-    let firstUnsplit: string | null = null
+    const unsplit: Buffer[] = []
     const stage: Stage = (taken, lines) => {
       const { source, spans, count } = taken.slices
       for (let i = 0, at = 0; i < count; i++, at += spanWidth) {
@@ -53,13 +60,14 @@ export class KeySeparator {
           if (!isDoubted && confirmation) onDoubt(this.#doubtJson(lines[i]!, confirmation))
           isDoubted = true
         } else if (start === end) hasBlankLine = true
-        else firstUnsplit ??= `${Buffer.from(source.subarray(start, Math.min(end, start + 1024)))}`
+        else if (unsplit.length < sampledLinesMax)
+          unsplit.push(Buffer.from(source.subarray(start, Math.min(end, start + 1024))))
       }
       return taken
     }
     const review = () => {
       if (isDoubted) return
-      if (firstUnsplit !== null && !isFound) onDoubt(this.#doubtAbsence(firstUnsplit))
+      if (unsplit.length > 0 && !isFound) onDoubt(this.#doubtAbsence(unsplit))
       else if (hasBlankLine) onDoubt(blankLines)
     }
     return { stage, review }
@@ -110,18 +118,26 @@ export class KeySeparator {
     }
   }
 
-  #doubtAbsence(line: string): Doubt {
-    const bytes = Buffer.from(line)
-    const find = (text: string) => new KeySeparator(text).find(bytes, 0, bytes.length)
-    const found = Object.entries(usualSeparators)
-      .filter(([text]) => find(text) >= 0)
-      .sort(([a], [b]) => find(a) - find(b))
-    // With several, any may be part of the key or the value, except for a tab before the others.
-    const meant = found.length === 1 || found[0]?.[0] === '\t' ? found[0] : undefined
-    const question = meant === undefined ? '' : `; did you mean -K${meant[1]}?`
+  #doubtAbsence(lines: readonly Buffer[]): Doubt {
+    const meant = guessSeparator(lines)
+    const question = meant === undefined ? '' : `; did you mean -K${meant}?`
     const problem = `no line contains the key separator "${this.text}", so each line is all value`
     return { kind: 'separator', problem: problem + question }
   }
+}
+
+/** As a shell takes it. Undefined unless most lines have it, and no other could be the one. */
+function guessSeparator(lines: readonly Buffer[]): string | undefined {
+  const found = [...Object.keys(usualSeparators), '='].flatMap((text) => {
+    const separator = new KeySeparator(text)
+    const places = lines.map((line) => separator.find(line, 0, line.length)).filter((at) => at >= 0)
+    return places.length * 2 > lines.length ? { text, at: places[0]! } : []
+  })
+  const [first, ...later] = found.sort((a, b) => a.at - b.at)
+  // Any of several may be part of the key or the value, except for a tab before the others. Values
+  // often contain an equals sign, so that only counts if it comes first.
+  const isClear = first?.text === '\t' || later.every(({ text }) => text === '=')
+  return first && isClear ? usualSeparators[first.text] : undefined
 }
 
 const blankLines: Doubt = {

@@ -5,10 +5,14 @@ const sampleBytesMax = 256 * 1024
 /** A character of several bytes, or else bytes that are part of none. */
 const beyondAscii =
   /([\xc2-\xdf][\x80-\xbf]|[\xe0-\xef][\x80-\xbf]{2}|[\xf0-\xf4][\x80-\xbf]{3})|[\xe0-\xf4][\x80-\xbf]{0,2}|(?<![^\n\r])[\x80-\xbf]{1,3}|[\x80-\xff]/g
-/** In a code page, fewer characters than this are often valid UTF-8 by chance. */
-const convincingCount = 4
-/** It takes this many valid characters to outweigh each strange one after the first. */
-const validPerStrange = 3
+const byteOrderMark = '\xef\xbb\xbf'
+/** A valid character weighs 1. An accented letter in a word weighs more, as it's rarely chance. */
+const accentInWord = /[a-z]{2}[\xc3-\xc5][\x80-\xbf]|[\xc3-\xc5][\x80-\xbf][a-z]{2}/g
+const accentWeight = 9
+/** In a code page, a few characters of a line are often valid UTF-8 by chance. */
+const convincingWeight = 4
+/** What it takes to outweigh each strange character after the first. */
+const weightPerStrange = 3
 
 export class Utf8Evidence {
   /** The first chunks that aren't ASCII, with one character for each byte. */
@@ -27,16 +31,19 @@ export class Utf8Evidence {
     const rest = toLatin1(bytes.subarray(0, sampleBytesMax))
     const isInSample = [...this.#sample.matchAll(beyondAscii)].some(([, valid]) => !valid)
     const text = isInSample ? this.#sample : `${this.#sample}\n${rest}`
+    if (text.startsWith(byteOrderMark)) return true
     const lines = text.split(/[\n\r]/).map(sortCharacters)
     const valid = lines.flatMap((line) => line.valid)
     const leads = new Set(valid.map((character) => character[0]))
-    // A character that was cut off begins like the whole ones, so it's no sign of a code page.
+    // What is left of a cut character is no sign of a code page.
+    const isCut = (bytes: string) => leads.has(bytes[0]) || /^[\xe0-\xf4]./.test(bytes)
     const strange = lines.flatMap(({ broken }) =>
-      broken.length === 1 && leads.has(broken[0]![0]) ? [] : broken,
+      broken.length === 1 && isCut(broken[0]!) ? [] : broken,
     )
+    const weight = valid.length + accentWeight * (text.match(accentInWord)?.length ?? 0)
+    if (weight === 0 || weight <= weightPerStrange * (strange.length - 1)) return false
     const hasValidLine = lines.some((line) => line.valid.length > 0 && line.broken.length === 0)
-    if (valid.length === 0 || valid.length <= validPerStrange * (strange.length - 1)) return false
-    return hasValidLine || strange.length === 0 || valid.length >= convincingCount
+    return hasValidLine || weight >= convincingWeight
   }
 }
 

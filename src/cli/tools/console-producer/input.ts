@@ -48,7 +48,7 @@ interface Setup {
 
 /** `create` checks the options. `open` may wait for input. */
 export class InputReader {
-  /** It sees all the text that has been read, also ahead of the parser. */
+  /** It sees all the input that has been read, also ahead of the parser. */
   readonly evidence = new Utf8Evidence()
   readonly #setup: Setup
   readonly #decodeInput: DecodeInput
@@ -88,8 +88,8 @@ export class InputReader {
         return this.#packValues(reading, [{ bytes: await this.#readWhole(ahead, recordBytesMax) }])
       raw = ahead
     }
-    const decoded = this.#decodeInput(raw, () => this.#setup.doubts.raise(utf16Doubt))
-    const text = watchChunks(decoded, this.evidence.note)
+    const watched = watchChunks(raw, this.evidence.note)
+    const text = this.#decodeInput(watched, () => this.#setup.doubts.raise(utf16Doubt))
     if (!plan.checksInput) return { reading: reading!, input: text }
     const input = new LookAhead(this.#skipLines(text), clock, isFile)
     reading ??= await this.#sample(input, recordBytesMax)
