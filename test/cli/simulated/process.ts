@@ -36,6 +36,8 @@ class Exit extends Error {}
 export class Process extends SimMachine {
   readonly written: { readonly side: 'stdout' | 'stderr'; readonly bytes: Buffer }[] = []
   code: number | null = null
+  /** Set if the command doesn't exist or has crashed, which no row may expect. */
+  failure: Error | null = null
   readonly #cluster: SimulatedCluster
   #takeSignal: ((signal: Signal) => void) | null = null
   #onReaderGone = () => {}
@@ -50,7 +52,10 @@ export class Process extends SimMachine {
     })
     this.after(0, () =>
       this.#run(launch).catch((error) => {
-        if (!(error instanceof Exit)) this.#write('stderr', `${error.stack}\n`)
+        if (!(error instanceof Exit)) {
+          this.failure = error
+          this.#write('stderr', `${error.stack}\n`)
+        }
         this.exit(error instanceof Exit ? Number(error.message) : 1)
       }),
     )

@@ -15,7 +15,9 @@ const read = (file: string) => readFileSync(locate(file), 'latin1')
 const sessions = readdirSync(import.meta.dirname)
   .filter((file) => file.endsWith('.txt'))
   .flatMap((file) =>
-    parseTable(read(file)).map(({ title }, index) => [`${file}: ${title}`, file, index] as const),
+    parseTable(read(file), file).map(
+      ({ title }, index) => [`${file}: ${title}`, file, index] as const,
+    ),
   )
 
 test.for(sessions)('%s', async ([, file, index]) => {

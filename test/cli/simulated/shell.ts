@@ -156,6 +156,7 @@ export class Shell {
     const process = new Process(this.#cluster, launch)
     const finish = async () => {
       const hasEnded = await this.#cluster.until(() => process.code !== null)
+      if (process.failure !== null) throw process.failure
       const lines = later.reduce(applyFilter, listLines(process))
       if (!hasEnded) throw new Error(`${words.join(' ')} is still running:\n${lines.join('\n')}`)
       if (process.code !== 0) lines.push(`${lines.pop() ?? ''} [${process.code}]`.trimStart())

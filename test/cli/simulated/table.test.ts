@@ -1,5 +1,6 @@
 import { expect, onTestFinished, test } from 'vitest'
 import { SimulatedCluster } from './cluster.ts'
+import { Shell } from './shell.ts'
 import { describeBadRow, parseTable, playRows, recordRows } from './table.ts'
 import { updateLines } from './update-lines.ts'
 
@@ -45,6 +46,13 @@ test('a row that throws ends its session, and the earlier bad rows are still rep
   expect(badRows.map(({ row, output }) => [row.line, output])).toEqual([
     [2, ['a']],
     [4, null],
+  ])
+})
+
+test('a mistyped command has no output to record', async () => {
+  const shell = new Shell(await SimulatedCluster.start(1, {}))
+  expect(await play('== s\n$ jackdw topics list\n', (line) => shell.run(line))).toMatchObject([
+    { output: null, difference: expect.stringContaining('there is no command jackdw') },
   ])
 })
 

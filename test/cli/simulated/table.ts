@@ -28,7 +28,7 @@ const decode = (bytes: string) => Buffer.from(bytes, 'latin1').toString()
 const dropReason = (line: string) => line.split('  # ')[0]!
 const continues = (line: string) => /(;| \|| \\)$/.test(dropReason(line))
 
-export function parseTable(text: string): Session[] {
+export function parseTable(text: string, file = 'the table'): Session[] {
   const sessions: (Session & { rows: Row[] })[] = []
   const lines = text.split('\n')
   const isStart = (line: string) => /^(==|\$) /.test(line)
@@ -41,7 +41,7 @@ export function parseTable(text: string): Session[] {
     } else if (first.startsWith('$ ') && sessions.length > 0) {
       while (continues(lines[at - 1]!)) {
         if (!/^ +\S/.test(lines[at++] ?? ''))
-          throw new Error(`line ${at} must be indented, because it continues a row`)
+          throw new Error(`${file}: line ${at} must be indented, because it continues a row`)
       }
       const source = lines.slice(start, at)
       const expected: string[] = []
@@ -49,7 +49,7 @@ export function parseTable(text: string): Session[] {
       while (expected.at(-1) === '') expected.pop()
       sessions.at(-1)!.rows.push({ line: start + 1, source, expected })
     } else if (first !== '' && (sessions.length > 0 || !first.startsWith('#'))) {
-      throw new Error(`line ${at} must begin with "== " or "$ ": ${decode(first)}`)
+      throw new Error(`${file}: line ${at} must begin with "== " or "$ ": ${decode(first)}`)
     }
   }
   return sessions
