@@ -141,7 +141,7 @@ function matchFlags(slots: readonly string[], words: readonly string[]): readonl
     if (slot.startsWith('+')) continue
     // Neither `--count 5` nor `--count=false` is `--count`.
     const [, joined] = splitAlias(kept[index]!)
-    if (/^\d+$/.test(kept[index + 1] ?? '') || !isSwitchedOn(joined)) return null
+    if (/^\d+$/.test(joined ?? kept[index + 1] ?? '') || !isSwitchedOn(joined)) return null
     kept = kept.toSpliced(index, 1)
   }
   return kept

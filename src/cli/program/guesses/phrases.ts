@@ -185,7 +185,7 @@ const topics: readonly Phrase[] = [
   [
     'delete|purge record +--offset|-o, topic delete|purge record +--offset|-o',
     null,
-    `Kafka can't delete a single record. A tombstone deletes a key from a compacted topic, and "jackdaw delete-records" deletes all records before an offset.`,
+    `Kafka can't delete a single record, only all records before an offset: see "jackdaw delete-records -h". On a compacted topic, a tombstone deletes a key.`,
   ],
   [
     'config, topic config, config describe, topic config describe, config list, topic config list, ' +

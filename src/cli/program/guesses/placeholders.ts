@@ -93,7 +93,7 @@ const escapePattern = (text: string): string => text.replace(/[\\^$.*+?()[\]{}|]
 
 /** `joined` follows a switch's equals sign, as Go's CLIs allow: `--compact=false`. */
 export const isSwitchedOn = (joined: string | undefined): boolean =>
-  joined === undefined || /^true$/i.test(joined)
+  joined === undefined || /^(1|t|true)$/i.test(joined)
 
 /** The values of an option. A list gives one for each of its items. */
 export function fillValues(template: string, bindings: Bindings): string[] {

@@ -173,15 +173,16 @@ function applyRow(
     const head = end < 0 ? tokens : tokens.slice(0, end)
     if (head.some((token) => isFlag(token) && !syntax.options.has(token))) continue
 
-    const taken = rest.splice(0, forms !== undefined && joined === undefined ? 2 : 1)
+    const isOff = forms === undefined && (!isSwitchedOn(joined) || value === 'false')
+    const taken = rest.splice(0, (forms !== undefined || isOff) && joined === undefined ? 2 : 1)
     result.problem ??=
       own === undefined ? `unknown option ${flag}` : `"${taken.join(' ')}" isn't valid here`
-    if (ours === null || (forms === undefined && !isSwitchedOn(joined))) {
+    if (ours === null || isOff) {
       result.isComplete = false
       result.differences.push(
         ours === null
           ? note!
-          : `${taken[0]} has no equivalent, because a switch takes no value here.`,
+          : `${taken.join(' ')} has no equivalent, because a switch takes no value here.`,
       )
       return true
     }

@@ -65,6 +65,9 @@ export function findMisread(
       return link === 'and'
     if (takesObjects.test(template) && isSubject(operands[index]!)) return false
     const isFirst = /^(TOPIC|GROUP|NAME)$/.test(role) && !operands.slice(0, index).some(isSubject)
+    // `delete offsets of billing from orders`, but not `delete offsets orders from billing`
+    if (role === 'TOPIC' && link === 'from' && /^(of|for)$/.test(operands[0]!.link ?? ''))
+      return true
     if (!isFirst) return links[role]?.includes(link) ?? false
     // In `lag on orders for billing`, the first name is the topic.
     const isPlace = role === 'GROUP' && link === 'on' && operands.slice(index + 1).some(isSubject)
@@ -75,7 +78,7 @@ export function findMisread(
   const role = roles.get(misread.word) ?? 'CONFIG'
   const [, command, verb] = takesObjects.exec(template) ?? []
   const effect =
-    command === undefined
+    command === undefined || !isSubject(misread)
       ? `"jackdaw ${template.replace(/ (<<|\|) .*|=\d+/g, '')}" would take "${misread.word}" as its ${role}`
       : `"jackdaw ${command}" would ${verb} the ${role.toLowerCase()} "${misread.word}" itself`
   return `${effect}, which may not be what you mean.`
