@@ -1,32 +1,42 @@
 /** Finds a JavaScript comment in JSON, which the YAML parser would take for data. */
-import { type Document, visit } from 'yaml'
+import { type Document, isScalar, visit } from 'yaml'
 import { isJson } from '../../record-json/json-text.ts'
 
 /** A JavaScript comment, a YAML comment, a string, a bracket or a run of other JSON. */
 const token =
   /(\/\/.*|\/\*[\s\S]*?\*\/)|(#.*)|"[^"\\]*(?:\\.[^"\\]*)*"|[{}[\]]|[\s,:\d.+Eaeflnrstu-]+/y
 
-/** Unquoted YAML such as `//host/path` looks the same, so the text around it has to be JSON. */
+/** Unquoted YAML such as `//host/path` looks the same, so a comment needs more evidence. */
 export function findJsonComment(
   text: string,
   documents: readonly Document[],
 ): { offset: number; message: string } | null {
   if (!/\/[/*]/.test(text)) return null
-  let offset = scanJson(text, 0, { isWhole: true })
-  for (const document of offset === null ? documents : []) {
+  const offset = scanJson(text, 0, { isWhole: true }) ?? findInYaml(text, documents)
+  if (offset < 0) return null
+  return {
+    offset,
+    message: `JSON has no ${text.slice(offset, offset + 2)} comments; remove this one`,
+  }
+}
+
+/** Looks at each `{…}`, which is either JSON, or has a key that begins like a comment. */
+function findInYaml(text: string, documents: readonly Document[]): number {
+  let offset = -1
+  for (const document of documents) {
     visit(document, {
-      Map(_, { flow, range }) {
-        const found = flow && range ? scanJson(text, range[0], { isWhole: false }) : null
-        if (found === null) return undefined
-        offset = found
-        return found < 0 ? visit.SKIP : visit.BREAK
+      Map(_, { flow, range, items }) {
+        if (!flow || !range) return undefined
+        const inJson = scanJson(text, range[0], { isWhole: false })
+        const keys = items.flatMap(({ key }) => (isScalar(key) && key.range ? [key.range] : []))
+        const key = keys.find(([start, end]) => /^\/[/*](\s|.*[\n\r])/.test(text.slice(start, end)))
+        offset = inJson ?? key?.[0] ?? -1
+        return offset >= 0 ? visit.BREAK : inJson === null ? undefined : visit.SKIP
       },
     })
-    if (offset !== null && offset >= 0) break
+    if (offset >= 0) break
   }
-  if (offset === null || offset < 0) return null
-  const start = text.slice(offset, offset + 2)
-  return { offset, message: `JSON has no ${start} comments; remove this one, or begin it with #` }
+  return offset
 }
 
 /** The offset of the first comment, or −1 without one. Null if the rest isn't JSON. */

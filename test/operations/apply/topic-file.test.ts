@@ -343,6 +343,8 @@ test.each([
   ['in a value', inValue('"size": 1, // in litres\n"price": 2'), 2, '//'],
   ['without a blank', inValue('"size": 1,\n//"old": "}",\n"price": 2,'), 3, '//'],
   ['in a block', inValue('"url": "http://a/b", /* old */ "price": 2'), 2, '/*'],
+  ['beside single quotes', inValue(`"size": 1, // in litres\n"unit": 'l'`), 2, '//'],
+  ['among unquoted keys', inValue('size: 1, //litres\nprice: 2'), 2, '//'],
   ['before the document', '// topics\n{"topics": {"t": 1}}', 1, '//'],
   ['after the document', '{"topics": {"t": 1}}\r\n// end', 2, '//'],
   ['among the topics', '{"topics": {\n  // ours\n  "t": 1\n}}', 2, '//'],
