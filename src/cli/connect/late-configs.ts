@@ -21,6 +21,8 @@ export function explainLate(set: Configs, others: Configs): string[] {
   const rollMs = Math.min(Number(read('segment.ms')), Number(read('max.compaction.lag.ms')))
   const explainRetention = (name: string, text: string) =>
     policy.includes('delete') ? text : `${name} has no effect, because cleanup.policy lacks delete.`
+  const lagMs = Number(read('min.compaction.lag.ms'))
+  const young = lagMs > 0 ? `records younger than ${durationText(lagMs)}, and ` : ''
   const age = rollMs >= 0 ? `${durationText(rollMs)} old` : 'older than segment.ms'
   return [
     isBelow('retention.ms', hourMs) &&
@@ -31,11 +33,11 @@ export function explainLate(set: Configs, others: Configs): string[] {
     isBelow('retention.bytes', segmentBytes) &&
       explainRetention(
         'retention.bytes',
-        `A partition can outgrow retention.bytes, because a broker only deletes whole segments of up to ${bytesText(segmentBytes)}, and checks every 5m by default.`,
+        `A partition can outgrow retention.bytes, because a broker only deletes whole segments (segment.bytes is ${bytesText(segmentBytes)}), and checks every 5m by default.`,
       ),
     set.has('cleanup.policy') &&
       policy.includes('compact') &&
-      `Compaction runs every 15s by default, but skips the newest segment until a write finds it full or ${age}${rollMs > hourMs ? ' (max.compaction.lag.ms lowers that)' : ''}.`,
+      `Compaction runs every 15s by default, but skips ${young}the newest segment until a write finds it full or ${age}${rollMs > hourMs ? ' (max.compaction.lag.ms lowers that)' : ''}.`,
   ].filter((note) => note !== false)
 }
 

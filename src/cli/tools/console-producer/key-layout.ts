@@ -50,12 +50,12 @@ export class KeyLayoutWarning {
       if (isEmpty && [partitionByCrc32, partitionForKey].some(fits)) continue
       this.#isWarned = true
       const shown = JSON.stringify(Buffer.from(key.subarray(0, shownKeyBytes)).toString())
-      const [hash, unlike] = settings.partitioner
-        ? ['your partitioner', '']
-        : ["Java's hash", ", which librdkafka (kcat) and Sarama don't by default"]
+      const [hash, condition] = settings.partitioner
+        ? ['your partitioner', 'hash keys in the same way']
+        : ["Java's hash", "use Java's hash, which librdkafka (kcat) and Sarama don't by default"]
       warn(
         `the input puts the key ${shown} into partition ${partitions[i]}, but it belongs in partition ${usual} of ${topic}, which has ${plural(partitionCount, 'partition')}, according to ${hash}`,
-        `A key in two partitions breaks ordering and compaction. Add --partition -1 only if the topic's producers use ${hash}${unlike}.`,
+        `A key in two partitions breaks ordering and compaction. Add --partition -1 only if the topic's producers ${condition}.`,
       )
     }
   }

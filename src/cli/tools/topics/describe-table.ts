@@ -158,7 +158,7 @@ const readConfig = ({ configs }: TopicView, name: string): string | null =>
   configs.find((config) => config.name === name)?.value ?? null
 
 const sizeNote =
-  'A partition is larger than retention.bytes, because a broker only deletes whole segments, and checks every 5m by default.'
+  'A partition is larger than retention.bytes, because a broker only deletes whole segments (segment.bytes), and checks every 5m by default.'
 
 function exceedsRetention(topic: TopicView, amounts: Measurement | null): boolean {
   const limit = Number(readConfig(topic, 'retention.bytes') ?? -1)
