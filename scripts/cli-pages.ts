@@ -105,7 +105,7 @@ function formatIndex(tools: readonly ToolDeclaration[]): string {
   return joinBlocks([
     '# CLI reference',
     generated,
-    'Run any of these as `jackdaw <command>`. In your terminal, `jackdaw <command> -h` prints one screen of help, and `jackdaw help <command>` prints all of it. If you type a command or flag of kcat, rpk, kafkactl, kaf, kcl or the Confluent CLI, the error shows the equivalent, or how Jackdaw differs. If the equivalent deletes data or moves offsets, the error also says which. An option that has no effect on the action causes a warning, except in a script for Kafka’s tool. See also the [common options](#common-options) and [exit codes](#exit-codes).',
+    'Run any of these as `jackdaw <command>`. In your terminal, `jackdaw <command> -h` prints one screen of help, and `jackdaw help <command>` prints all of it. If you type a command or flag of kcat, rpk, kafkactl, kaf, kcl or the Confluent CLI, the error shows the equivalent, or how Jackdaw differs. If the equivalent deletes data or moves offsets, the error says what it deletes or moves. An option that has no effect on the action causes a warning, except in a script for Kafka’s tool. See also the [common options](#common-options) and [exit codes](#exit-codes).',
     "## Jackdaw's commands",
     ...own,
     '## Kafka tools',
@@ -117,7 +117,7 @@ provides Kafka's own script names, which don't have short forms such as \`topics
     "Each command's page lists the ones that it accepts. Of these, Kafka's own tools only have `--bootstrap-server`, `--command-config`, `--version` and `--help`.",
     formatRows(commonOptions.map(([flags, description]) => [flags, description])),
     '## Names that begin with a dash',
-    'In Jackdaw\'s own commands and short forms, `--` ends the options: `jackdaw topics delete -- "$name"` and `jackdaw produce -- "$topic" "$value"` take their words as they are. In a deletion or a reset, only the first name may begin with a dash, so `topics delete t -- --cluster staging` is refused. Kafka\'s tools ignore the words after `--`.',
+    'In Jackdaw\'s own commands and short forms, `--` ends the options: `jackdaw topics delete -- "$name"` and `jackdaw produce -- "$topic" "$value"` take their words as they are. In a deletion or a reset, only the command\'s first name may begin with a dash. `topics delete t -- --cluster staging` is refused, because its first name is `t`. Kafka\'s tools ignore the words after `--`.',
     '## Empty variables',
     'An option takes the next word as its value, so with `$KEY` empty, `--key $KEY --cluster staging` would lose `--cluster`. A command is refused if it would lose an option that chooses the cluster (`-b`, `--bootstrap-server`, `--bootstrap-controller`, `--cluster`, `--profile`, `--home`, and those of `copy`) or prevents a change (`--dry-run`, `--plan`, `--verify`, `--read-only`). To pass such a word as a value, write `--key=--cluster`. An empty `--home` or topic name is refused too.',
     "A [script written for Kafka](#terminals-and-scripts) keeps Kafka's behaviour. It's only refused for an empty `--home`, or if it has lost its address and would use the local cluster.",
