@@ -41,7 +41,9 @@ function listIn(requested: Value, name: string): readonly unknown[] {
 function itemOf(fields: Shape, item: unknown): Value {
   if (typeof item === 'object' && item !== null) return item as Value
   const kinds = typeof item === 'number' ? ['int32'] : ['string', 'uuid']
-  const field = Object.entries(fields).find(([, { kind }]) => kinds.includes(kind))
+  const field = Object.entries(fields).find(
+    ([name, { kind }]) => name !== 'errorMessage' && kinds.includes(kind),
+  )
   return field === undefined ? {} : { [field[0]]: item }
 }
 
