@@ -74,7 +74,8 @@ export function emptyForm({ cluster, clock }: Console, topic: string): FormOptio
       if (olderThan === null && time.trim() !== 'all') return [`all, or ${momentForms}`]
       const preview = await previewRecords(cluster, { topic, olderThan })
       seen = { asked: time, preview }
-      return [`This deletes ${formatRecordsMax(preview.records)} and can't be undone.`]
+      const before = olderThan === null ? '' : ` from before ${momentText(olderThan)}`
+      return [`This deletes ${formatRecordsMax(preview.records)}${before} and can't be undone.`]
     },
     async submit({ time = '' }) {
       if (seen === null || seen.asked !== time) throw refused('Wait for the preview.')

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
-import { produceForm } from '../../../src/cli/top/actions.ts'
+import { momentText } from '../../../src/base/moment.ts'
+import { emptyForm, produceForm } from '../../../src/cli/top/actions.ts'
 import { Form } from '../../../src/cli/top/form.ts'
 import { Grid } from '../../../src/cli/top/grid.ts'
 import type { Console, FormOptions } from '../../../src/cli/top/view.ts'
@@ -64,5 +65,15 @@ test('a record that is sent again keeps the fields that the user has not changed
   expect(written!.headers.map(({ key, value }) => `${key} ${Buffer.from(value!)}`)).toEqual([
     'baggage a=1,b=2',
   ])
+  cluster.close()
+})
+
+test('the form for deleting records shows how it has read the time', async () => {
+  const scripted = await ScriptedCluster.start(1)
+  scripted.addTopic('t', [1])
+  const cluster = new Cluster(scripted.options())
+  const form = emptyForm({ cluster, clock: scripted.clock } as unknown as Console, 't')
+  const lines = await play(scripted.clock, form.preview!({ time: '2027-01-04T09:00Z' }))
+  expect(lines.join()).toContain(`from before ${momentText(Date.UTC(2027, 0, 4, 9))}`)
   cluster.close()
 })
