@@ -12,6 +12,16 @@ export function describeMissingName(
   return `there is no ${kind} ${name}${formatSuggestion(name, known)}`
 }
 
+/** The same for one name or several. */
+export const describeMissingNames = (
+  kind: 'topic' | 'group',
+  names: readonly string[],
+  known: Iterable<string>,
+): string =>
+  names.length === 1
+    ? describeMissingName(kind, names[0]!, known)
+    : `these ${kind}s don't exist: ${names.join(', ')}`
+
 /** The end of that sentence, `; did you mean orders?`. Empty if no name is similar. */
 export function formatSuggestion(name: string, known: Iterable<string>): string {
   const others = [...known].filter((other) => other !== name)

@@ -1,7 +1,9 @@
 import { compareNames } from '../../base/compare-names.ts'
+import { describeMissingNames } from '../../base/missing-name.ts'
+import { terminalText } from '../../base/terminal-text.ts'
 import { deleteGroups as requestDeletion } from '../../client/admin/group-offsets.ts'
 import { illegalArgument, javaError, javaText } from '../../compat/exceptions.ts'
-import type { ToolError } from '../../compat/tool-error.ts'
+import { ToolError } from '../../compat/tool-error.ts'
 import { describeError } from '../../protocol/describe-error.ts'
 import { javaHashMapOrder } from '../../protocol/java-hash-map.ts'
 import { warnAboutData } from '../output/data-warning.ts'
@@ -10,7 +12,8 @@ import { jsonLine } from '../output/json.ts'
 import { announce } from '../output/messages.ts'
 import { failureCode } from '../run/invocation.ts'
 import { commandName } from '../run/machine.ts'
-import { explainRefusal } from './failures.ts'
+import { follows } from '../run/own-command-rules.ts'
+import { explainRefusal, listGroupNames } from './failures.ts'
 import { type GroupType, listGroupsOf } from './list-by-type.ts'
 import { type Admin, type ListedGroup, type Run, selectGroups } from './requests.ts'
 
@@ -25,9 +28,31 @@ export type Deletion = {
 export async function deleteGroups(run: Run): Promise<number> {
   const { options, admin, machine } = run
   const describe = chosenForm(options, machine) === 'table' ? describeError : javaText
+  if (follows('requireEveryName', machine)) await requireGroups(admin, options.all('group'))
   const deletions = await deleteAll(admin, await selectGroups(run), describe)
   await printDeletions('consumer', deletions, run)
   return deletions.some(({ fault }) => fault !== null) ? failureCode({ options, machine }) : 0
+}
+
+/**
+ * In `groups delete orders from billing`, not every word is a name. A list of groups leaves out the
+ * denied and the unreachable ones, so this asks for each. A single name needs no check in advance.
+ */
+async function requireGroups(
+  { cluster, timeoutMs }: Admin,
+  groupIds: readonly string[],
+): Promise<void> {
+  const names = [...new Set(groupIds)]
+  if (names.length < 2) return
+  const { describeAnyGroups, isMissing } = await import('../../client/admin/any-groups.ts')
+  const results = await describeAnyGroups(cluster, names, { timeoutMs, allowsAnyProtocol: true })
+  const refuse = (sentence: string) =>
+    new ToolError(terminalText(sentence), { hint: 'Nothing was deleted.' })
+  const missing = names.filter((name) => isMissing(results.get(name)))
+  if (missing.length > 0)
+    throw refuse(describeMissingNames('group', missing, await listGroupNames(cluster)))
+  for (const [name, result] of results)
+    if (!result.ok) throw refuse(`can't look up group ${name}: ${describeError(result.error)}`)
 }
 
 /** `kind` is such as `consumer`. */

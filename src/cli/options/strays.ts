@@ -49,7 +49,8 @@ export function refuseStrays(machine: Machine, tool: ToolDeclaration): void {
   }
 }
 
-const afterDashesHint = 'Options go before "--", and only the first name may begin with a dash.'
+export const afterDashesHint =
+  'Options go before "--", and a name that begins with a dash must be the only name.'
 
 /** Jackdaw's own commands take names and values as they are typed, even if they look like options. */
 const listCheckedWords = (machine: Machine, options: Declarations): readonly string[] =>

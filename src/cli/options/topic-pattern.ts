@@ -22,3 +22,13 @@ export function topicPattern(
     throw javaError('java.lang.RuntimeException', `${pattern} ${problem}`)
   }
 }
+
+/** Null unless the pattern looks like a shell's, in which a `*` or `?` stands alone. */
+export function explainWildcard(pattern: string): string | null {
+  if (!/^[\w.*?-]+$/.test(pattern) || !/[\w-][*?]/.test(pattern)) return null
+  const meant = pattern.replace(/(?<!\.)\*/g, '.*').replaceAll('?', '.')
+  return `a pattern is a regular expression, so try '${meant}'`
+}
+
+export const explainNoMatch = (pattern: string): string =>
+  [`no topic matches "${pattern}"`, explainWildcard(pattern) ?? []].flat().join('; ')

@@ -23,6 +23,8 @@ export const ownCommandRules = {
   abandonCommit: "`consume` doesn't wait for an unreachable broker to commit after a signal",
   limitFirstContact:
     '`consume --timeout-ms` waits that long for the first broker, but at least five seconds',
+  requireEveryName:
+    '`topics delete` and `groups delete` delete nothing unless each of their names exists',
   refuseMistaken:
     '`groups` and `topics` refuse an ignored option that would have narrowed a change or kept a copy',
 } as const

@@ -1,5 +1,6 @@
 import { describeNone, hiddenHedge, mayHideNames } from '../../../inspect/hidden.ts'
 import { warnOfQuorum } from '../../connect/report.ts'
+import { explainWildcard } from '../../options/topic-pattern.ts'
 import { type Form, isScreen } from '../../output/form.ts'
 import { jsonLine } from '../../output/json.ts'
 import { printProblem } from '../../output/messages.ts'
@@ -7,7 +8,7 @@ import type { Run } from '../../run/admin-tool.ts'
 import { isForPerson } from '../../run/audience.ts'
 import type { Machine } from '../../run/machine.ts'
 import type { TopicsOption } from './declaration.ts'
-import { explainWildcard, findTopics } from './selection.ts'
+import { findTopics } from './selection.ts'
 
 export async function list(run: Run<TopicsOption>): Promise<void> {
   const { options, cluster, machine, form } = run

@@ -4,12 +4,14 @@ import { illegalArgument } from '../../../compat/exceptions.ts'
 import { ToolError } from '../../../compat/tool-error.ts'
 import { explainUnlisted, listCandidates } from '../../connect/topic-candidates.ts'
 import type { Options } from '../../options/options.ts'
-import { topicPattern } from '../../options/topic-pattern.ts'
+import { explainNoMatch, topicPattern } from '../../options/topic-pattern.ts'
 import { confirm } from '../../output/confirm.ts'
 import type { Run } from '../../run/admin-tool.ts'
 import { isKafkaScript } from '../../run/audience.ts'
+import { follows } from '../../run/own-command-rules.ts'
 import { applies } from '../../run/terminal-rules.ts'
 import type { TopicsOption } from './declaration.ts'
+import { findListedTopics, type Selection } from './listed-topics.ts'
 
 export async function findTopics(
   options: Options<TopicsOption>,
@@ -37,15 +39,8 @@ export async function findTopicsOrFail(
   )
   const sentence = /^[\w.-]+$/.test(pattern)
     ? await explainUnlisted(cluster, pattern, known)
-    : [`no topic matches "${pattern}"`, explainWildcard(pattern) ?? []].flat().join('; ')
+    : explainNoMatch(pattern)
   throw illegalArgument(`Topic '${pattern}' does not exist as expected`, sentence)
-}
-
-/** Null unless the pattern looks like a shell's, in which a `*` or `?` stands alone. */
-export function explainWildcard(pattern: string): string | null {
-  if (!/^[\w.*?-]+$/.test(pattern) || !/[\w-][*?]/.test(pattern)) return null
-  const meant = pattern.replace(/(?<!\.)\*/g, '.*').replaceAll('?', '.')
-  return `a pattern is a regular expression, so try '${meant}'`
 }
 
 const words = {
@@ -61,15 +56,13 @@ export async function chooseTopicsToChange(
   action: keyof typeof words,
   run: Run<TopicsOption>,
 ): Promise<string[]> {
-  const { options, cluster, machine, presentation } = run
+  const { options, machine, presentation } = run
   const text = options.text('topic') ?? ''
-  const isLiteral = applies('confirmPattern', machine)
-  const named = isLiteral ? await findNamedTopics(cluster, text) : null
-  const found = named ?? (await findTopicsOrFail(options, cluster))
+  const { topics: found, hasMatches } = await selectTopics(action, text, run)
   if (found.length === 0) return found
   const them = found.length === 1 ? 'it' : 'them'
   const matches = `"${text}" matches ${listed(found)}`
-  const isDoubtful = isLiteral && named === null && !options.has('yes')
+  const isDoubtful = hasMatches && applies('confirmPattern', machine) && !options.has('yes')
   const asksAboutPattern = isDoubtful && applies('confirmChange', machine)
   if (asksAboutPattern) machine.stderr.write(`${matches}\n`)
   else if (isDoubtful && applies('refusePattern', machine))
@@ -82,6 +75,21 @@ export async function chooseTopicsToChange(
   const { question, nothing } = words[action]
   if (await confirm(machine, `${question} ${them}?`)) return found
   throw new ToolError(nothing)
+}
+
+async function selectTopics(
+  action: keyof typeof words,
+  text: string,
+  { options, cluster, machine }: Run<TopicsOption>,
+): Promise<Selection> {
+  if (action === 'delete' && follows('requireEveryName', machine)) {
+    const excludeInternal = options.has('exclude-internal')
+    return findListedTopics(cluster, text, options.has('if-exists'), (names, pattern) =>
+      matchingTopics(names, { pattern, excludeInternal }),
+    )
+  }
+  const named = applies('confirmPattern', machine) ? await findNamedTopics(cluster, text) : null
+  return { topics: named ?? (await findTopicsOrFail(options, cluster)), hasMatches: named === null }
 }
 
 /** For a person, `app.log` is the name of an existing topic, and doesn't also match `app-log`. */
