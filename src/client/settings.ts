@@ -4,6 +4,7 @@ import { type Random, systemRandom } from '../host/random.ts'
 import type { ConnectionOptions } from '../wire/connection.ts'
 import type { LocalEvidence } from './local-evidence.ts'
 import { type Caller, choosePolicy, type Policy } from './policy.ts'
+import type { Partitioning } from './producer/key-partition.ts'
 import type { QuorumOutage } from './quorum-outage.ts'
 
 /** A client's access to the machine. Tests replace it. */
@@ -24,6 +25,8 @@ type GivenSettings = {
   /** Called with the brokers of each Metadata response. */
   onBrokers?: (brokers: readonly { readonly host: string; readonly port: number }[]) => void
   host: ClientHost
+  /** For `findKeyPartition`, and for every producer that uses this client. */
+  partitioning: Partitioning
   requestTimeoutMs: number
   defaultApiTimeoutMs: number
   /** The most retries of a call of the admin client. */
@@ -63,6 +66,7 @@ export function clientSettings(options: ClientOptions): ClientSettings {
     clientId: 'jackdaw',
     viaControllers: false,
     host: systemHost,
+    partitioning: {},
     requestTimeoutMs: 30_000,
     defaultApiTimeoutMs: 60_000,
     retries: 2 ** 31 - 1,

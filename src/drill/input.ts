@@ -1,8 +1,8 @@
 /** The records that a drill feeds to the service. */
 import { isUtf8 } from 'node:buffer'
-import { partitionForKey } from '../base/murmur2.ts'
 import { decodeText } from '../base/text.ts'
 import { UserError } from '../base/user-error.ts'
+import { findKeyPartition } from '../client/producer/key-partition.ts'
 import { readBinaryFile } from '../host/files.ts'
 import { createCutter } from '../record-input/cutters.ts'
 import { invalidJson } from '../record-input/detect.ts'
@@ -175,8 +175,8 @@ export function toText(bytes: Uint8Array | null): string | null {
 
 /** `index` spreads the records that have neither a key nor a partition. */
 export function choosePartition({ bytes }: InputRecord, index: number, count: number): number {
-  if (bytes.key !== null) return partitionForKey(bytes.key, count)
-  return (bytes.partition ?? index) % count
+  // A drill's temporary cluster has no client settings.
+  return (bytes.key && findKeyPartition({}, count, bytes.key)) ?? (bytes.partition ?? index) % count
 }
 
 /** Encodes a record if its topic has a schema. A text says why the record doesn't fit. */

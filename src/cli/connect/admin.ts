@@ -26,8 +26,6 @@ type AdminOptions = {
   readonly isReadOnly?: boolean
   /** The timeout for each call, if the user has set it with an option. */
   readonly userTimeoutMs?: number | undefined
-  /** Settings of other clients that the command reads itself, so they aren't ignored. */
-  readonly usedSettings?: readonly string[] | undefined
 }
 
 /** Creates a client from the addresses and --command-config. It does not connect yet. */
@@ -40,7 +38,6 @@ export async function openAdmin(
     file = options.text('command-config'),
     isReadOnly = false,
     userTimeoutMs,
-    usedSettings,
   }: AdminOptions,
 ): Promise<Cluster> {
   const properties = withSettingsOf(server, file === undefined ? new Map() : readProperties(file))
@@ -52,7 +49,7 @@ export async function openAdmin(
   try {
     const addresses = await findAddresses(server, options, machine)
     ensureTimeouts(configs)
-    await warnOfIgnoredConfigs(configs, 'admin.AdminClientConfig', machine, usedSettings)
+    await warnOfIgnoredConfigs(configs, 'admin.AdminClientConfig', machine)
     return new Cluster({
       ...(await clusterOptions(configs, {
         bootstrap: addresses,

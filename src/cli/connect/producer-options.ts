@@ -6,8 +6,8 @@ import { KafkaError } from '../../protocol/errors.ts'
 import { isOfParser } from './server.ts'
 import { ClientConfigs } from './settings/client-configs.ts'
 import { classMissing } from './settings/cluster-options.ts'
-import { findPartitioner } from './settings/librdkafka-partitioners.ts'
 import { withClientLogin } from './settings/login-file.ts'
+import { roundRobin } from './settings/partitioning.ts'
 import { type ProviderContext, resolveVariables } from './settings/providers.ts'
 
 export type ProducerConfigs = ClientConfigs<typeof producerConfigs>
@@ -49,8 +49,6 @@ const kafkaException = 'org.apache.kafka.common.KafkaException'
 function withCause(cause: ToolError): ToolError {
   return javaError(kafkaException, 'Failed to construct kafka producer', { cause })
 }
-
-const roundRobin = 'org.apache.kafka.clients.producer.RoundRobinPartitioner'
 
 // Jackdaw cannot load Java classes. It only knows Kafka's own partitioner.
 function ensureClasses(configs: ProducerConfigs): void {
@@ -125,17 +123,9 @@ export function producerOptions(
     maxBlockMs: Number(configs.get('max.block.ms')),
     compression,
     isAdaptive: configs.get('partitioner.adaptive.partitioning.enable'),
-    ...readPartitioning(configs),
     ...(level === undefined ? {} : { compressionLevel: level }),
   }
 }
-
-/** The settings that decide the partition of a key. */
-export const readPartitioning = (configs: ProducerConfigs): ProducerOptions => ({
-  ignoreKeys: configs.get('partitioner.ignore.keys'),
-  roundRobin: configs.get('partitioner.class') === roundRobin,
-  partitioner: findPartitioner(configs.properties),
-})
 
 function levelOf(configs: ProducerConfigs, compression: string): number | undefined {
   for (const codec of ['gzip', 'zstd'] as const) {

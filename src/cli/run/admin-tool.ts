@@ -44,7 +44,6 @@ export function adminTool<Declaration extends ToolDeclaration, Wanted = void>(
     parserFailure,
     countBrokers,
     userTimeoutMs,
-    usedSettings,
     configFile = (options: Options) => options.text('command-config'),
   }: {
     /** Checks the command line in the order of Kafka's tool, before there is a client. */
@@ -62,8 +61,6 @@ export function adminTool<Declaration extends ToolDeclaration, Wanted = void>(
     countBrokers?: (options: Options<Declared<Declaration>>, wanted: Wanted) => number
     /** The timeout for each call, if the user has set it with an option. */
     userTimeoutMs?: (options: Options) => number
-    /** Settings of other clients that the command reads itself, so they aren't ignored. */
-    usedSettings?: (options: Options<Declared<Declaration>>) => readonly string[]
     configFile?: (options: Options<Declared<Declaration>>, machine: Machine) => string | undefined
   },
 ): Tool {
@@ -87,7 +84,6 @@ export function adminTool<Declaration extends ToolDeclaration, Wanted = void>(
       machine,
       file: configFile(options, machine),
       userTimeoutMs: userTimeoutMs?.(options),
-      usedSettings: usedSettings?.(options),
     }
     const gaps = new Gaps(isKafkaScript(machine))
     const code = await withCluster(options, at, (cluster, quiet) =>

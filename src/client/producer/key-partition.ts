@@ -1,12 +1,17 @@
 import { partitionForKey } from '../../base/murmur2.ts'
 import type { ProducerSettings } from './settings.ts'
 
+/** The settings that decide the partition of a key. Without any, keys are hashed as in Java. */
+export type Partitioning = Partial<
+  Pick<ProducerSettings, 'partitioner' | 'ignoreKeys' | 'roundRobin'>
+>
+
 /**
  * The partition of the key at `source[keyStart, keyEnd)`, or null if the key doesn't decide it.
  * A start of −1 is a record without a key.
  */
 export function findKeyPartition(
-  settings: Partial<Pick<ProducerSettings, 'partitioner' | 'ignoreKeys' | 'roundRobin'>>,
+  settings: Partitioning,
   partitionCount: number,
   source: Uint8Array,
   keyStart = 0,

@@ -107,7 +107,7 @@ const inFlightForIdempotence = 5
 
 export function producerSettings(
   options: ProducerOptions,
-  { requestTimeoutMs }: { requestTimeoutMs: number },
+  { requestTimeoutMs, partitioning }: { requestTimeoutMs: number; partitioning?: ProducerOptions },
 ): ProducerSettings {
   const acks = options.acks ?? -1
   const batchSize = options.batchSize ?? 16_384
@@ -140,6 +140,7 @@ export function producerSettings(
     transactionalId: null,
     transactionTimeoutMs: 60_000,
     addsPartitions: false,
+    ...partitioning,
     ...options,
   }
   settings.batchSizeMax = Math.max(batchSize, Math.min(settings.batchSizeMax, sizeLimit(settings)))

@@ -1,8 +1,8 @@
 /** Decides where each dead letter goes, or why it stays. */
 
-import { partitionForKey } from '../../base/murmur2.ts'
 import { UserError } from '../../base/user-error.ts'
 import type { Cluster } from '../../client/cluster.ts'
+import { findKeyPartition } from '../../client/producer/key-partition.ts'
 import { findHeaderText } from '../../inspect/messages/dead-letter-formats.ts'
 import { encodeBatch } from '../../protocol/batch/encode.ts'
 import { headerSize } from '../../protocol/batch/layout.ts'
@@ -149,7 +149,11 @@ export class Router {
     if (bytes > target.batchBytesMax && !fitsCompressed(record, target)) {
       return refuse('too-large', `the record exceeds max.message.bytes of ${name}`)
     }
-    const partition = findOriginalPartition(letter, target) ?? choosePartition(letter, target)
+    const partition =
+      findOriginalPartition(letter, target) ??
+      (letter.key &&
+        findKeyPartition(this.#cluster.settings.partitioning, target.partitionCount, letter.key)) ??
+      letter.partition % target.partitionCount
     return { letter, target, partition, record, bytes }
   }
 }
@@ -165,7 +169,3 @@ export function findOriginalPartition(
   const partition = failure?.origin?.topic === topic ? failure.origin.partition : null
   return partition !== null && partition < partitionCount ? partition : null
 }
-
-/** Clients hash keys differently, so this is only a guess. */
-const choosePartition = ({ key, partition }: Letter, { partitionCount }: Target): number =>
-  key === null ? partition % partitionCount : partitionForKey(key, partitionCount)

@@ -27,6 +27,7 @@ const others: readonly [RegExp, string][] = [
   [/^(key|value)\.(de)?serializer$/, 'the tools set their own'],
   [/^client\.rack$/, 'a producer only needs it for partitioner.rack.aware, which is ignored'],
   [/^config\.providers$/, 'read before there are any other settings'],
+  [/^partitioner\.ignore\.keys$/, 'read from the properties of every client'],
   [/^sasl\.(kerberos|login)\./, 'of a mechanism that is refused'],
   [/^sasl\.oauthbearer\./, 'the tools fetch no tokens; a file with one is read for OAUTHBEARER'],
   [/^sasl\.client\.callback\.handler\.class$/, 'a foreign class is refused when it is read'],

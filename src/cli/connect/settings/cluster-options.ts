@@ -10,6 +10,7 @@ import { type Contact, withStartAdvice } from '../contact.ts'
 import { offerLocalEvidence } from '../local-evidence.ts'
 import type { Server } from '../server.ts'
 import type { ClientConfigs, CommonConfigs } from './client-configs.ts'
+import { readPartitioning } from './partitioning.ts'
 import type { Protection } from './security/protection.ts'
 import { describeMisnamedProtocol, describeUnusedSecurity } from './unused-security.ts'
 
@@ -61,6 +62,7 @@ export async function clusterOptions(
         warn: withStartAdvice(contact.warn, bootstrap, { home: context.home, machine }),
       }),
     ...addUserTimeouts(configs, contact),
+    partitioning: readPartitioning(configs.properties),
     clientId: configs.get('client.id'),
     requestTimeoutMs: configs.get('request.timeout.ms'),
     retryBackoffMs: Number(configs.get('retry.backoff.ms')),

@@ -9,6 +9,7 @@ import { report } from '../../output/log.ts'
 import { isForPerson } from '../../run/audience.ts'
 import type { Machine } from '../../run/machine.ts'
 import type { ClientConfigs } from './client-configs.ts'
+import { decidesPartition } from './partitioning.ts'
 
 export const ignoredConfigs: { readonly [name: string]: string | null } = {
   'bootstrap.resolve.timeout.ms': '0',
@@ -34,17 +35,15 @@ export const ignoredConfigs: { readonly [name: string]: string | null } = {
 
 /**
  * Warns of ignored configurations whose value would make a difference in Kafka's clients. A person
- * is also warned of unknown names, which are mostly typing errors. `usedSettings` are those that
- * the command reads itself.
+ * is also warned of unknown names, which are mostly typing errors.
  */
 export async function warnOfIgnoredConfigs(
   configs: ClientConfigs<Configs>,
   logger: string,
   machine: Machine,
-  usedSettings: readonly string[] = [],
 ): Promise<void> {
   const unknown = isForPerson(machine)
-    ? configs.unknown().filter((name) => !usedSettings.includes(name))
+    ? configs.unknown().filter((name) => !decidesPartition(name, configs.properties))
     : []
   if (unknown.length > 0) {
     const known = await loadClientSettings()

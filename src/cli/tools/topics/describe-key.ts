@@ -1,6 +1,6 @@
 /** `topics --describe --key`: the partition to which a producer would send a key. */
 import { findKeyPartition } from '../../../client/producer/key-partition.ts'
-import { producerConfigsOf, readPartitioning } from '../../connect/producer-options.ts'
+import { producerConfigsOf } from '../../connect/producer-options.ts'
 import { withSettingsOf } from '../../connect/server.ts'
 import { readProperties } from '../../connect/settings/file.ts'
 import { librdkafkaDefault } from '../../connect/settings/librdkafka-partitioners.ts'
@@ -25,9 +25,9 @@ export async function describeKey(run: Run<TopicsOption>, key: string): Promise<
   const { options, cluster, machine, form, target } = run
   const file = options.text('command-config')
   const given = file === undefined ? new Map<string, string>() : readProperties(file)
-  const settings = readPartitioning(
-    producerConfigsOf(withSettingsOf(target.server, given), machine),
-  )
+  // A partitioner class of the user's own is refused, as in `produce`.
+  producerConfigsOf(withSettingsOf(target.server, given), machine)
+  const settings = cluster.settings.partitioning
   const bytes = Buffer.from(key)
   const topics = await describeInKafkasOrder(cluster, await findTopicsOrFail(options, cluster))
   const placements = topics
