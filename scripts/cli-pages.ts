@@ -13,7 +13,6 @@ import { type CommandHelp, describeCommand } from '../src/cli/program/command-he
 import {
   commands,
   documentedCommands,
-  findNestedName,
   findToolCommands,
   listCommandRows,
 } from '../src/cli/program/commands.ts'
@@ -127,7 +126,7 @@ provides Kafka's own script names, which don't have short forms such as \`topics
     `A *script written for Kafka* runs one of these tools without a terminal or [under Kafka's name](#kafkas-script-names), with \`--bootstrap-server\` or \`--bootstrap-controller\`, and
 without an option that Jackdaw adds. It gets Kafka's exit codes, even where Kafka's tool exits with 0 after a failure. For every other
 caller, exit code 0 means that the whole job was done.`,
-    "What a terminal shows is for people, and isn't an interface: its layout may change in any release. So may the wording of the errors and warnings of Jackdaw's own commands, which go to standard error. In a pipe, standard output keeps its rows, columns and words.",
+    "What a terminal shows is for people, and isn't an interface: its layout may change in any release. So may the wording of the errors and warnings of Jackdaw's own commands, which go to standard error. In a pipe, Kafka's formats, JSON, and the rows and columns of a command's default output are stable. Prose and `--output table` aren't.",
     'Apart from wording, colour and progress, a terminal changes only the following.',
     table(
       ['Terminal', 'Effect', "Under Kafka's names"],
@@ -143,15 +142,6 @@ caller, exit code 0 means that the whole job was done.`,
       .join('\n'),
     "## Kafka's script names",
     kafkaNames,
-    '## Older names',
-    'These names keep working.',
-    table(
-      ['Older name', 'Command'],
-      commands.flatMap((command) => {
-        const nested = findNestedName(command)
-        return nested === undefined ? [] : [[quoted(command.name), link(nested)]]
-      }),
-    ),
   ])
 }
 

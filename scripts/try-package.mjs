@@ -198,7 +198,7 @@ async function tryArchive() {
       await tool('jackdaw', 'start', '--brokers', '3')
       await tool('topics', '--create', '--topic', 'orders', '--replication-factor', '3')
       equal(await tool('kafka-topics.sh', '--list'), 'orders\n', 'the topics')
-      const url = (await tool('jackdaw', 'registry')).trim()
+      const url = (await tool('jackdaw', 'schemas', 'serve')).trim()
       equal(await (await fetch(`${url}/subjects`)).text(), '[]', 'the subjects')
       const page = await firstLine(folder, command[0], ['ui', '--no-open', '--port', '0'], home)
       equal((await fetch(page.line)).status, 200, 'the status of the page')

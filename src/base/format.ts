@@ -71,13 +71,6 @@ export function heights(
 export const plural = (count: number | bigint, what: string): string =>
   `${exactText(count)} ${what}${Number(count) === 1 ? '' : 's'}`
 
-/** For text that may be piped. A script may match its words, so there it's always `1 brokers`. */
-export const pluralUnlessPiped = (
-  count: number | bigint,
-  what: string,
-  isPiped: boolean,
-): string => (isPiped ? `${count} ${what}s` : plural(count, what))
-
 /** A record count from offsets, which also count transaction markers and compacted records. */
 export const formatRecordsMax = (count: bigint): string =>
   `${count === 0n ? '' : 'up to '}${plural(count, 'record')}`

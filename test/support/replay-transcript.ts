@@ -132,7 +132,7 @@ async function startHelpers({ transcript, cluster, bindings, helpers }: Scene): 
   }
   if (isNamed('<registry>')) {
     const options = ['--port', '0', '--bootstrap-server', cluster.bootstrap]
-    const registry = start(jackdawCommand('jackdaw', ['registry', ...options], noCluster)!)
+    const registry = start(jackdawCommand('jackdaw', ['schemas', 'serve', ...options], noCluster)!)
     helpers.push(() => end(registry, 'SIGINT'))
     await registry.outputs((output) => /http:\S+\n/.test(output), awaitMs)
     bindings.set('registry', /http:\S+/.exec(registry.stdout().toString())![0])

@@ -59,7 +59,7 @@ describeTeam() {
     jackdaw consume $topic --to end --output objects --registry "$registry" 2> /dev/null
   done
   share-groups --describe --group workers 2>&1
-  jackdaw given-up workers 2>&1
+  jackdaw share-groups archived workers 2>&1
   configs --describe --group workers
   records copied --isolation-level read_committed
   get-offsets --topic _jackdaw_copies

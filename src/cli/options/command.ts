@@ -49,8 +49,8 @@ export interface Command extends Described {
   /** Options that many commands have. The help lists them last. */
   readonly shared?: readonly CommandOption[]
   readonly subcommands?: readonly Command[]
-  /** The documented name, such as `['broker', 'add']`. `name` keeps working as an older name. */
-  readonly nestedAs?: readonly [parent: string, name: string]
+  /** The command or Kafka tool that this is a subcommand of, if it's declared apart from that. */
+  readonly parent?: string
   /** The exit code for errors such as an invalid command line, if 1 has another meaning. */
   readonly errorExitCode?: (error: unknown) => number
   /** Options after the first argument belong to another program. */

@@ -25,9 +25,6 @@ export function chosenForm(options: Options, machine: Machine): Form {
   return text as Form
 }
 
-/**
- * Whether results are laid out for a person at a terminal. A table in a pipe keeps its rows,
- * columns and words, because scripts may rely on them.
- */
+/** Whether results are laid out for a person at a terminal. */
 export const isScreen = (form: Form, machine: Machine): boolean =>
   form === 'table' && shows('layout', machine)

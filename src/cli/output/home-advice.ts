@@ -10,12 +10,12 @@ import { findHomeOption } from '../local/local-command.ts'
 import type { HomeAdvice, Machine } from '../run/machine.ts'
 
 /** The declarations would be slow to load, so a test compares this list with them. */
-const commandsWithHome = `start stop restart status logs reset broker add-broker remove-broker
-  registry produce consume find redrive apply export deliveries given-up lag why top ui checkpoint
-  revert rollback fail kill pause resume copy graduate user client-config doctor topics configs acls
-  cluster features transactions dump-log get-offsets client-metrics delete-records log-dirs
-  broker-api-versions delegation-tokens metadata-quorum metadata-shell replica-verification
-  leader-election reassign-partitions streams-application-reset e2e-latency`.split(/\s+/)
+const commandsWithHome = `start stop restart status logs reset broker produce consume find redrive
+  apply export lag why top ui checkpoint revert rollback fail kill pause resume copy graduate user
+  doctor topics configs acls cluster features transactions dump-log get-offsets client-metrics
+  delete-records log-dirs broker-api-versions delegation-tokens metadata-quorum metadata-shell
+  replica-verification leader-election reassign-partitions streams-application-reset
+  e2e-latency`.split(/\s+/)
 const toolFamilies = /(^|-)groups$|(^|-)console-|^verifiable-|-perf-test$/
 
 const takesHome = ([name = '', next]: readonly string[]): boolean =>

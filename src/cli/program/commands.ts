@@ -91,28 +91,27 @@ const declared: readonly (Command | Shorthand)[] = [
   completionCommand,
 ]
 
-/** Jackdaw's own commands, in the order of the help. It includes the older names of nested ones. */
-export const commands: readonly (Command | Shorthand)[] = declared.map((command) => {
+const findParent = (command: Command | Shorthand): string | undefined =>
+  isShorthand(command) ? undefined : command.parent
+
+const topLevel = declared.filter((command) => findParent(command) === undefined)
+
+/** Jackdaw's own commands, in the order of the help. */
+export const commands: readonly (Command | Shorthand)[] = topLevel.map((command) => {
   const nested = listNested(command.name)
   if (isShorthand(command) || nested.length === 0) return command
   return { ...command, subcommands: [...(command.subcommands ?? []), ...nested] }
 })
 
-/** The documented name of a nested command, such as `broker add`, or undefined for any other. */
-export const findNestedName = (command: Command | Shorthand): string | undefined =>
-  isShorthand(command) ? undefined : command.nestedAs?.join(' ')
-
 /** The top-level commands that the overview, completion and the reference pages offer. */
-export const documentedCommands = commands.filter(
-  (command) => command.group !== undefined && findNestedName(command) === undefined,
-)
+export const documentedCommands = commands.filter(({ group }) => group !== undefined)
 
 /** The rows of a group in the list of all commands, each followed by its own subcommands. */
 export const listCommandRows = (group: string): (readonly [name: string, summary: string])[] =>
   declared
     .filter((command) => command.group === group)
     .flatMap((command) => [
-      [findNestedName(command) ?? command.name, command.summary] as const,
+      [[findParent(command) ?? [], command.name].flat().join(' '), command.summary] as const,
       ...(isShorthand(command) ? [] : (command.subcommands ?? [])).map(
         ({ name, summary }) => [`${command.name} ${name}`, summary] as const,
       ),
@@ -129,9 +128,5 @@ export const findOwnCommand = (name = ''): Command | Shorthand | undefined =>
   commands.find((command) => command.name === name) ?? findToolCommands(name)
 
 function listNested(parent: string): Command[] {
-  return declared.flatMap((command) =>
-    !isShorthand(command) && command.nestedAs?.[0] === parent
-      ? [{ ...command, name: command.nestedAs[1] }]
-      : [],
-  )
+  return declared.filter((command): command is Command => findParent(command) === parent)
 }

@@ -4,7 +4,7 @@ import { commandGroups } from '../options/command.ts'
 import { kafkaVersion } from '../options/common.ts'
 import { wrapProse } from '../output/prose.ts'
 import { toolNames } from '../tools.ts'
-import { commands, documentedCommands, findNestedName, listCommandRows } from './commands.ts'
+import { documentedCommands, listCommandRows } from './commands.ts'
 import { formatRows, joinLines, standardWidth } from './layout.ts'
 import { toolGroups } from './tool-summaries.ts'
 
@@ -57,20 +57,13 @@ export function formatOverview(width = standardWidth): string {
 /** Each command has its own line, indented by two spaces, so that scripts can read the list. */
 export function formatAllCommands(): string {
   const own = commandGroups.map((group) => ({ heading: group, rows: listCommandRows(group) }))
-  const older = {
-    heading: 'Older names',
-    rows: commands.flatMap((command) => {
-      const nested = findNestedName(command)
-      return nested === undefined ? [] : [[command.name, `Same as "jackdaw ${nested}"`] as const]
-    }),
-  }
   const tools = Object.entries(toolGroups).map(([heading, summaries]) => ({
     heading: `Kafka tools: ${heading.toLowerCase()}`,
     rows: Object.entries(summaries),
   }))
   return joinLines([
     'Usage: jackdaw <command> [options]',
-    ...[...own, ...tools, older].flatMap(({ heading, rows }) => ['', heading, ...formatRows(rows)]),
+    ...[...own, ...tools].flatMap(({ heading, rows }) => ['', heading, ...formatRows(rows)]),
     '',
     'Run "jackdaw help <command>" for examples and options.',
   ])

@@ -88,7 +88,7 @@ const findKey = ({ key, syntax }: CommandArgument): string => key ?? /\w+/.exec(
 
 /** Options may precede the subcommand, as in `jackdaw schemas --registry URL show orders-value`. */
 export function selectSubcommand(parent: Command, words: readonly string[]) {
-  const title = `jackdaw ${parent.nestedAs?.join(' ') ?? parent.name}`
+  const title = `jackdaw ${parent.name}`
   const takesValue = (word: string | undefined) =>
     listOptions(parent).some((option) => optionName(option) === word && option.flags.includes('<'))
   const index = words.findIndex((word, at) => !word.startsWith('-') && !takesValue(words[at - 1]))

@@ -14,7 +14,7 @@ export interface Verb extends HelpLayout {
   readonly aliases?: { readonly [alias: string]: string }
   /** Options that the verb adds, given the user's own. */
   readonly presets?: (words: readonly string[]) => string[]
-  /** The verb is one of Jackdaw's own commands, which declares this name in `nestedAs`. */
+  /** The verb is one of Jackdaw's own commands, which declares the tool as its `parent`. */
   readonly nested?: string
   /** One line without a full stop. */
   readonly summary?: string

@@ -43,8 +43,6 @@ function listHealthLines(findings: ClusterView['findings']): string[] {
 /** Leaves out the columns with bars and lines. */
 function table<Row>(all: readonly Column<Row>[], rows: readonly Row[], machine: Machine): string {
   const shown = all.filter(({ line, share }) => line === undefined && share === undefined)
-  const columns = shown.map((column) =>
-    shareColumn({ ...column, text: column.piped ?? column.text }),
-  )
+  const columns = shown.map((column) => shareColumn(column))
   return formatTable(sheetOf(rows, columns), machine)
 }

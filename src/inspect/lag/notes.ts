@@ -34,15 +34,15 @@ export const listWarnings = (rows: readonly LagRow[], separator?: string): strin
 const explainRow = (row: LagRow): string | null => (row.error === null ? explainLag(row) : null)
 
 /** Empty unless an open transaction holds back some of the lag. */
-export function listHeld(rows: readonly LagRow[], { isPiped }: { isPiped: boolean }): string[] {
+export function listHeld(rows: readonly LagRow[]): string[] {
   const held = rows.reduce((sum, row) => sum + countHeld(row), 0n)
-  const records = held === 1n && !isPiped ? '1 record is' : `${held} records are`
+  const records = held === 1n ? '1 record is' : `${held} records are`
   return held > 0n ? [`up to ${records} waiting for an open transaction`] : []
 }
 
 /** The `note` of a partition in JSON. */
 export const formatRowNote = (row: LagRow): string | null =>
-  [explainRow(row) ?? [], listHeld([row], { isPiped: true })].flat().join('; ') || null
+  [explainRow(row) ?? [], listHeld([row])].flat().join('; ') || null
 
 /** Why the time lag is unknown. A reason for all partitions names none, so groups can share it. */
 export function listUnknownAges(rows: readonly LagRow[]): string[] {

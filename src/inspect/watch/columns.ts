@@ -30,8 +30,6 @@ export interface Column<Row> {
   /** One sentence for people who do not know Kafka. */
   readonly help: string
   readonly text: (row: Row) => string
-  /** What `top` prints into a pipe instead, where scripts rely on the words. */
-  readonly piped?: (row: Row) => string
   /** The value by which rows are sorted. Null means "none", and comes last. */
   readonly value: (row: Row) => string | number | bigint | null
   /** Whether the value wasn't measured, or only in part. It may be the worst, so it comes first. */
@@ -86,16 +84,6 @@ function formatTopicState(health: TopicHealth): string {
 
 export const topicStateColumn: Column<TopicHealth> = text('STATE', formatTopicState, {
   help: 'Whether every partition has a leader and all replicas are in sync.',
-  piped: ({ offline, unreachable, underReplicated, unconfirmed = 0 }) => {
-    if (offline > 0) return `${offline} offline`
-    if (!unreachable && underReplicated > 0) return `${underReplicated} behind`
-    return formatTopicState({
-      offline,
-      unreachable: unreachable ?? 0,
-      underReplicated,
-      unconfirmed,
-    })
-  },
   value: ({ offline, unreachable = 0, belowMinIsr = 0, underReplicated, unconfirmed = 0 }) =>
     (offline + unreachable + belowMinIsr) * 1_000_000 + underReplicated + unconfirmed,
   isNumber: false,
@@ -121,14 +109,12 @@ export const topicColumns: readonly Column<TopicView>[] = [
     heading: 'Records (max)',
     help: 'An upper bound: it counts offsets, including transaction markers and compacted records.',
     text: ({ records }) => formatCell(records, false, countText),
-    piped: ({ records }) => countText(records),
     isUnknown: ({ records }) => records === null,
     rank: 1,
   }),
   number('SIZE', ({ bytes }) => bytes, {
     help: "The topic's size on disk, including all replicas.",
     text: ({ bytes }) => formatCell(bytes, false, bytesText),
-    piped: ({ bytes }) => bytesText(bytes),
     rank: 3,
   }),
   number('WRITTEN', ({ recordsPerSecond }) => recordsPerSecond, {
@@ -192,7 +178,6 @@ export const groupSummaryColumns: Readonly<
   lag: number('LAG', ({ lag }) => lag, {
     help: "The number of offsets that the group has yet to consume. With +, some partitions couldn't be measured. With ≤, some have no committed offset.",
     text: (group) => formatGroupLag(group),
-    piped: (group) => formatGroupLag({ ...group, mayHide: undefined }),
     isUnknown: ({ isLagLowerBound = false }) => isLagLowerBound,
     tone: (group) => (group.notes?.length ? 'bad' : lagTone(group)),
     rank: 0,
@@ -200,7 +185,6 @@ export const groupSummaryColumns: Readonly<
   behind: number('BEHIND', ({ timeLagMs }) => timeLagMs, {
     help: 'Time lag: the age of the oldest unconsumed record.',
     text: (group) => (group.lag === 0n ? noValue : formatGroupBehind(group)),
-    piped: formatGroupBehind,
     isUnknown: ({ isTimeLagLowerBound = false }) => isTimeLagLowerBound,
     rank: 1,
   }),
@@ -287,7 +271,6 @@ export const brokerColumns: readonly Column<BrokerView>[] = [
   number('BEHIND', ({ behind }) => behind, {
     help: 'The number of out-of-sync replicas on the broker.',
     text: ({ behind, isUnconfirmed }) => (isUnconfirmed ? '?' : countText(behind)),
-    piped: ({ behind }) => countText(behind),
     tone: ({ behind }) => (behind > 0 ? 'warning' : 'dim'),
     rank: 1,
   }),

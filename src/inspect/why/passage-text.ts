@@ -29,16 +29,6 @@ export function passageText(passage: Passage, offset: bigint, formatTime: Format
   return `is past it: ${members.join(' or ')} committed at ${formatTime(at)}.`
 }
 
-/** The same for `why` in a pipe, where scripts rely on these words and on times in UTC. */
-export function formatPipedPassage(passage: Passage, offset: bigint): string {
-  const { hasPassed, at, members, delivery, transaction } = passage
-  const text = passageText(passage, offset, isoText)
-  if (delivery !== undefined || transaction === 'aborted') return text
-  if (!hasPassed) return text.replace("hasn't reached", "hasn't consumed")
-  if (at === null) return "has consumed it, but the history doesn't show when."
-  return `committed past it at ${isoText(at)}${members.length === 0 ? '' : `: ${members.join(' or ')}`}`
-}
-
 /** A line for each group. */
 export const passageLines = (
   passages: readonly Passage[],

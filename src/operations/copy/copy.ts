@@ -27,7 +27,7 @@ import { configsText, planText } from './plan-text.ts'
 import { createJournal, planJournalConfigs, prepareTarget } from './prepare-target.ts'
 import type { Registries } from './registries.ts'
 import type { CopyReporter } from './reporter.ts'
-import { type Layout, toResult } from './reporter.ts'
+import { toResult } from './reporter.ts'
 import { withSchemaPlan } from './schema-plan.ts'
 import { planSettings } from './settings.ts'
 import { isSameCluster, type Side, type Sides } from './sides.ts'
@@ -102,12 +102,11 @@ export async function previewSample(
   source: Side,
   origin: TopicDescription,
   slice: Slice,
-  layout: Layout,
 ): Promise<string> {
   const bounds = await readBounds(source.cluster, listPartitions(origin), slice)
   const ranges = findMissingRanges(bounds, () => [])
   const records = await planRecords(source.cluster, bounds, ranges)
-  return sampleText(source, { origin, records, isContinued: false }, layout)
+  return sampleText(source, { origin, records, isContinued: false })
 }
 
 async function ensureOther(sides: Sides, one: Job['one']): Promise<void> {
@@ -123,10 +122,9 @@ async function ensureOther(sides: Sides, one: Job['one']): Promise<void> {
 const sampleText = (
   source: Side,
   { origin, records, isContinued }: Pick<TopicPlan, 'origin' | 'records' | 'isContinued'>,
-  layout: Layout,
 ): string => {
-  const text = planText(records, { partitions: origin.partitions.length, isContinued }, layout)
-  return toResult(`${origin.name} of ${source.name}: ${text}`, layout, { startsWithName: true })
+  const text = planText(records, { partitions: origin.partitions.length, isContinued })
+  return toResult(`${origin.name} of ${source.name}: ${text}`, { startsWithName: true })
 }
 
 async function plan(job: Job): Promise<Omit<Overview, 'schemas'>> {
@@ -209,8 +207,8 @@ function listNeeds({ options }: Job, topics: readonly TopicPlan[], groups: Group
 function showPlan({ sides, isSample, reporter }: Job, overview: Overview): void {
   const { topics, schemas, access, settings } = overview
   const lines = isSample
-    ? [sampleText(sides.source, topics[0]!, reporter)]
-    : describeOverview(sides, overview, reporter)
+    ? [sampleText(sides.source, topics[0]!)]
+    : describeOverview(sides, overview)
   if (lines.length > 0) reporter.info(...lines)
   for (const warning of [...topics, schemas, access].flatMap(({ warnings }) => warnings)) {
     reporter.warn(...warning.split('\n'))
@@ -226,7 +224,7 @@ async function confirmPlan({ sides, reporter }: Job): Promise<boolean> {
         'Add --yes to run without a terminal.',
     )
   }
-  if (!isConfirmed) reporter.info(toResult('nothing was copied', reporter))
+  if (!isConfirmed) reporter.info(toResult('nothing was copied'))
   return isConfirmed
 }
 
@@ -243,7 +241,7 @@ async function executePlan(job: Job, overview: Overview): Promise<boolean> {
     topics = await prepareTopics(job, overview)
     if (access.change !== null) {
       await access.change.apply()
-      reporter.info(toResult(`copied ${access.change.subject}`, reporter))
+      reporter.info(toResult(`copied ${access.change.subject}`))
     }
     const { ids } = schemas
     for (const { cluster } of [job.sides.source, job.sides.target]) cluster.outages.persist()
@@ -290,7 +288,7 @@ async function reportBalance(
     if (hasChanges(sides, overview)) return `has all ${isSliced ? 'selected ' : ''}records`
     return 'is up to date: there is nothing to copy'
   }
-  reporter.info(toResult(`${target.name} ${describeTarget()}`, reporter, { startsWithName: true }))
+  reporter.info(toResult(`${target.name} ${describeTarget()}`, { startsWithName: true }))
   return true
 }
 
@@ -331,12 +329,11 @@ async function prepareTopics(
     const { copy, pinned } = await prepareTarget(target, topic.name, topic.target)
     ready.push(linkTopic(sides, topic, copy))
     if (Object.keys(pinned).length > 0)
-      reporter.info(toResult(`set ${configsText(pinned)} for ${topic.name}`, reporter))
-    if (isSample) reporter.info(...describePrepared(target, topic, reporter))
+      reporter.info(toResult(`set ${configsText(pinned)} for ${topic.name}`))
+    if (isSample) reporter.info(...describePrepared(target, topic))
   }
   const created = ready.filter((topic) => topic.target.existing === null).length
-  if (!isSample && created > 0)
-    reporter.info(toResult(`created ${plural(created, 'topic')}`, reporter))
+  if (!isSample && created > 0) reporter.info(toResult(`created ${plural(created, 'topic')}`))
   return ready
 }
 
@@ -352,7 +349,7 @@ async function applyChange(
 ): Promise<boolean> {
   try {
     await apply()
-    reporter.info(toResult(`copied ${subject}`, reporter))
+    reporter.info(toResult(`copied ${subject}`))
     return true
   } catch (error) {
     if (!(error instanceof KafkaError)) throw error

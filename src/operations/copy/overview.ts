@@ -7,7 +7,7 @@ import { journalTopic } from '../journal-topic.ts'
 import type { AccessPlan } from './access.ts'
 import { describeRepeated, type Groups, movable } from './groups.ts'
 import { configsText, planText } from './plan-text.ts'
-import { type Layout, toResult } from './reporter.ts'
+import { toResult } from './reporter.ts'
 import type { SchemaPlan } from './schema-plan.ts'
 import type { SettingsPlan } from './settings.ts'
 import type { Side, Sides } from './sides.ts'
@@ -29,11 +29,11 @@ export type Overview = {
   readonly settings: SettingsPlan
 }
 
-export function describeOverview(sides: Sides, overview: Overview, layout: Layout = {}): string[] {
+export function describeOverview(sides: Sides, overview: Overview): string[] {
   const { source, target } = sides
   const section = (title: string, lines: readonly string[]) =>
     lines.length === 0 ? [] : [title, ...lines.map((line) => `  ${line}`)]
-  const changes = changeLines(sides, overview, layout)
+  const changes = changeLines(sides, overview)
   return [
     ...section(`From ${source.name} to ${target.name}, this will:`, changes),
     ...section('It will skip:', leftOutLines(sides, overview)),
@@ -47,12 +47,11 @@ const describeSurplus = (side: Side, { name, target }: TopicPlan): string[] =>
   )
 
 export const hasChanges = (sides: Sides, overview: Overview): boolean =>
-  changeLines(sides, overview, {}).length > 0
+  changeLines(sides, overview).length > 0
 
 function changeLines(
   sides: Sides,
   { topics, createsJournal, journalConfigs, schemas, access, groups, settings }: Overview,
-  layout: Layout,
 ): string[] {
   const { subjects, place, mayBringMore, translated } = schemas
   return [
@@ -65,7 +64,7 @@ function changeLines(
     ...translated.map(
       (name) => `rewrite the schema IDs in ${name.replace(/^(.*)-(key|value)$/, 'the $2s of $1')}`,
     ),
-    ...topics.flatMap((topic) => topicLines(topic, layout)),
+    ...topics.flatMap((topic) => topicLines(topic)),
     ...(createsJournal ? [`create the topic ${journalTopic}, which tracks copy progress`] : []),
     ...describeChanges(journalTopic, journalConfigs),
     ...(groups === null ? [] : groupLines(sides, groups)),
@@ -77,10 +76,7 @@ function changeLines(
 const describeChanges = (topic: string, configs: Readonly<Record<string, string>>): string[] =>
   Object.keys(configs).length === 0 ? [] : [`set ${configsText(configs)} for ${topic}`]
 
-function topicLines(
-  { origin, name, records, target, isContinued }: TopicPlan,
-  layout: Layout,
-): string[] {
+function topicLines({ origin, name, records, target, isContinued }: TopicPlan): string[] {
   const { existing, partitions, replicationFactor, settings, changes, offsets } = target
   const lines: string[] = []
   if (existing === null) {
@@ -95,7 +91,7 @@ function topicLines(
   }
   lines.push(...describeChanges(name, changes))
   if (records.ranges.length === 0) return lines
-  const text = planText(records, { partitions: origin.partitions.length, isContinued }, layout)
+  const text = planText(records, { partitions: origin.partitions.length, isContinued })
   const after = offsets > 0n && !isContinued ? '; they are appended after its existing records' : ''
   return [...lines, `copy into ${name} ${text}${after}`]
 }
@@ -141,7 +137,7 @@ function leftOutLines(
 }
 
 /** What has become of the topic, for a copy that has shown no overview. */
-export function describePrepared(side: Side, plan: TopicPlan, layout: Layout): string[] {
+export function describePrepared(side: Side, plan: TopicPlan): string[] {
   const { name, target, isContinued } = plan
   const { existing, settings } = target
   const topic = describeTopic(side, name)
@@ -152,12 +148,12 @@ export function describePrepared(side: Side, plan: TopicPlan, layout: Layout): s
       ...(added === 0 ? [] : [`added ${plural(added, 'partition')} to ${topic}`]),
       ...describeChanges(topic, target.changes),
     ]
-    return [...lines.map((line) => toResult(line, layout)), ...describeSurplus(side, plan)]
+    return [...lines.map((line) => toResult(line)), ...describeSurplus(side, plan)]
   }
   const configs = configsText(settings.configs)
   const lines = [
     `created ${topic}${configs === '' ? '' : ` with ${configs}`}`,
     ...settings.omitted.map((config) => `skipped ${config.name}, which ${config.why}`),
   ]
-  return [...lines.map((line) => toResult(line, layout)), ...describeSurplus(side, plan)]
+  return [...lines.map((line) => toResult(line)), ...describeSurplus(side, plan)]
 }

@@ -1,13 +1,11 @@
 /** Describes the plan of `jackdaw copy`. */
-import { logTime, plural } from '../../base/format.ts'
+import { bytesText, logTime, plural } from '../../base/format.ts'
 import type { Plan } from './plan.ts'
-import { formatSize, type Layout } from './reporter.ts'
 
-/** `up to 1,234 records in 2 of 3 partitions, about 3.4 MB, since 2026-11-25 09:00:00`. */
+/** `up to 1,234 records in 2 of 3 partitions, about 3.4 MiB, since 2026-11-25 09:00:00`. */
 export function planText(
   { ranges, offsets, bytes, firstTime }: Plan,
   { partitions, isContinued }: { partitions: number; isContinued: boolean },
-  layout: Layout,
 ): string {
   const noun = isContinued ? 'new record' : 'record'
   if (ranges.length === 0) return `there are no ${noun}s to copy`
@@ -15,7 +13,7 @@ export function planText(
   const some = used === partitions ? '' : `${used} of `
   return [
     `up to ${plural(offsets, noun)} in ${some}${plural(partitions, 'partition')}`,
-    ...(bytes === null ? [] : [`about ${formatSize(bytes, layout)}`]),
+    ...(bytes === null ? [] : [`about ${bytesText(bytes)}`]),
     ...(firstTime === null ? [] : [`since ${logTime(firstTime).slice(0, secondsEnd)}`]),
   ].join(', ')
 }

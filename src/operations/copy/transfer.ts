@@ -1,6 +1,6 @@
 /** Copies the planned records, topic by topic, and reports the progress. */
 
-import { exactText, plural } from '../../base/format.ts'
+import { bytesText, exactText, plural } from '../../base/format.ts'
 import { terminalText } from '../../base/terminal-text.ts'
 import { UserError } from '../../base/user-error.ts'
 import { zeroUuid } from '../../base/uuid.ts'
@@ -15,7 +15,7 @@ import { type CopyRange, findMissingRanges } from './plan.ts'
 import { RecordCopier } from './record-copier.ts'
 import type { RecordIds } from './record-ids.ts'
 import type { CopyReporter } from './reporter.ts'
-import { formatSize, toResult } from './reporter.ts'
+import { toResult } from './reporter.ts'
 import type { Side, Sides } from './sides.ts'
 import { StepWriter } from './step-writer.ts'
 import type { TopicPlan } from './topics.ts'
@@ -161,7 +161,7 @@ async function copyTopic(
     // The balance accounts for offsets that the source has deleted.
     if (isFinished || left.length === 0)
       reporter.info(
-        toResult(`${count}, ${formatSize(size, reporter)}, in ${seconds} s`, reporter, {
+        toResult(`${count}, ${bytesText(size)}, in ${seconds} s`, {
           startsWithName: isOfMany,
         }),
       )

@@ -11,7 +11,6 @@ import { parse } from '../../../src/cli/options/parse.ts'
 import {
   commands,
   documentedCommands,
-  findNestedName,
   findToolCommands,
 } from '../../../src/cli/program/commands.ts'
 import { listOptions, parseCommand } from '../../../src/cli/program/parse-command.ts'
@@ -55,17 +54,24 @@ test('jackdaw help --all lists every command on a line of its own', async () => 
   expect(findWideLines(out)).toEqual([])
   expect(indented.map((line) => /^ {2}(\S+(?: [a-z]+(?= {2}))?)/.exec(line)?.[1]).sort()).toEqual(
     [
-      ...listed.flatMap((command) => [command.name, findNestedName(command) ?? []].flat()),
+      ...listed.map(({ name }) => name),
       ...toolNames,
       ...[
+        'broker add',
         'broker balance',
+        'broker remove',
+        'share-groups archived',
+        'share-groups deliveries',
+        'user config',
         'clusters add',
         'clusters remove',
         'user add',
         'user list',
         'user remove',
       ],
-      ...['check', 'compare', 'delete', 'register', 'show'].map((name) => `schemas ${name}`),
+      ...['check', 'compare', 'delete', 'register', 'serve', 'show'].map(
+        (name) => `schemas ${name}`,
+      ),
     ].sort(),
   )
 })
@@ -130,21 +136,14 @@ test('the code behind a command reads every option that the command declares', (
 })
 
 test.each([
-  ['deliveries', 'share-groups deliveries'],
-  ['given-up', 'share-groups archived'],
-  ['add-broker', 'broker add'],
-  ['remove-broker', 'broker remove'],
-  ['client-config', 'user config'],
-  ['registry', 'schemas serve'],
-])('%s is an older name of %s, which only help --all lists', async (older, documented) => {
-  const help = await run(`help ${older}`)
-  expect(help.out).toContain(`Usage: jackdaw ${documented} `)
-  expect(help).toEqual(await run(`help ${documented}`))
-  expect((await run('--help')).out.split(/[\s,]+/)).not.toContain(older)
-  expect((await run('help --all')).out).toMatch(
-    new RegExp(`^  ${older} +Same as "jackdaw ${documented}"`, 'm'),
-  )
-  expect((await run(`complete -- jackdaw ${older}`)).out).toBe('')
+  'share-groups deliveries',
+  'share-groups archived',
+  'broker add',
+  'broker remove',
+  'user config',
+  'schemas serve',
+])('%s has help and completion under its parent', async (documented) => {
+  expect((await run(`help ${documented}`)).out).toContain(`Usage: jackdaw ${documented} `)
   expect((await run(`complete -- jackdaw ${documented}`)).out).toMatch(
     `${documented.split(' ')[1]}\t`,
   )
@@ -198,7 +197,7 @@ describe.each(tools)('jackdaw $name', (tool) => {
 })
 
 test.each([
-  ['deliveries', 'missing argument <group>'],
+  ['user config', 'missing argument <user>'],
   ['status --jsno', 'unknown option --jsno'],
   ['start --brokers', '--brokers requires a value'],
   ['status now', 'unexpected argument "now"'],

@@ -148,7 +148,6 @@ test.each([
   // Typos
   ['stauts --jsno', 'status --json'],
   ['topics lsit', 'topics list'],
-  ['client-confg ann', 'user config ann'],
 ])('jackdaw %s leads to jackdaw %s', async (typed, meant) => {
   expect(await suggest(typed)).toBe(`jackdaw ${meant}`)
 })

@@ -130,12 +130,11 @@ const exempt = (reason: string, ...commands: string[]) => commands.map((name) =>
 
 // biome-ignore format: one reason per line
 export const exemptions: Record<string, string> = Object.fromEntries([
-  ...exempt('only manages the local cluster', 'start', 'supervise', 'stop', 'restart', 'status', 'logs', 'reset', 'broker', 'add-broker', 'remove-broker', 'checkpoint', 'revert', 'rollback', 'fail', 'kill', 'pause', 'resume', 'watch-paused', 'user', 'client-config', 'graduate'),
-  ...exempt('only works on the socket of a local cluster', 'deliveries', 'given-up'),
+  ...exempt('only manages the local cluster', 'start', 'supervise', 'stop', 'restart', 'status', 'logs', 'reset', 'broker', 'checkpoint', 'revert', 'rollback', 'fail', 'kill', 'pause', 'resume', 'watch-paused', 'user', 'graduate'),
   ...exempt('starts a cluster of its own', 'run', 'drill'),
   ...exempt("doesn't connect to a broker", 'schemas', 'shims', 'kafka-run-class', 'completion', 'metadata-shell'),
   ...exempt('reads local files, also if their broker hangs', 'dump-log'),
-  ...exempt('is a server that keeps retrying', 'registry', 'serve-schemas'),
+  ...exempt('is a server that keeps retrying', 'serve-schemas'),
   ...exempt('shows the same model as top', 'ui'),
   ...exempt('requires a login, and sends one request to any broker', 'delegation-tokens'),
   ...exempt('is console-producer or console-consumer with a schema', ...['avro', 'protobuf', 'json-schema'].flatMap((format) => [`${format}-console-producer`, `${format}-console-consumer`])),

@@ -56,7 +56,8 @@ test('five voters accept writes after two were killed at once, and then two othe
 
 test('a cluster grows from three voters to five, and survives the loss of two', async () => {
   await begin(3)
-  for (const _ of [4, 5]) await runChecked(jackdawCommand('jackdaw', ['add-broker'], jackdaw.env)!)
+  for (const _ of [4, 5])
+    await runChecked(jackdawCommand('jackdaw', ['broker', 'add'], jackdaw.env)!)
   await allVoteWithAll()
   await twoDie(1)
 }, 300_000)

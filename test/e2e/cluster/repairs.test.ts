@@ -40,7 +40,7 @@ test('topics move away from a dead broker, which keeps the records that no other
   expect(await sh('jackdaw apply topics.yaml')).toMatchObject({ code: 0 })
   expect((await sh('topics --describe --topic wide')).stdout).toContain('Replicas: 1,2')
 
-  expect((await sh('jackdaw remove-broker 3')).stderr).toContain('alone-0 has no leader')
+  expect((await sh('jackdaw broker remove 3')).stderr).toContain('alone-0 has no leader')
   await sh('jackdaw start 3')
   await until(`${move} --verify`, (stdout) => stdout.includes('partition alone-0 is completed'))
   expect((await sh('get-offsets --topic alone')).stdout).toBe('alone:0:10\n')

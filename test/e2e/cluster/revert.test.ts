@@ -153,7 +153,7 @@ test('a group moves to the end if it has members or had no lag, and otherwise go
   )
   expect(why).toContain('3 records in seeded are waiting')
   expect(why).toContain('seeded 0:4 was removed when the cluster was reverted')
-  expect(why).toContain("behind hasn't consumed it yet: 2 records are ahead of it")
+  expect(why).toContain("behind hasn't reached it yet: 2 records are ahead of it")
   expect(why).not.toMatch(/deleted|retention/)
 
   await kafka.rollback()

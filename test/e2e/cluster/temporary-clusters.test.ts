@@ -86,11 +86,11 @@ describe('jackdaw run', () => {
   })
 
   test('gives a command the login of a secured cluster', async () => {
-    const job = `"${bin}" client-config "$KAFKA_SASL_USERNAME" --for java > "$JACKDAW_HOME/login"
+    const job = `"${bin}" user config "$KAFKA_SASL_USERNAME" --for java > "$JACKDAW_HOME/login"
       login="--bootstrap-server $KAFKA_BOOTSTRAP_SERVERS --command-config $JACKDAW_HOME/login"
       "${bin}" topics --create --topic logins $login
       cat "$JACKDAW_HOME/login"
-      "${bin}" client-config test --for librdkafka | cmp - "$KCAT_CONFIG" && echo same
+      "${bin}" user config test --for librdkafka | cmp - "$KCAT_CONFIG" && echo same
       env | grep -E '^(SPRING_KAFKA_PROPERTIES|RPK)_'`
     const { code, stdout } = await said('run', '--secure', '--brokers', '2', 'sh', '-c', job)
     expect(code).toBe(0)

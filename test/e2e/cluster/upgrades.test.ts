@@ -12,6 +12,10 @@ const releases = readdirSync(folder, { withFileTypes: true })
   .filter((entry) => entry.isDirectory())
   .map(({ name }) => name)
 
+/** docs/upgrading.md names their replacements. */
+const removedCommands =
+  /^jackdaw (add-broker|remove-broker|registry|deliveries|given-up|client-config)( |$)/
+
 let surface: ReturnType<typeof run> | undefined
 
 describe.each(releases)('release %s', (release) => {
@@ -46,6 +50,7 @@ describe.each(releases)('release %s', (release) => {
     const then = split(readFileSync(join(folder, release, 'surface.txt'), 'utf8'))
       // These came from the examples in the text that `jackdaw help` printed. They aren't options.
       .filter((line) => !line.startsWith('jackdaw help'))
+      .filter((line) => !removedCommands.test(line))
     expect(then.length).toBeGreaterThan(300)
     expect(then.filter((line) => !now.has(line))).toEqual([])
   })

@@ -37,9 +37,9 @@ test('a cluster that grew from one broker to three survives the loss of the firs
   await sh('jackdaw start')
   await sh('topics --create --topic kept --partitions 2')
   await sh('seq 100 | console-producer --topic kept')
-  await sh('jackdaw add-broker')
+  await sh('jackdaw broker add')
   expect(await voters(), 'two would outlive no more than one').toEqual([1])
-  expect((await sh('jackdaw add-broker')).stdout).toContain('brokers 1, 2, 3 are the voters')
+  expect((await sh('jackdaw broker add')).stdout).toContain('brokers 1, 2, 3 are the voters')
   expect(await voters()).toEqual([1, 2, 3])
 
   const moves = [0, 1].map((partition) => ({ topic: 'kept', partition, replicas: [1, 2, 3] }))
@@ -67,9 +67,9 @@ test('another broker becomes a voter when one is removed, and a cluster of two h
   const { sh } = session
   await sh('jackdaw start --brokers 3')
   expect(await voters()).toEqual([1, 2, 3])
-  await sh('jackdaw add-broker')
-  expect((await sh('jackdaw remove-broker 2')).stdout).toContain('brokers 1, 3, 4 are the voters')
-  expect((await sh('jackdaw remove-broker 3')).stdout).toMatch(/broker [14] is the only voter/)
+  await sh('jackdaw broker add')
+  expect((await sh('jackdaw broker remove 2')).stdout).toContain('brokers 1, 3, 4 are the voters')
+  expect((await sh('jackdaw broker remove 3')).stdout).toMatch(/broker [14] is the only voter/)
   expect(await voters()).toHaveLength(1)
   await sh('topics --create --topic kept --partitions 1')
   expect((await sh('topics --list')).stdout).toContain('kept')
@@ -90,8 +90,8 @@ test('a home with static voters changes to dynamic voters', async () => {
     /kraft\.version .*FinalizedVersionLevel: 0/,
   )
 
-  await sh('jackdaw add-broker')
-  expect((await sh('jackdaw add-broker')).stdout).toContain('brokers 1, 2, 3 are the voters')
+  await sh('jackdaw broker add')
+  expect((await sh('jackdaw broker add')).stdout).toContain('brokers 1, 2, 3 are the voters')
   expect((await sh('features describe')).stdout).toMatch(
     /kraft\.version .*FinalizedVersionLevel: 1/,
   )

@@ -151,7 +151,7 @@ describe('a share group with records in work and given up', { timeout: 180_000 }
       'workers has acquired it (delivery attempt 1): anna anna.',
       'workers has archived it: over the delivery limit.',
       'workers has finished processing it.',
-      "workers hasn't consumed it yet: 4 records are ahead of it.",
+      "workers hasn't reached it yet: 4 records are ahead of it.",
     ])
   })
 
@@ -170,12 +170,12 @@ describe('a share group with records in work and given up', { timeout: 180_000 }
 
   test.each([
     [
-      'given-up workers --send-to jobs',
+      'share-groups archived workers --send-to jobs',
       'every other group that consumes jobs also receives them again',
     ],
-    ['given-up workers --send-to nowhere', 'there is no topic nowhere'],
-    ['given-up workers 0:4 --forget', '0:4 is not an archived record'],
-    ['deliveries worker', 'there is no group worker; did you mean workers?'],
+    ['share-groups archived workers --send-to nowhere', 'there is no topic nowhere'],
+    ['share-groups archived workers 0:4 --forget', '0:4 is not an archived record'],
+    ['share-groups deliveries worker', 'there is no group worker; did you mean workers?'],
   ])('jackdaw %s is refused', async (words, text) => {
     const stderr = expect.stringContaining(text)
     expect(await session.sh(`jackdaw ${words}`)).toMatchObject({ code: 1, stdout: '', stderr })

@@ -98,7 +98,7 @@ test('a member keeps its locks when a follower is removed', async () => {
   expect(await anna.acknowledge([[1, 100, ack.accept]])).toBe('NONE')
 })
 
-test('remove-broker keeps the list of archived records', async () => {
+test('broker remove keeps the list of archived records', async () => {
   const anna = await (await createQueue('notes', '2'))('anna')
   await acquireAll(anna)
   expect(
@@ -108,9 +108,9 @@ test('remove-broker keeps the list of archived records', async () => {
     ]),
   ).toBe('NONE')
   const listValues = async () =>
-    (await session.sh('jackdaw given-up notes')).stdout.match(/(?<="value":")\d+/g)
+    (await session.sh('jackdaw share-groups archived notes')).stdout.match(/(?<="value":")\d+/g)
   expect(await listValues()).toEqual(['1', '2', '3'])
-  expect(await session.sh('jackdaw remove-broker 2')).toMatchObject({ code: 0 })
+  expect(await session.sh('jackdaw broker remove 2')).toMatchObject({ code: 0 })
   expect(await listValues()).toEqual(['1', '2', '3'])
   await session.sh('jackdaw restart')
   expect(await listValues()).toEqual(['1', '2', '3'])

@@ -84,6 +84,6 @@ test.skipIf(!had.ok)(
     const stderr = expect.stringContaining(
       "These brokers don't report acquired or archived records",
     )
-    expect(await jackdaw('deliveries', 'viewed')).toMatchObject({ code: 2, stderr })
+    expect(await jackdaw('share-groups', 'deliveries', 'viewed')).toMatchObject({ code: 2, stderr })
   },
 )

@@ -352,7 +352,7 @@ describe('the balance and the journal', () => {
     const key = Buffer.from((await Promise.all(keys)).join(' '))
     const value = Buffer.from('{"partition":0,"read":[0,20],"runs":[0,0,20],"hasMarker":true}')
     await write(b, journalTopic, [{ key, value }])
-    expect(await copy('old')).toEqual(outcome('complete', 'copied 10 records'))
+    expect(await copy('old')).toEqual(outcome('complete', 'Copied 10 records'))
     expect(await copy('old')).toEqual(outcome('complete', 'up to date'))
     expect(await copy('old', {}, { from: b, to: a })).toEqual(outcome('complete'))
     for (const side of [a, b]) expect(await read(side, 'old')).toEqual(numbers(0, 30))
@@ -373,7 +373,7 @@ describe('the balance and the journal', () => {
       )
     }
     expect(await copy('undone', { again: true }, back)).toEqual(outcome('complete'))
-    expect(await copy('undone')).toEqual(outcome('complete', 'copied 30 records'))
+    expect(await copy('undone')).toEqual(outcome('complete', 'Copied 30 records'))
     expect(await read(b, 'undone')).toEqual(numbers(0, 40))
     expect(await copy('undone', {}, back)).toEqual(outcome('complete'))
     expect(await read(a, 'undone')).toEqual([...numbers(10, 40), ...numbers(0, 10)])
@@ -389,7 +389,7 @@ describe('the balance and the journal', () => {
     expect(await copy('forgotten', { again: true })).toEqual(outcome('complete'))
     expect(await copy('forgotten')).toEqual(outcome('complete', 'up to date'))
     await prepare('fresh')
-    for (const text of ['copied 10 records', 'up to date'])
+    for (const text of ['Copied 10 records', 'up to date'])
       expect(await copy('fresh')).toEqual(outcome('complete', text))
   })
 
@@ -443,10 +443,10 @@ describe('ACLs, for a super user', () => {
 
   test("a topic's ACLs are in force before its first record", async () => {
     await prepareClosed('pay')
-    expect(await copy('pay')).toEqual(outcome('complete', /copied 1 ACL\ncopied 3 records/))
+    expect(await copy('pay')).toEqual(outcome('complete', /Copied 1 ACL\.\nCopied 3 records/))
     expect(await describeAcls(b.cluster, everyAcl)).toEqual([allow('ann', 'READ', 'pay')])
     await prepareClosed('more')
-    expect(await copy(null)).toEqual(outcome('complete', /copied 1 ACL\nmore: copied 3 records/))
+    expect(await copy(null)).toEqual(outcome('complete', /Copied 1 ACL\.\nmore: copied 3 records/))
   })
 
   test('a reader that only the target allows is refused by name', async () => {
@@ -483,7 +483,7 @@ describe('ACLs, for a super user', () => {
       outcome('refused', /no records were copied.*\n.*features upgrade --release-version 4.4/),
     )
     await upgrade(b)
-    expect(await copy('ranged')).toEqual(outcome('complete', 'copied 3 records'))
+    expect(await copy('ranged')).toEqual(outcome('complete', 'Copied 3 records'))
     expect(await listAcls(b, 'ranged')).toEqual(expect.arrayContaining(acls))
   })
 })

@@ -19,7 +19,7 @@ beforeAll(async () => {
   staging = newSession()
   session = newSession()
   await Promise.all([staging.sh('jackdaw start'), session.sh('jackdaw start')])
-  registry = staging.start('exec jackdaw registry --port 0')
+  registry = staging.start('exec jackdaw schemas serve --port 0')
   await registry.outputs((output) => /http:\S+\n/.test(output), 60_000)
   url = /http:\S+/.exec(registry.stdout().toString())![0]
   from = `--from-bootstrap-server ${(await staging.status()).brokers[0]!.address}`
@@ -48,7 +48,7 @@ async function apply(at: Session, topic: string, fields: object[] = [id, city]):
 
 /** The values with the schemas of the cluster itself. */
 async function valuesOf(topic: string): Promise<unknown[]> {
-  const own = session.start('exec jackdaw registry --port 0')
+  const own = session.start('exec jackdaw schemas serve --port 0')
   await own.outputs((output) => /http:\S+\n/.test(output), 60_000)
   const [address] = /http:\S+/.exec(own.stdout().toString())!
   const line = `jackdaw consume ${topic} --to now --output objects --registry ${address}`
@@ -69,7 +69,7 @@ test('schemas of a new topic keep their ids, and a second copy adds none', async
   const first = await session.sh(`jackdaw copy orders ${from}`)
   expect(first.stderr).toBe('')
   expect(first.stdout).toContain(
-    'registered version 1 of geo.City\nregistered version 1 of orders-value\ncreated the local topic',
+    'registered version 1 of geo.City\nregistered version 1 of orders-value\nCreated the local topic',
   )
   expect(await bytesOf(session, 'orders')).toBe(await bytesOf(staging, 'orders'))
   const second = await session.sh(`jackdaw copy orders ${from} --again`)
@@ -104,7 +104,7 @@ test('a record with a guid finds its schema, and one without a schema stays as i
   file(staging, 'records', records.join('\n'))
   await staging.sh('jackdaw produce mixed < records')
   const { stdout: told, stderr } = await session.sh(`jackdaw copy mixed ${from}`)
-  expect(told).toContain('copied 2 records')
+  expect(told).toContain('Copied 2 records')
   expect(stderr).toBe(
     'jackdaw copy: 1 key or value may have a schema, but the registry of the other cluster has no matching schema. They are copied unchanged.\n',
   )

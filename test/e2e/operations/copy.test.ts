@@ -52,8 +52,8 @@ test('copy creates the topic with the same settings, and keeps keys, headers, ti
   expect(stdout).toMatch(
     /^orders of staging: up to 3 records in 2 of 3 partitions, about .+, since 2025-11-/,
   )
-  expect(stdout).toContain('created the local topic orders with ')
-  expect(stdout).toMatch(/^copied 3 records, .+ in [\d.]+ s$/m)
+  expect(stdout).toContain('Created the local topic orders with ')
+  expect(stdout).toMatch(/^Copied 3 records, .+ in [\d.]+ s\.$/m)
   expect(await recordsOf('orders')).toEqual(await recordsOf('orders', from))
   const described = JSON.parse((await sh('topics --describe --topic orders --output json')).stdout)
   expect(described[0]).toMatchObject({
@@ -99,7 +99,7 @@ test('--last does not count the markers of transactions', { timeout }, async () 
     const committed = await sh(`${last} --isolation-level read_committed`)
     expect(committed.stdout).toBe('c\nd\nf\n')
     const { stdout } = await sh('jackdaw copy marked --from-cluster staging --last 3 --keep')
-    expect(stdout).toMatch(/^copied 3 records, /m)
+    expect(stdout).toMatch(/^Copied 3 records, /m)
   } finally {
     connection.close()
   }
@@ -121,7 +121,7 @@ test('copy leaves out the records of aborted and open transactions', { timeout }
     const { code, stdout, stderr } = await sh('jackdaw copy paid --from-cluster staging --keep')
     expect(stderr).toContain('paid-0: an open transaction (transactional ID payments) held back')
     expect(code).toBe(1)
-    expect(stdout).toMatch(/^copied 1 record, /m)
+    expect(stdout).toMatch(/^Copied 1 record, /m)
     expect(await recordsOf('paid')).toEqual(['[0,0,null,"committed",[]]'])
     await producer.end(false)
   } finally {
@@ -166,7 +166,7 @@ test('a copy back notices that the target was rolled back', { timeout }, async (
     stderr: expect.stringContaining('ends at offset 1, but an earlier copy reached 2'),
   })
   const again = await sh('jackdaw copy undone --from-cluster staging --again')
-  expect(again.stdout).toMatch(/^copied 2 records, /m)
+  expect(again.stdout).toMatch(/^Copied 2 records, /m)
 })
 
 test('a copy that is interrupted prints how far it got, and the next one goes on', {
@@ -179,11 +179,11 @@ test('a copy that is interrupted prints how far it got, and the next one goes on
     timeout,
   )
   const copying = session.start('exec jackdaw copy large --from-cluster staging')
-  await copying.outputs((text) => text.includes('created the local topic'), 30_000)
+  await copying.outputs((text) => text.includes('Created the local topic'), 30_000)
   const { code, stdout } = await end(copying, 'SIGINT')
   expect(code).toBe(130)
   const copied = Number(
-    /copied ([\d,]+) records, then stopped/.exec(String(stdout))?.[1]?.replaceAll(',', ''),
+    /Copied ([\d,]+) records, then stopped/.exec(String(stdout))?.[1]?.replaceAll(',', ''),
   )
   const left = [...String(stdout).matchAll(/^ +\d+ +(\d+) +(\d+)$/gm)].reduce(
     (sum, [, start, end]) => sum + Number(end) - Number(start) + 1,
@@ -191,7 +191,7 @@ test('a copy that is interrupted prints how far it got, and the next one goes on
   )
   expect(copied + left).toBe(1_000_000)
   const rest = await sh('jackdaw copy large --from-cluster staging', timeout)
-  expect(rest.stdout).toContain(`copied ${left.toLocaleString('en')} records, `)
+  expect(rest.stdout).toContain(`Copied ${left.toLocaleString('en')} records, `)
   const { stdout: offsets } = await sh('get-offsets --topic large --output json')
   const written = JSON.parse(offsets).reduce(
     (sum: number, each: { offset: number }) => sum + each.offset,

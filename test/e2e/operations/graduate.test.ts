@@ -130,7 +130,7 @@ async function secured(kind: Kind): Promise<void> {
   const authorizer = 'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer'
   await scene.startCluster('--secure', [...smallTopics, authorizer, 'super.users=User:alice'])
   for (const user of ['alice', 'bob']) {
-    await scene.sh(`jackdaw user add ${user} && jackdaw client-config ${user} --for java > ${user}`)
+    await scene.sh(`jackdaw user add ${user} && jackdaw user config ${user} --for java > ${user}`)
   }
   const settings = readFileSync(join(scene.session.folder, 'alice'), 'utf8')
   const as = (user: string, address: string) => `${at(address)} --command-config ${user}`
@@ -250,7 +250,7 @@ describe('to nodes of Jackdaw', () => {
     )
     expect((await end(slow, 'SIGINT')).code).toBe(130)
     expect(await scene.sh('topics --describe --topic large')).toContain('Isr: 1\t')
-    for (const command of ['add-broker', 'checkpoint']) {
+    for (const command of ['broker add', 'checkpoint']) {
       expect((await scene.session.sh(`jackdaw ${command}`)).stderr).toContain(
         'the cluster is migrating',
       )

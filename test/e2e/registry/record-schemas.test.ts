@@ -22,7 +22,7 @@ let registry: Running
 let url: string
 beforeAll(async () => {
   session = newSession()
-  registry = session.start('exec jackdaw registry --port 0')
+  registry = session.start('exec jackdaw schemas serve --port 0')
   await registry.outputs((output) => /http:\S+\n/.test(output), 60_000)
   url = /http:\S+/.exec(registry.stdout().toString())![0]
   session.env.SCHEMA_REGISTRY_URL = url

@@ -13,7 +13,7 @@ let urls: string[] = []
 beforeAll(async () => {
   kafka = await startKafka()
   const env = { JACKDAW_HOME: kafka.home }
-  second = start(jackdawCommand('jackdaw', ['registry', '--port', '0'], env)!)
+  second = start(jackdawCommand('jackdaw', ['schemas', 'serve', '--port', '0'], env)!)
   await second.outputs((output) => /http:\S+\n/.test(output), 60_000)
   urls = [kafka.schemaRegistryUrl, second.stdout().toString().trim()]
 })

@@ -122,7 +122,7 @@ test.each([
   expect(code).toBe(1)
 })
 
-test('the settings of client-config reach a registry with TLS and a login', async () => {
+test('the settings of user config reach a registry with TLS and a login', async () => {
   const secured = newSession()
   try {
     const prepared =

@@ -30,7 +30,7 @@ const topic = 'logins'
 
 const jackdaw = (...args: string[]) => runChecked(jackdawCommand('jackdaw', args, env)!)
 const configFor = async (client: string) =>
-  (await jackdaw('client-config', 'alice', '--for', client)).stdout.toString()
+  (await jackdaw('user', 'config', 'alice', '--for', client)).stdout.toString()
 
 beforeAll(async () => {
   env.JACKDAW_FIRST_PORT = String(nextFirstPort())
@@ -68,9 +68,9 @@ test('the owner creates, lists and removes users, and nobody else can read the p
   expect(unread.stderr.toString()).toMatch(
     /^jackdaw user: cannot read the password: .*\/nonexistent/,
   )
-  const unnamed = await run(jackdawCommand('jackdaw', ['client-config', 'alice'], env)!)
+  const unnamed = await run(jackdawCommand('jackdaw', ['user', 'config', 'alice'], env)!)
   expect(unnamed.stderr.toString()).toMatch(
-    /^jackdaw client-config: --for is required\nSpecify the client: java, librdkafka,/,
+    /^jackdaw user config: --for is required\nSpecify the client: java, librdkafka,/,
   )
   for (const name of ['security', 'data', 'broker-1.properties']) {
     expect(statSync(join(home, name)).mode & 0o77, name).toBe(0)
@@ -81,7 +81,7 @@ test('the owner creates, lists and removes users, and nobody else can read the p
 test('the suggested commands work for a user whose name begins with "-"', async () => {
   const suggested = (text: Buffer) =>
     /"jackdaw (.*? -- -carl)"/.exec(text.toString())![1]!.split(' ')
-  const unknown = ['client-config', '--for', 'java', '--', '-carl']
+  const unknown = ['user', 'config', '--for', 'java', '--', '-carl']
   const { stderr } = await run(jackdawCommand('jackdaw', unknown, env)!)
   const added = await jackdaw(...suggested(stderr))
   const config = await jackdaw(...suggested(added.stdout))
@@ -89,10 +89,10 @@ test('the suggested commands work for a user whose name begins with "-"', async 
 })
 
 test('a broker that is added later also has the secured listener', async () => {
-  await jackdaw('add-broker')
+  await jackdaw('broker', 'add')
   const brokers = /^bootstrap\.servers=(.*)$/m.exec(await configFor('java'))![1]!
   expect(brokers.split(',')).toHaveLength(2)
-  await jackdaw('remove-broker', '2')
+  await jackdaw('broker', 'remove', '2')
 })
 
 describe('doctor', () => {
@@ -309,7 +309,7 @@ func main() {
 }
 `
 
-describe('a client logs in with what client-config printed', () => {
+describe('a client logs in with what user config printed', () => {
   test.for(programs)('$client', { timeout: buildAndRunMs }, async (program, ctx) => {
     const { client, file, change, command } = program
     const text = await configFor(client)
@@ -326,7 +326,7 @@ describe('a client logs in with what client-config printed', () => {
   })
 })
 
-test('confluent-kafka logs in with the dict that client-config printed', async (ctx) => {
+test('confluent-kafka logs in with the dict that user config printed', async (ctx) => {
   const requirements = join(clientFolder, 'confluent-kafka', 'requirements.txt')
   const python = pythonWith(requirements, 'confluent-kafka')
   if (!python.ok) return ctx.skip(python.reason)
@@ -337,8 +337,8 @@ print(len(Producer(login).list_topics(timeout=60).brokers) > 0)`
   expect(stdout.toString(), stderr.toString()).toBe('True\n')
 })
 
-test('client-config warns if others can read the file that it writes', async () => {
-  const { command, args } = jackdawCommand('jackdaw', ['client-config', 'alice', '--for', 'env'])!
+test('user config warns if others can read the file that it writes', async () => {
+  const { command, args } = jackdawCommand('jackdaw', ['user', 'config', 'alice', '--for', 'env'])!
   const shell = { command: 'sh', args: ['-c', 'umask 022; exec "$@" > "$0"'], env }
   const written = async (name: string) => {
     const { stderr } = await run({

@@ -13,9 +13,7 @@ const wrong = ['', 'x', '-1', '99999999999999999999', '§ "']
 
 /** Command lines to which the test adds a wrong value. */
 const lines: readonly (readonly string[])[] = [
-  ...['start', 'stop', 'kill', 'pause', 'resume', 'remove-broker', 'logs', 'completion'].map(
-    (verb) => [verb],
-  ),
+  ...['start', 'stop', 'kill', 'pause', 'resume', 'logs', 'completion'].map((verb) => [verb]),
   ['doctor'],
   ['start', '--brokers'],
   ['start', '--override'],
@@ -27,7 +25,8 @@ const lines: readonly (readonly string[])[] = [
   ['nonsense'],
   ['complete'],
   ['status', '--json', '--watch', 'more'],
-  ['add-broker'],
+  ['broker', 'add'],
+  ['broker', 'remove'],
 ]
 
 let folder: string

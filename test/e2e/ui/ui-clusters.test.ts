@@ -97,9 +97,7 @@ describe.skipIf(!hasBrowser)(`two clusters in a browser${missingBrowser}`, () =>
     const password = await dialog().locator('code').innerText()
     await button('Close').click()
     await page.getByRole('gridcell', { name: 'SCRAM-SHA-256, SCRAM-SHA-512' }).waitFor()
-    const settings = await session.sh(
-      'jackdaw client-config --for java alice | tee alice.properties',
-    )
+    const settings = await session.sh('jackdaw user config --for java alice | tee alice.properties')
     expect(settings.stdout).toContain(password)
     const address = /^bootstrap\.servers=(.*)$/m.exec(settings.stdout)![1]
     const write = `jackdaw produce orders new --bootstrap-server ${address} --command-config alice.properties 2>&1 && echo written`
@@ -128,7 +126,7 @@ describe.skipIf(!hasBrowser)(`two clusters in a browser${missingBrowser}`, () =>
     await dialog().getByText('would inherit its 2 ACLs').waitFor()
     await button('Remove user').click()
     await page.getByText('No users yet.').waitFor()
-    expect((await session.sh('jackdaw client-config alice')).code).toBe(1)
+    expect((await session.sh('jackdaw user config alice')).code).toBe(1)
     expect(visitor.faults).toEqual([])
   })
 

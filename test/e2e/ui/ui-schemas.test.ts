@@ -38,7 +38,7 @@ describe.skipIf(!hasBrowser)(`schemas in a browser${missingBrowser}`, { timeout:
 
   beforeAll(async () => {
     session = newSession()
-    registry = session.start('exec jackdaw registry --port 0')
+    registry = session.start('exec jackdaw schemas serve --port 0')
     await registry.outputs((output) => /http:\S+\n/.test(output), 60_000)
     session.env.SCHEMA_REGISTRY_URL = /http:\S+/.exec(registry.stdout().toString())![0]
     const file = (name: string, text: string) => writeFileSync(join(session.folder, name), text)

@@ -178,7 +178,7 @@ test.each<[string, Error | ErrorName | null, string | null]>([
     })
     if (error === null) {
       expect(await copy()).toBe(true)
-      expect(output).toContain(`set retention.ms=${week} for t`)
+      expect(output).toContain(`Set retention.ms=${week} for t.`)
       expect(await target.readConfigs('t')).toMatchObject({ 'retention.ms': week })
       return
     }

@@ -2,8 +2,8 @@ import { defineCommand } from '../../options/command.ts'
 import { localOptions } from '../../options/shared-options.ts'
 
 export const addBrokerCommand = defineCommand({
-  name: 'add-broker',
-  nestedAs: ['broker', 'add'],
+  parent: 'broker',
+  name: 'add',
   group: 'Cluster',
   summary: 'Add a broker to the running cluster',
   shared: localOptions,
@@ -12,8 +12,8 @@ export const addBrokerCommand = defineCommand({
 })
 
 export const removeBrokerCommand = defineCommand({
-  name: 'remove-broker',
-  nestedAs: ['broker', 'remove'],
+  parent: 'broker',
+  name: 'remove',
   group: 'Cluster',
   summary: 'Drain a broker and remove it permanently',
   arguments: [{ syntax: '<id>', description: 'Broker to remove', completes: 'broker' }],

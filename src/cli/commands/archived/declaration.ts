@@ -6,8 +6,8 @@ import {
 } from '../../options/shared-options.ts'
 
 export const archivedCommand = defineCommand({
-  name: 'given-up',
-  nestedAs: ['share-groups', 'archived'],
+  parent: 'share-groups',
+  name: 'archived',
   group: 'Data',
   summary: "Print or redrive a share group's archived records",
   details: [

@@ -2,8 +2,8 @@ import { defineCommand } from '../../options/command.ts'
 import { localOptions } from '../../options/shared-options.ts'
 
 export const clientConfigCommand = defineCommand({
-  name: 'client-config',
-  nestedAs: ['user', 'config'],
+  parent: 'user',
+  name: 'config',
   group: 'Setup',
   summary: 'Print client settings for a user',
   arguments: [{ syntax: '<user>', description: 'User to authenticate as' }],

@@ -2,8 +2,8 @@ import { defineCommand } from '../../options/command.ts'
 import { connectOptions, jsonOptions } from '../../options/shared-options.ts'
 
 export const deliveriesCommand = defineCommand({
+  parent: 'share-groups',
   name: 'deliveries',
-  nestedAs: ['share-groups', 'deliveries'],
   group: 'Data',
   summary: "Show a share group's acquired and archived records",
   arguments: [{ syntax: '<group>', description: 'Share group', completes: 'group' }],

@@ -2,8 +2,8 @@ import { defineCommand } from '../../options/command.ts'
 import { connectOptions, localOptions } from '../../options/shared-options.ts'
 
 export const registryCommand = defineCommand({
-  name: 'registry',
-  nestedAs: ['schemas', 'serve'],
+  parent: 'schemas',
+  name: 'serve',
   group: 'Cluster',
   summary: 'Run a schema registry for a cluster',
   details: [

@@ -12,15 +12,9 @@ import { refused } from '../../../compat/tool-error.ts'
 import type { ConnectOptions } from '../../../inspect/connect-options.ts'
 import { readReverted, skipReverted } from '../../../inspect/lag/reverted.ts'
 import { describeGaps, Gaps } from '../../../inspect/why/gaps.ts'
-import {
-  formatPipedPassage,
-  isoText,
-  passageLines,
-  passageText,
-} from '../../../inspect/why/passage-text.ts'
+import { isoText, passageLines, passageText } from '../../../inspect/why/passage-text.ts'
 import { type Passage, passagesOf } from '../../../inspect/why/passages.ts'
 import { warnAboutData } from '../../output/data-warning.ts'
-import { shows } from '../../output/display.ts'
 import { jsonLine } from '../../output/json.ts'
 import { formatNotes } from '../../output/table.ts'
 import { formatTime } from '../../output/times.ts'
@@ -79,13 +73,10 @@ export async function whyRecord(
           : written === null
             ? 'was deleted or is unreadable'
             : `was written at ${formatTime(written, machine, { hasMs: true })}`
-      const isLaidOut = shows('layout', machine)
       const describe = (passage: Passage) =>
-        isLaidOut
-          ? passageText(passage, at.offset, (moment) => formatTime(moment, machine))
-          : formatPipedPassage(passage, at.offset)
+        passageText(passage, at.offset, (moment) => formatTime(moment, machine))
       const lines = [
-        `${isLaidOut ? `${keyOf(at)} at ${at.offset}` : `${topic} ${place}`} ${fate}.`,
+        `${keyOf(at)} at ${at.offset} ${fate}.`,
         ...(passages.length === 0 && limits.length > 0 ? [] : passageLines(passages, describe)),
         ...limits,
       ]

@@ -6,7 +6,7 @@ import { nearest } from '../../../base/nearest.ts'
 import { terminalText } from '../../../base/terminal-text.ts'
 import type { Machine } from '../../run/machine.ts'
 import { toolNames } from '../../tools.ts'
-import { commands, findNestedName } from '../commands.ts'
+import { commands } from '../commands.ts'
 import { formatShortForms, listActions, toolAliases } from '../short-forms.ts'
 import { buildCommand, formatLine } from './build-command.ts'
 import { carryOptions } from './carry-options.ts'
@@ -40,7 +40,7 @@ interface Suggestion extends Pick<Correction, 'command' | 'notes'> {
 
 /** These can delete data or break a running cluster, so a typo never leads to one. */
 export const destructiveCommands = [
-  ...['reset', 'revert', 'rollback', 'remove-broker', 'kill', 'pause', 'fail', 'graduate'],
+  ...['reset', 'revert', 'rollback', 'kill', 'pause', 'fail', 'graduate'],
   ...['delete-records', 'streams-application-reset'],
 ]
 
@@ -141,12 +141,7 @@ async function suggestForWord(
   const meant = isKnown ? null : nearest(word, names)
   if (meant === null) return suggestFromTable(matches, words)
   if ([...destructiveCommands, 'delete'].includes(meant)) return null
-  const command = index === 0 ? commands.find(({ name }) => name === meant) : undefined
-  const fixed = words.toSpliced(
-    index,
-    1,
-    ...((command && findNestedName(command)) ?? meant).split(' '),
-  )
+  const fixed = words.toSpliced(index, 1, meant)
   const further = meant === 'help' ? null : await findCorrection(fixed)
   return further ?? { ...formatLine(fixed, { options: [], tail: [] }), notes: [] }
 }

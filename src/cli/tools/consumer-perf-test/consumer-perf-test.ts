@@ -1,4 +1,4 @@
-import { pluralUnlessPiped } from '../../../base/format.ts'
+import { plural } from '../../../base/format.ts'
 import type { RecordRun } from '../../../client/consumer/record-run.ts'
 import type { Consumer } from '../../../client/consumer.ts'
 import { partitionKey } from '../../../client/topic-partition.ts'
@@ -254,9 +254,8 @@ class PerfTest {
       const all = [...ofTopics, { ...consumed, value: this.#records }]
       return this.#talk(clientMetricsText(this.#parts.configs.get('client.id'), all))
     }
-    const isPiped = this.#parts.form !== 'json' && !shows('layout', this.#parts.machine)
     for (const [partition, count] of [...this.#perPartition].sort()) {
-      this.#talk(`partition ${partition}: ${pluralUnlessPiped(count, 'record', isPiped)}\n`)
+      this.#talk(`partition ${partition}: ${plural(count, 'record')}\n`)
     }
   }
 }

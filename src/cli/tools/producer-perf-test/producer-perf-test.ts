@@ -1,4 +1,4 @@
-import { pluralUnlessPiped } from '../../../base/format.ts'
+import { plural } from '../../../base/format.ts'
 import { parseJavaDouble } from '../../../base/java-double.ts'
 import type { Delivery, DeliveryFailure } from '../../../client/producer/settings.ts'
 import type { Producer, ProducerTopic } from '../../../client/producer.ts'
@@ -280,9 +280,8 @@ class PerfTest {
       ])
       return talk(this.#parts, clientMetricsText(clientName, metrics))
     }
-    const isPiped = form !== 'json' && !shows('layout', machine)
     for (const [partition, count] of [...this.#perPartition].sort(([a], [b]) => a - b)) {
-      talk(this.#parts, `partition ${partition}: ${pluralUnlessPiped(count, 'record', isPiped)}\n`)
+      talk(this.#parts, `partition ${partition}: ${plural(count, 'record')}\n`)
     }
   }
 }

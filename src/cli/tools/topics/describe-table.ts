@@ -2,7 +2,7 @@
 
 import { durationText } from '../../../base/duration.ts'
 import { bytesText, exactText, plural } from '../../../base/format.ts'
-import { lacksReplica, listOutOfSync, type Signs } from '../../../inspect/findings/partitions.ts'
+import { listOutOfSync, type Signs } from '../../../inspect/findings/partitions.ts'
 import { formatOutage } from '../../../inspect/judgment.ts'
 import { topicStateColumn } from '../../../inspect/watch/columns.ts'
 import type { Measurement } from '../../../inspect/watch/measure-topics.ts'
@@ -180,44 +180,4 @@ function describeRetention(topic: TopicView): string {
     policy.includes('delete') && limits.length > 0 && `kept ${limits.join(' or ')}`,
   ]
   return parts.filter(Boolean).join(', ') || 'kept forever'
-}
-
-/** `--output table` in a pipe, where scripts rely on these rows, columns and words. */
-export function formatPipedDescriptions(
-  topics: readonly TopicView[],
-  report: Report,
-  { options, machine }: Run<TopicsOption>,
-): string {
-  const isFiltered = !showsHeaders(report)
-  const shown = isFiltered ? topics.filter(({ partitions }) => partitions.length > 0) : topics
-  if (isFiltered && shown.length === 0) return 'No matching partitions.\n'
-  const mayFold = !options.has('topic') && !options.has('topic-id') && !isFiltered
-  const isHealthy = ({ leader, isr, replicas, reassignment }: PartitionView) =>
-    leader !== null && !lacksReplica({ isr, replicas }) && reassignment === undefined
-  const formatInSync = (partition: PartitionView) =>
-    partition.isr.join(',') || (listOutOfSync(partition).length > 0 ? 'none' : '')
-  const blocks = shown.map((topic) => {
-    const { name, partitions, replicationFactor, replicaRange, topicId } = topic
-    const count = `${partitions.length} ${partitions.length === 1 ? 'partition' : 'partitions'}`
-    const isFolded =
-      mayFold &&
-      !topic.lacksReassignments &&
-      internalTopics.has(name) &&
-      partitions.every(isHealthy)
-    const sheet = sheetOf(
-      report.overrides || isFolded ? [] : partitions,
-      [...placeColumns, ['IN SYNC', 'left', formatInSync], ...listRareColumns(partitions)],
-      {
-        title: {
-          name,
-          details: `${count}, replication factor ${replicaRange ?? (replicationFactor || '?')}, id ${topicId}`,
-        },
-        preface: listSettings(topic).map((config) => `  ${config.name} = ${config.value}`),
-        notes:
-          isFolded && !report.overrides ? [`All are in sync; --topic ${name} lists them.`] : [],
-      },
-    )
-    return formatTable(sheet, machine)
-  })
-  return blocks.join('\n')
 }

@@ -32,7 +32,7 @@ export async function describe(run: Run<TopicsOption>): Promise<void> {
     return runReport(cluster, () => describeKey(run, key))
   }
   await cluster.outages.beginReport({ hasVerdict: isScreen(form, machine) })
-  if (isScreen(form, machine)) await cluster.outages.readLocalEvidence()
+  if (form === 'table') await cluster.outages.readLocalEvidence()
   const views = await chooseTopics(options, cluster, { gaps, isScreen: isScreen(form, machine) })
   await print(views, run)
   // A screen has it in its verdict.
@@ -57,12 +57,8 @@ async function print(views: readonly TopicView[], run: Run<TopicsOption>): Promi
     const { topics } = await (await import('./figures.ts')).readAmounts(cluster, names)
     return machine.stdout.write(jsonLine(shown.map((topic) => jsonTopic(topic, topics))))
   }
-  const { formatDescriptions, formatPipedDescriptions } = await import('./describe-table.ts')
-  machine.stdout.write(
-    isScreen(form, machine)
-      ? await formatDescriptions(shown, { all: views, report }, run)
-      : formatPipedDescriptions(shown, report, run),
-  )
+  const { formatDescriptions } = await import('./describe-table.ts')
+  machine.stdout.write(await formatDescriptions(shown, { all: views, report }, run))
 }
 
 async function chooseTopics(

@@ -221,7 +221,7 @@ test('of 10,000 partitions, those with the most lag are shown and the others are
     'g      t           9999  9999     10s      0/s   0/s  -               -',
     'g      t           9998  9998     10s      0/s   0/s  -               -',
     'g      t           9997  9997     10s      0/s   0/s  -               -',
-    'and 9997 more partitions with equal or lower lag',
+    'and 9,997 more partitions with equal or lower lag',
     '',
   ])
 })
@@ -289,8 +289,8 @@ test('the report counts records behind an open transaction, and partitions that 
   const { groups } = report(rows)
   const text = lagText(groups, { top: 3, machine: scriptedMachine() })
   expect(text).toContain('up to 3 records are waiting for an open transaction\n')
-  expect(text).toContain('group g: t 0: records were deleted before they were consumed\n')
-  expect(text).toContain('retention will delete records in 1 partitions before they are read\n')
+  expect(text).toContain('group g: t-0: records were deleted before they were consumed\n')
+  expect(text).toContain('retention will delete records in 1 partition before they are read\n')
   const screen = lagText(groups, { top: 3, machine: scriptedMachine({ terminal: true }) })
   expect(screen).toContain('retention will delete records in 1 partition before they are read')
 })

@@ -5,8 +5,6 @@ import { statesTable } from '../../../../src/cli/groups/describe/states.ts'
 import type { GroupView, MemberView } from '../../../../src/cli/groups/describe/view.ts'
 import { plainList, shownList } from '../../../../src/cli/groups/list.ts'
 import { show } from '../../../../src/cli/output/show.ts'
-import { printLag } from '../../../../src/cli/tools/consumer-groups/describe/lag-table.ts'
-import { buildGroup, buildRow } from '../../../inspect/lag/samples.ts'
 import { scriptedMachine } from '../../machine.ts'
 
 const member: MemberView = {
@@ -31,7 +29,6 @@ const group: GroupView = {
   targetAssignmentEpoch: 4,
   members: [member],
 }
-const orders = { group: 'billing', topic: 'orders', timeLagMs: 130_000 }
 const at = (columns: number) => scriptedMachine({ terminal: true, env: { NO_COLOR: '1' }, columns })
 
 test('on 80 columns, a member ID stays whole, and its host has no slash', async () => {
@@ -40,23 +37,6 @@ test('on 80 columns, a member ID stays whole, and its host has no slash', async 
     'billing  1 member',
     'CONSUMER                                               HOST       PARTITIONS',
     'console-consumer-5a1c7d36-6f4e-4f0e-8b0a-1f2e3d4c5b6a  127.0.0.1           2',
-    '',
-  ])
-})
-
-test('a table in a pipe keeps its columns, plain numbers and words', () => {
-  const machine = scriptedMachine()
-  const rows = [
-    buildRow({ ...orders, currentOffset: 7n, logEndOffset: 9n, ...member }),
-    buildRow({ ...orders, partition: 1, currentOffset: null, logEndOffset: 1000n }),
-  ]
-  printLag([buildGroup(rows)], { verbose: false, form: 'table', machine })
-  expect(machine.out().split('\n')).toEqual([
-    'billing  lag up to 1002',
-    `TOPIC   PARTITION  OFFSET   END   LAG  ${'CONSUMER'.padEnd(53)}  HOST`,
-    `orders          0       7     9     2  ${member.consumerId}  /127.0.0.1`,
-    `orders          1       -  1000  1000  ${'-'.padEnd(53)}  -`,
-    'orders 1: no committed offset, so the lag counts from the start of the log',
     '',
   ])
 })
@@ -113,11 +93,4 @@ test.each([
   const columns = { type: false, state: true }
   await show(shownList(groups, columns), { form: 'plain', machine: plain })
   expect(plain.out()).toBe(plainList(groups, columns))
-})
-
-test.each(['table', 'json'] as const)('a lag report as %s mentions an open transaction', (form) => {
-  const machine = at(120)
-  const row = buildRow({ ...orders, lastStableOffset: 0n, logEndOffset: 20n })
-  printLag([buildGroup([row])], { verbose: false, form, machine })
-  expect(machine.out()).toContain('up to 20 records are waiting for an open transaction')
 })

@@ -75,7 +75,7 @@ export const listGroupNotes = ({ rows, deliveries }: GroupLag): string[] => {
     ...(deliveries?.missing ?? []),
     ...listUnknownAges(sorted),
     ...listNotes(sorted, '-'),
-    ...listHeld(sorted, { isPiped: false }),
+    ...listHeld(sorted),
   ]
 }
 

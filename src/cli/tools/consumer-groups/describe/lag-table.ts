@@ -1,25 +1,18 @@
 /** `jackdaw lag`, and `--describe` as a table or JSON: offsets with Jackdaw's definition of lag. */
 
-import { terminalText } from '../../../../base/terminal-text.ts'
 import { describeGroups } from '../../../../client/admin/describe-groups.ts'
 import { refused } from '../../../../compat/tool-error.ts'
-import { countsText } from '../../../../inspect/groups/deliveries.ts'
 import { mayHideNames } from '../../../../inspect/hidden.ts'
-import { formatLag } from '../../../../inspect/lag/figure.ts'
 import { formatRowNote, listHeld, listNotes } from '../../../../inspect/lag/notes.ts'
 import { failureOf } from '../../../../inspect/lag/offsets.ts'
 import { type LagRow, LagSampler, type SampledGroup } from '../../../../inspect/lag/sampler.ts'
 import { type GroupLag, GroupTracker } from '../../../../inspect/lag/tracker.ts'
 import { findExistingTopic } from '../../../../inspect/messages/existing-topic.ts'
 import { isGate } from '../../../groups/checks.ts'
-import { toLagCell } from '../../../groups/describe/cells.ts'
 import { remark, type Show } from '../../../groups/describe/shared.ts'
 import { type Admin, type Run, viewOf } from '../../../groups/requests.ts'
-import { isScreen } from '../../../output/form.ts'
 import { reportMissing } from '../../../output/gaps.ts'
 import { jsonLine } from '../../../output/json.ts'
-import { sheetOf } from '../../../output/sheet.ts'
-import { formatTable } from '../../../output/table.ts'
 import { commandName, type Machine } from '../../../run/machine.ts'
 import { buildRowBound, buildTotals } from '../lag/json.ts'
 import { listMissing } from '../lag/missing.ts'
@@ -39,7 +32,7 @@ import { formatLagOverview } from './overview-screen.ts'
 export async function showLag(run: Run, how: Show): Promise<number> {
   const { admin, options, machine } = run
   const sampler = new LagSampler(admin, {
-    readsGaps: isScreen(how.form, machine),
+    readsGaps: how.form === 'table',
     ...(!options.has('any-type') && { describe: describeGroups }),
   })
   const measurement = await sampleScope(run, sampler)
@@ -50,11 +43,10 @@ export async function showLag(run: Run, how: Show): Promise<number> {
     if (failure !== null) throw failureOf(admin, failure, 'groups')
   }
   // The overview has it in its verdict.
-  const hasVerdict =
-    isScreen(how.form, machine) && isOverview(scope, run) && sample.groups.length > 0
+  const hasVerdict = how.form === 'table' && isOverview(scope, run) && sample.groups.length > 0
   if (scope.isDenied && !hasVerdict) machine.stderr.write(`${formatTopicFallback(scope)}\n`)
   if (scope.topics.length > 0) await checkScope(admin, measurement, machine)
-  if (isScreen(how.form, machine)) {
+  if (how.form === 'table') {
     const groups = sample.groups.map((group) => new GroupTracker().add(0, group))
     machine.stdout.write(formatLagScreen(groups, scope, run))
   } else printLag(sample.groups, how)
@@ -75,7 +67,7 @@ const isBriefReport = ({ options }: Run): boolean =>
 const isOverview = (scope: LagScope, run: Run): boolean =>
   isBriefReport(run) && (run.options.has('all-groups') || scope.isTopicName)
 
-/** A terminal gets a row for each group, or the partitions of the groups that were named. */
+/** A table has a row for each group, or the partitions of the groups that were named. */
 export function formatLagScreen(groups: readonly GroupLag[], scope: LagScope, run: Run): string {
   const { admin, options, machine } = run
   const mayHide = mayHideNames(admin.cluster)
@@ -86,25 +78,20 @@ export function formatLagScreen(groups: readonly GroupLag[], scope: LagScope, ru
 }
 
 /** The formats for scripts. */
-export function printLag(groups: readonly SampledGroup[], { verbose, form, machine }: Show): void {
+function printLag(groups: readonly SampledGroup[], { verbose, form, machine }: Show): void {
   const { stdout, stderr } = machine
-  // The rows stay in the order of Kafka's report, rather than by lag.
-  const totals = groups.map((group) => new GroupTracker().add(0, group))
   if (form === 'json') {
-    stdout.write(jsonLine(groups.map(({ rows }, index) => jsonOffsets(totals[index]!, rows))))
+    // The rows stay in the order of Kafka's report, rather than by lag.
+    const reports = groups.map((group) => jsonOffsets(new GroupTracker().add(0, group), group.rows))
+    stdout.write(jsonLine(reports))
     return
   }
-  for (const [index, { description, rows, state }] of groups.entries()) {
+  for (const { description, rows, state } of groups) {
     if (description !== null) remark(viewOf(description), machine)
     if (rows.length === 0 || state === 'Dead') continue
-    const held = listHeld(rows, { isPiped: form === 'table' })
-    const notes = [...listNotes(rows), ...held].map((note) => `${note}\n`).join('')
-    if (form === 'table') stdout.write(formatPipedTable(rows, totals[index]!, machine) + notes)
-    else {
-      const offsets = rows.map((row) => ({ ...row, lag: row.unread }))
-      stdout.write(plainOffsets(offsets, { verbose }))
-      if (notes !== '') stderr.write(notes)
-    }
+    const offsets = rows.map((row) => ({ ...row, lag: row.unread }))
+    stdout.write(plainOffsets(offsets, { verbose }))
+    for (const note of [...listNotes(rows), ...listHeld(rows)]) stderr.write(`${note}\n`)
   }
 }
 
@@ -147,32 +134,4 @@ function jsonOffsets(group: GroupLag, rows: readonly LagRow[]) {
       note: formatRowNote(row),
     })),
   }
-}
-
-/** `--output table` in a pipe, where scripts rely on these rows, columns and words. */
-function formatPipedTable(rows: readonly LagRow[], total: GroupLag, machine: Machine): string {
-  const { group, lag, deliveries } = total
-  const hasMembers = rows.some(({ consumerId }) => consumerId !== null)
-  const details = [`lag ${formatLag(lag)}`, deliveries?.isKnown && countsText(deliveries)]
-  const sheet = sheetOf(
-    rows,
-    [
-      ['TOPIC', 'left', ({ topic }) => topic],
-      ['PARTITION', 'right', ({ partition }) => partition],
-      ['OFFSET', 'right', ({ currentOffset }) => currentOffset],
-      ['END', 'right', ({ logEndOffset }) => logEndOffset],
-      ['LAG', 'right', ({ unread }) => (unread === null ? null : toLagCell(unread))],
-      hasMembers && [
-        'CONSUMER',
-        'left',
-        ({ consumerId }) => consumerId && terminalText(consumerId),
-      ],
-      hasMembers && ['HOST', 'left', ({ host }) => host && terminalText(host)],
-    ],
-    {
-      title: { name: terminalText(group), details: details.filter(Boolean).join(', ') },
-      preface: deliveries?.missing ?? [],
-    },
-  )
-  return formatTable(sheet, machine)
 }

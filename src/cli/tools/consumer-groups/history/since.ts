@@ -11,7 +11,6 @@ import { barsOf, discountResets, markUncommitted } from '../../../../inspect/lag
 import { type LagRow, LagSampler } from '../../../../inspect/lag/sampler.ts'
 import { namesOf } from '../../../../inspect/why/why-lag.ts'
 import type { Run } from '../../../groups/requests.ts'
-import { shows } from '../../../output/display.ts'
 import { chosenForm } from '../../../output/form.ts'
 import { type Missing, reportMissing, toMissing } from '../../../output/gaps.ts'
 import { jsonLine } from '../../../output/json.ts'
@@ -87,12 +86,11 @@ function formatWithNotes(
 ): string {
   const uncommitted = rows.filter(({ currentOffset, unread }) => currentOffset === null && unread)
   const points = markUncommitted(past.points, past.recorded, uncommitted.length > 0)
-  const isPiped = !shows('layout', request.machine)
   const notes = [
     ...(uncommitted.length > 0 && points.length > 0
       ? [`${namesOf(uncommitted)}: no committed offset, so the past lag leaves this out`]
       : []),
-    ...listHeld(rows, { isPiped }).map((note) => `right now, ${note}`),
+    ...listHeld(rows).map((note) => `right now, ${note}`),
   ]
   return sectionOf({ ...past, points }, request) + notes.map((note) => `${note}\n`).join('')
 }

@@ -3,7 +3,7 @@
  */
 
 import { durationText } from '../../../../base/duration.ts'
-import { groupDigits, pluralUnlessPiped } from '../../../../base/format.ts'
+import { groupDigits, plural } from '../../../../base/format.ts'
 import { terminalText } from '../../../../base/terminal-text.ts'
 import { countsText } from '../../../../inspect/groups/deliveries.ts'
 import { hasGaps, hasLostRecords, isUpperBound } from '../../../../inspect/lag/compute.ts'
@@ -29,7 +29,6 @@ type Shown = {
 
 export function lagText(measured: readonly GroupLag[], what: Shown): string {
   const { top, machine, missing = [], isRedrawn = false } = what
-  const isPiped = !shows('layout', machine)
   const rows = measured.flatMap((group) => group.rows).sort(compareByLag)
   const shown = rows.slice(0, top)
   const groups = measured.toSorted((a, b) => Number(b.lag.value - a.lag.value))
@@ -38,33 +37,33 @@ export function lagText(measured: readonly GroupLag[], what: Shown): string {
   const endangered = rows.filter(
     (row) => row.isEndangered && !(isRedrawn && hasLostRecords(row)),
   ).length
-  const warnings = [...missing, ...formatWarnings(groups, isPiped ? ' ' : '-')]
+  const warnings = [...missing, ...formatWarnings(groups, '-')]
   const untold = [...new Set(groups.flatMap(({ deliveries }) => deliveries?.missing ?? []))]
-  const danger = `retention will delete records in ${pluralUnlessPiped(endangered, 'partition', isPiped)} before they are read`
+  const danger = `retention will delete records in ${plural(endangered, 'partition')} before they are read`
   const preface = [
-    ...(groups.length > top ? [toned(describeOtherGroups(groups, top, isPiped), 'dim')] : []),
+    ...(groups.length > top ? [toned(describeOtherGroups(groups, top), 'dim')] : []),
     ...warnings.map((text) => toned(terminalText(text), 'bad')),
     ...untold.map((text) => toned(text, 'dim')),
     ...(endangered > 0 ? [toned(danger, 'bad')] : []),
-    ...listHeld(rows, { isPiped }).map((text) => toned(text, 'warning')),
+    ...listHeld(rows).map((text) => toned(text, 'warning')),
   ]
   const more = rows.length - shown.length
   const lower = rows.at(-1)?.unread === null ? 'equal, lower or unknown' : 'equal or lower'
-  const others = pluralUnlessPiped(more, 'more partition', isPiped)
+  const others = plural(more, 'more partition')
   const notes = more > 0 ? [toned(`and ${others} with ${lower} lag`, 'dim')] : []
   const sheet = { ...toSheet(shown, machine), preface, notes }
   return summaries.join('') + formatTable(sheet, machine, { isRedrawn })
 }
 
-function describeOtherGroups(groups: readonly GroupLag[], top: number, isPiped: boolean): string {
+function describeOtherGroups(groups: readonly GroupLag[], top: number): string {
   const isLowerBound = groups.some(({ lag }) => lag.isLowerBound)
   const value = groups
     .filter(({ lag }) => !(isLowerBound && lag.isUpperBound))
     .reduce((sum, { lag }) => sum + lag.value, 0n)
-  const others = pluralUnlessPiped(groups.length - top, 'more group', isPiped)
+  const others = plural(groups.length - top, 'more group')
   return isLowerBound
     ? `and ${others}; the lag of all ${groups.length} is ${formatLag({ value, isLowerBound })}`
-    : `and ${others} with equal or lower lag; up to ${pluralUnlessPiped(value, 'record', isPiped)} unread in all ${groups.length}`
+    : `and ${others} with equal or lower lag; up to ${plural(value, 'record')} unread in all ${groups.length}`
 }
 
 export const formatWarnings = (groups: readonly GroupLag[], separator?: string): string[] =>
