@@ -23,6 +23,10 @@ export function findHostError(host: string): string | null {
 /** Kafka compares a single address as text with Java's form of the client's address. */
 export function findHostWarning(host: string): string | null {
   const address = host.replace(/^\[(.*)\]$/, '$1')
+  if (/^[\w.*-]*[a-z][\w.*-]*$/i.test(host)) {
+    const example = host.toLowerCase() === 'localhost' ? ', such as 127.0.0.1' : ''
+    return `the host ${host} matches no client, because host names aren't resolved. Use an IP address instead${example}.`
+  }
   if (!/^[\da-f:.]+$/i.test(address) || !URL.canParse(`http://[${address}]`)) return null
   const full = javaAddressText(address)
   const isMappedV4 = full.startsWith('0:0:0:0:0:ffff:')

@@ -10,6 +10,16 @@ test.each([
   expect(findHostWarning(host)).toContain(`Use ${wanted} instead`)
 })
 
-test.each(['*', '10.0.0.1', '::1/128', '0:0:0:0:0:0:0:1'])('the ACL host %s is fine', (host) => {
-  expect(findHostWarning(host)).toBeNull()
-})
+test.each(['localhost', 'app-1.example.com', 'cafe', '*.example.com'])(
+  'the ACL host %s matches no client, because it is a name',
+  (host) => {
+    expect(findHostWarning(host)).toContain("host names aren't resolved")
+  },
+)
+
+test.each(['*', '10.0.0.0/8', 'fe80:0:0:0:0:0:0:1%eth0', '10.0.0.1', '::1/128', '0:0:0:0:0:0:0:1'])(
+  'the ACL host %s is fine',
+  (host) => {
+    expect(findHostWarning(host)).toBeNull()
+  },
+)
