@@ -1,6 +1,7 @@
 /** The fields of JSON that are columns in the list of records. */
 import { changeQuery, query } from './address.ts'
 import { cluster } from './state.ts'
+import { loadItem, saveItem } from './storage.ts'
 
 const storageName = (topic: string) => `fields ${cluster.peek()?.clusterId} ${topic}`
 
@@ -10,12 +11,11 @@ export const chosenFields = (): readonly string[] => query.value.getAll('column'
 /** Puts them into the address, and remembers them for the topic. */
 export function chooseFields(topic: string, fields: readonly string[]): void {
   changeQuery({ column: fields })
-  if (fields.length === 0) localStorage.removeItem(storageName(topic))
-  else localStorage.setItem(storageName(topic), JSON.stringify(fields))
+  saveItem(storageName(topic), JSON.stringify(fields))
 }
 
 /** Unless the address names some, the topic has the columns that it had before. */
 export function restoreFields(topic: string): void {
-  const stored = localStorage.getItem(storageName(topic))
+  const stored = loadItem(storageName(topic))
   if (stored !== null && !query.peek().has('column')) changeQuery({ column: JSON.parse(stored) })
 }

@@ -1,22 +1,8 @@
 /** The session secret. Unlike a cookie, local storage isn't shared with other ports of the host. */
+import { loadItem, saveItem } from './storage.ts'
+
 const storageKey = 'session'
 
-/** For browsers that block local storage. The session then lasts until the tab is reloaded. */
-let fallback = ''
+export const saveSession = (session: string): void => saveItem(storageKey, session)
 
-export function saveSession(session: string): void {
-  fallback = session
-  try {
-    localStorage.setItem(storageKey, session)
-  } catch {
-    // The fallback has it.
-  }
-}
-
-export function loadSession(): string {
-  try {
-    return localStorage.getItem(storageKey) ?? fallback
-  } catch {
-    return fallback
-  }
-}
+export const loadSession = (): string => loadItem(storageKey) ?? ''

@@ -1,5 +1,6 @@
 /** Dark and light. Without a choice, the page follows the system. */
 import { signal } from '@preact/signals'
+import { loadItem, saveItem } from './storage.ts'
 
 const themes = ['system', 'light', 'dark'] as const
 type Theme = (typeof themes)[number]
@@ -8,12 +9,12 @@ const storageName = 'theme'
 export const theme = signal<Theme>('system')
 
 export function startTheme(): void {
-  apply(themes.find((each) => each === localStorage.getItem(storageName)) ?? 'system')
+  apply(themes.find((each) => each === loadItem(storageName)) ?? 'system')
 }
 
 export function switchTheme(): void {
   const next = themes[(themes.indexOf(theme.value) + 1) % themes.length]!
-  localStorage.setItem(storageName, next)
+  saveItem(storageName, next)
   apply(next)
 }
 

@@ -1,0 +1,19 @@
+/** Local storage, which a browser may block. A value then lasts until the tab is reloaded. */
+const fallback = new Map<string, string>()
+
+export function saveItem(name: string, value: string): void {
+  fallback.set(name, value)
+  try {
+    localStorage.setItem(name, value)
+  } catch {
+    // The fallback has it.
+  }
+}
+
+export function loadItem(name: string): string | null {
+  try {
+    return localStorage.getItem(name) ?? fallback.get(name) ?? null
+  } catch {
+    return fallback.get(name) ?? null
+  }
+}
