@@ -31,7 +31,8 @@ export function localBrokers({ host, home }: LocalCluster): LocalBrokers {
       for (const { id, state } of statusOf(host, home)) {
         if (state === 'paused') await pauseOrResume(host, home, id, 'SIGCONT')
       }
-      await startBrokers(host, home)
+      // After a reset there are no brokers, so this creates a cluster, as the automatic start does.
+      await startBrokers(host, home, { all: [1], prefersExisting: true })
     },
   }
 }
