@@ -50,7 +50,7 @@ const allowed: { readonly [layer: string]: readonly string[] } = {
     'ui',
   ],
   'ui/web': ['base', 'inspect', 'operations', 'schemas', 'ui'],
-  ui: ['inspect', 'operations'],
+  ui: ['inspect', 'operations', 'schemas'],
   cli: [
     ...clientSide,
     ...registry,

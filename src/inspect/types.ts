@@ -79,6 +79,8 @@ export interface BrokerView {
 
 export interface TopicView {
   readonly name: string
+  /** Zero from a broker without topic IDs. */
+  readonly topicId: string
   readonly isInternal: boolean
   readonly partitions: number
   /** Null if the cluster doesn't report replicas, as on Azure Event Hubs. */

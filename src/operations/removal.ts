@@ -1,6 +1,7 @@
-/** Deletes topics, groups and records, and adds partitions to a topic. */
+/** Deletes a topic or its records, and adds partitions to it, if it's still the one that was shown. */
 
-import { deleteGroups } from '../client/admin/group-offsets.ts'
+import { zeroUuid } from '../base/uuid.ts'
+import { describeConfigs } from '../client/admin/configs.ts'
 import { deleteRecords } from '../client/admin/offsets.ts'
 import { createPartitions, deleteTopics } from '../client/admin/topics.ts'
 import type { Cluster } from '../client/cluster.ts'
@@ -8,16 +9,16 @@ import { orThrow } from '../client/result.ts'
 import { keyOf } from '../client/topic-partition.ts'
 import { countOffsets } from '../inspect/lag/compute.ts'
 import { readOffsets } from '../inspect/lag/offsets.ts'
-import { findExistingTopic } from '../inspect/messages/existing-topic.ts'
+import { findShownTopic, type ShownTopic } from '../inspect/messages/existing-topic.ts'
+import { describeError } from '../protocol/describe-error.ts'
+import { KafkaError } from '../protocol/errors.ts'
 
-export interface RecordsRequest {
-  readonly topic: string
+export interface RecordsRequest extends ShownTopic {
   /** Only records that are older than this time, in milliseconds. Null for all records. */
   readonly olderThan: number | null
 }
 
-export interface RecordsPreview {
-  readonly topic: string
+export interface RecordsPreview extends ShownTopic {
   /** An upper bound on the number of records that will be deleted. */
   readonly records: bigint
   /** The partitions that lose records, with the offset of the first one that stays. */
@@ -27,14 +28,16 @@ export interface RecordsPreview {
 /** Records that are written after the preview are not deleted. */
 export async function previewRecords(
   cluster: Cluster,
-  { topic, olderThan }: RecordsRequest,
+  { olderThan, ...shown }: RecordsRequest,
 ): Promise<RecordsPreview> {
-  const known = await findExistingTopic(cluster, topic)
+  const { topic } = shown
+  const known = await findShownTopic(cluster, shown)
   const all = known.partitions.map(({ partition }) => ({ topic, partition }))
   const [starts, ends, times] = await Promise.all([
     readOffsets({ cluster }, all, 'earliest'),
     readOffsets({ cluster }, all, 'latest'),
     olderThan === null ? null : readOffsets({ cluster }, all, BigInt(Math.floor(olderThan))),
+    refuseCompacted(cluster, topic),
   ])
   let records = 0n
   const partitions = all.flatMap((at) => {
@@ -44,39 +47,53 @@ export async function previewRecords(
     records += countOffsets(start, offset)
     return [{ partition: at.partition, offset }]
   })
-  return { topic, records, partitions }
+  return { topic, topicId: known.topicId, records, partitions }
 }
 
-export async function removeRecords(
-  cluster: Cluster,
-  { topic, partitions }: Pick<RecordsPreview, 'topic' | 'partitions'>,
-): Promise<void> {
+/** A user who may delete records may not be allowed to read the policy. The broker then decides. */
+async function refuseCompacted(cluster: Cluster, name: string): Promise<void> {
+  const resource = { type: 'topic', name } as const
+  const found = (await describeConfigs(cluster, [resource], { names: [policyName] })).get(resource)!
+  const policy = found.ok ? found.value.find((entry) => entry.name === policyName)?.value : null
+  if (!policy?.includes('compact') || policy.includes('delete')) return
+  const text = `${name} is compacted, and Kafka only deletes records if ${policyName} includes delete`
+  throw new KafkaError('POLICY_VIOLATION', text)
+}
+
+const policyName = 'cleanup.policy'
+
+export async function removeRecords(cluster: Cluster, preview: RecordsPreview): Promise<void> {
+  const { topic, partitions } = preview
+  await findShownTopic(cluster, preview)
   const wanted = partitions.map(({ partition, offset: beforeOffset }) => ({
     topic,
     partition,
     beforeOffset,
   }))
-  for (const result of (await deleteRecords(cluster, wanted)).values()) orThrow(result)
+  const results = [...(await deleteRecords(cluster, wanted)).values()]
+  const errors = results.flatMap((result) => (result.ok ? [] : result.error))
+  const [first] = errors
+  if (first === undefined) return
+  if (errors.length === results.length) throw first
+  const done = `${results.length - errors.length} of ${results.length} partitions`
+  throw new KafkaError(first.error, `deleted the records in only ${done}: ${describeError(first)}`)
 }
 
-export async function removeTopic(cluster: Cluster, topic: string): Promise<void> {
-  orThrow((await deleteTopics(cluster, [topic])).get(topic)!)
+export async function removeTopic(cluster: Cluster, shown: ShownTopic): Promise<void> {
+  const { topic, topicId = zeroUuid } = shown
+  // Brokers before Kafka 2.8 only delete by name.
+  if (topicId !== zeroUuid) await findShownTopic(cluster, shown)
+  const topicIds = new Map([[topic, topicId]])
+  orThrow((await deleteTopics(cluster, [topic], { topicIds })).get(topic)!)
 }
 
-/** The group must have no members. */
-export async function removeGroup(cluster: Cluster, group: string): Promise<void> {
-  orThrow((await deleteGroups(cluster, [group])).get(group)!)
-}
-
-export interface MorePartitions {
-  readonly topic: string
+export interface MorePartitions extends ShownTopic {
   /** The new number of partitions, with those that the topic has. */
   readonly count: number
 }
 
-export async function addPartitions(
-  cluster: Cluster,
-  { topic, count }: MorePartitions,
-): Promise<void> {
+export async function addPartitions(cluster: Cluster, request: MorePartitions): Promise<void> {
+  const { topic, count } = request
+  await findShownTopic(cluster, request)
   orThrow((await createPartitions(cluster, new Map([[topic, { count }]]))).get(topic)!)
 }

@@ -1,9 +1,10 @@
 /**
  * The messages between the web UI and its server, where `inspect` and `operations` have no type for
- * them. `wire.ts` encodes them as JSON.
+ * them. `calls.ts` declares the calls, and `wire.ts` encodes the messages as JSON.
  */
 
 import type { Origin } from '../inspect/messages/dead-letter-formats.ts'
+import type { ShownTopic } from '../inspect/messages/existing-topic.ts'
 import type { Match } from '../inspect/messages/match.ts'
 import type {
   MessageQuery,
@@ -32,6 +33,21 @@ export interface ClusterChoice {
   readonly name: string
 }
 
+/** Tells a cluster from one that has taken its URL, its profile's name or its address. */
+export interface ClusterIdentity {
+  /** A digest of the cluster's home, or else of its profile, addresses and route. */
+  readonly location: string
+  /** Empty until the cluster has answered, and for a home, whose ID changes with every reset. */
+  readonly clusterId: string
+}
+
+export interface Target extends ClusterIdentity {
+  /** For dialogs: the cluster's name, with its home or addresses. */
+  readonly title: string
+  /** The `--home` that a suggested command needs. */
+  readonly home?: string | undefined
+}
+
 export interface Changed<Item> {
   /** New and changed items. */
   readonly set: readonly Item[]
@@ -53,6 +69,7 @@ export interface Place {
 /** The call `watch` answers with these until the page leaves. */
 export interface Update {
   readonly cluster: Omit<ClusterView, 'topics' | 'groups'>
+  readonly target: Target
   readonly access: Access
   /** `rates` and `lags` are empty for what is not on the screen. */
   readonly topics: Changed<TopicView>
@@ -90,6 +107,8 @@ export interface AddUserInput {
   readonly user: string
   /** Empty for a random one. */
   readonly password: string
+  /** Set if the dialog offered to add the user, so that nobody's password is replaced. */
+  readonly isNew: boolean
 }
 
 export interface AddedUser {
@@ -109,8 +128,7 @@ export interface SettingView {
   readonly documentation: string | null
 }
 
-export interface ChangeSettingInput {
-  readonly topic: string
+export interface ChangeSettingInput extends ShownTopic {
   readonly name: string
   /** Null gives the topic the broker's default again. */
   readonly value: string | null
@@ -254,8 +272,12 @@ export interface SubjectView {
   /** AVRO, JSON or PROTOBUF */
   readonly type: string
   readonly versions: readonly number[]
+  /** The schema ID of the latest version. A recreated subject may repeat the version numbers. */
+  readonly latestId: number
   readonly compatibility: string
 }
+
+export type ShownSubject = Pick<SubjectView, 'subject' | 'versions' | 'latestId'>
 
 /** The call `subjects` answers with the names, and `summaries` with more about some of them. */
 export interface SubjectsInput {
@@ -307,8 +329,12 @@ export interface NewSchemaInput {
   readonly text: string
 }
 
+export interface RegisterInput extends NewSchemaInput, Pick<Trial, 'latestId'> {}
+
 /** What the registry would say about a new version. */
 export interface Trial {
+  /** The schema ID of the version that it was compared with. Null for a new subject. */
+  readonly latestId: number | null
   /** Which field breaks which version, and what would help. Empty if the schema fits. */
   readonly faults: readonly string[]
   /** The version that is the same schema. */

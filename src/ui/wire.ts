@@ -3,16 +3,7 @@
  * round a number above 2^53. The name of a field determines whether its value is such a string.
  */
 
-import type {
-  MessageQuery,
-  MessageView,
-  ResendRequest,
-  SearchResult,
-} from '../inspect/messages/types.ts'
-import type { ClusterView, GroupDetail, TopicDetail } from '../inspect/types.ts'
-import type { SendGivenUpRequest } from '../operations/groups/given-up.ts'
-import type { ResetPreview, ResetRequest } from '../operations/groups/reset.ts'
-import type { RecordsPreview } from '../operations/removal.ts'
+import type { CallInput, CallName, CallValue } from './calls.ts'
 
 /** The names of all fields in `T`, at any depth, that are bigints. */
 export type ExactFields<T> = T extends readonly (infer Item)[]
@@ -21,18 +12,10 @@ export type ExactFields<T> = T extends readonly (infer Item)[]
     ? { [Name in keyof T]-?: bigint extends T[Name] ? Name : ExactFields<T[Name]> }[keyof T]
     : never
 
-type Views =
-  | ClusterView
-  | TopicDetail
-  | GroupDetail
-  | MessageView
-  | SearchResult
-  | ResetPreview
-  | RecordsPreview
-type Requests = MessageQuery | ResendRequest | ResetRequest | SendGivenUpRequest
+type Messages = CallInput<CallName> | CallValue<CallName>
 
-/** The compiler requires each field here to exist, and each bigint of a view to be named here. */
-const exactFields: Record<ExactFields<Views | Requests>, true> = {
+/** The compiler requires each field here to exist, and each bigint of a call to be named here. */
+const exactFields: Record<ExactFields<Messages>, true> = {
   records: true,
   bytes: true,
   start: true,
@@ -42,6 +25,7 @@ const exactFields: Record<ExactFields<Views | Requests>, true> = {
   offset: true,
   timestamp: true,
   by: true,
+  revertedAhead: true,
 }
 
 export function toWire(view: unknown): string {

@@ -48,6 +48,7 @@ export function sampleViews({ brokers = 3, topics, groups = [] }: Sample): Watch
     const rates = curve(index).map((value) => value * 900)
     return {
       name,
+      topicId: `id-of-${name}`,
       isInternal: name.startsWith('__'),
       partitions,
       replicationFactor: Math.min(3, brokers),

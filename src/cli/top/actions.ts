@@ -7,6 +7,7 @@ import { orThrow } from '../../client/result.ts'
 import { refused } from '../../compat/tool-error.ts'
 import { readMessage } from '../../inspect/messages/records-at.ts'
 import type { MessageView, PartView } from '../../inspect/messages/types.ts'
+import { stopsAtNewerText } from '../../inspect/removal-text.ts'
 import type { TopicView } from '../../inspect/types.ts'
 import { produceMessage } from '../../operations/messages/produce.ts'
 import {
@@ -41,7 +42,7 @@ export function createTopicForm({ cluster }: Console): FormOptions {
 
 export function addPartitionsForm(
   { cluster }: Console,
-  { name, partitions }: TopicView,
+  { name, topicId, partitions }: TopicView,
 ): FormOptions {
   return {
     title: `Add partitions to ${name}`,
@@ -55,27 +56,34 @@ export function addPartitionsForm(
         throw refused(
           `The topic already has ${plural(partitions, 'partition')}. Enter a higher number.`,
         )
-      await addPartitions(cluster, { topic: name, count: wanted })
+      await addPartitions(cluster, { topic: name, topicId, count: wanted })
       return `${name} now has ${wanted} partitions.`
     },
   }
 }
 
 /** Deletes the records that the last preview has counted. */
-export function emptyForm({ cluster, clock }: Console, topic: string): FormOptions {
+export function emptyForm(
+  { cluster, clock }: Console,
+  { name: topic, topicId }: TopicView,
+): FormOptions {
   let seen: { readonly asked: string; readonly preview: RecordsPreview } | null = null
+  let previews = 0
   return {
     title: `Delete records from ${topic}`,
     fields: [{ name: 'time', label: 'Older than', hint: 'all, or 10m, 2h, 2026-12-01T09:00' }],
     async preview({ time = '' }) {
       seen = null
+      const number = ++previews
       if (time.trim() === '') return ['Enter "all" or a time.']
       const olderThan = time.trim() === 'all' ? null : parseMoment(time.trim(), clock.now())
       if (olderThan === null && time.trim() !== 'all') return [`all, or ${momentForms}`]
-      const preview = await previewRecords(cluster, { topic, olderThan })
-      seen = { asked: time, preview }
+      const preview = await previewRecords(cluster, { topic, topicId, olderThan })
+      // The form doesn't show the answer to an earlier request.
+      if (number === previews) seen = { asked: time, preview }
       const before = olderThan === null ? '' : ` from before ${momentText(olderThan)}`
-      return [`This deletes ${formatRecordsMax(preview.records)}${before} and can't be undone.`]
+      const effect = `This deletes ${formatRecordsMax(preview.records)}${before} and can't be undone.`
+      return olderThan === null ? [effect] : [effect, stopsAtNewerText]
     },
     async submit({ time = '' }) {
       if (seen === null || seen.asked !== time) throw refused('Wait for the preview.')

@@ -74,6 +74,7 @@ export class TopConsole implements Console {
   #form: Form | null = null
   #prompt: Prompt | null = null
   #question: Question | null = null
+  #preparing: Promise<unknown> | null = null
   #message: { readonly text: string; readonly tone: Tone } | null = null
   #cancelMessage = () => {}
   #targets: Target[] = []
@@ -114,6 +115,22 @@ export class TopConsole implements Console {
     this.#question = { text, action }
   }
 
+  prepare<T>(preview: Promise<T>, show: (preview: T) => void): void {
+    this.#preparing = preview
+    this.say('working …')
+    const ifWanted = (then: () => void) => {
+      if (this.#preparing !== preview) return
+      this.#preparing = null
+      this.#message = null
+      then()
+      this.redraw()
+    }
+    preview.then(
+      (found) => ifWanted(() => show(found)),
+      (error) => ifWanted(() => this.say(errorText(error), 'bad')),
+    )
+  }
+
   showForm(form: FormOptions): void {
     this.#form = new Form(form, this.redraw)
   }
@@ -141,7 +158,7 @@ export class TopConsole implements Console {
   }
 
   #click(x: number, y: number): void {
-    if (this.#form !== null || this.#question !== null) return
+    if (this.#form !== null || this.#question !== null || this.#preparing !== null) return
     const target = this.#targets.find((each) => each.y === y && each.from <= x && x < each.to)
     if (target !== undefined) target.run()
     else this.#view.click?.(x, y)
@@ -150,6 +167,10 @@ export class TopConsole implements Console {
   #press(key: string): void {
     this.#message = null
     if (key === 'ctrl-c') return this.#quit()
+    if (this.#preparing !== null) {
+      this.#preparing = null
+      return this.say('Nothing was changed.')
+    }
     if (this.#question !== null) return this.#answer(this.#question, key)
     if (this.#form !== null) return this.#pressInForm(this.#form, key)
     if (this.#prompt !== null) return this.#pressInPrompt(this.#prompt, key)
@@ -237,6 +258,7 @@ export class TopConsole implements Console {
   #pressInForm(form: Form, key: string): void {
     if (key === 'escape') {
       this.#form = null
+      if (form.isSubmitting) this.say('The request was sent, and is still running.', 'warning')
       return
     }
     void form.press(key).then((done) => {

@@ -18,7 +18,12 @@ import {
 import { decodedView } from '../../inspect/messages/message-view.ts'
 import { readDecoded } from '../../inspect/messages/records-at.ts'
 import { type Column, givenUpColumns, inFlightColumns } from '../../inspect/watch/columns.ts'
-import { forgetGivenUp, sendGivenUp } from '../../operations/groups/given-up.ts'
+import {
+  chooseGivenUp,
+  forgetGivenUp,
+  type GivenUpChoice,
+  sendGivenUp,
+} from '../../operations/groups/given-up.ts'
 import { folded } from '../output/characters.ts'
 import { errorText } from './form.ts'
 import type { Area, Grid } from './grid.ts'
@@ -160,32 +165,26 @@ export class GivenUpView extends DeliveryView<GivenUp> {
   }
 
   protected override act(key: string, row: GivenUp | null): boolean {
-    const { console, deliveries, title: group } = this
-    if (row === null || deliveries === null) return false
+    const { console, title: group } = this
+    if (row === null) return false
+    if (!['w', 'W', 'd', 'D'].includes(key)) return super.act(key, row)
     const isAll = key === 'W' || key === 'D'
-    const choice = isAll ? { group } : { group, ranges: [row] }
-    const what = isAll
-      ? `all ${plural(deliveries.givenUpCount, 'record')}`
-      : `${row.topic} ${row.partition}:${row.offset}`
-    if (key === 'w' || key === 'W') {
-      const sources = isAll ? deliveries.partitions.filter((each) => each.givenUpCount > 0) : [row]
-      const topics = sources.map(({ topic }) => topic)
-      console.showForm(sendForm(console, choice, { what, topics }))
-    } else if (key === 'd' || key === 'D') {
+    const wanted = isAll ? { group } : { group, ranges: [row] }
+    console.prepare(chooseGivenUp(console.cluster, wanted), (choice) => {
+      const what = isAll
+        ? `all ${plural(countOf(choice.ranges), 'record')}`
+        : `${row.topic} ${row.partition}:${row.offset}`
+      if (key === 'w' || key === 'W') return console.showForm(sendForm(console, choice, what))
       console.ask(`Remove ${what} from this list?`, async () => {
         const result = await forgetGivenUp(console.cluster, choice)
         return [forgottenText(result), ...result.problems].join(' ')
       })
-    } else return super.act(key, row)
+    })
     return true
   }
 }
 
-function sendForm(
-  { cluster }: Console,
-  choice: { readonly group: string; readonly ranges?: readonly OffsetRange[] },
-  { what, topics }: { readonly what: string; readonly topics: readonly string[] },
-): FormOptions {
+function sendForm({ cluster }: Console, choice: GivenUpChoice, what: string): FormOptions {
   /** The topic of the records, once a first Enter has been refused for it. */
   let confirmed: string | null = null
   return {
@@ -196,7 +195,7 @@ function sendForm(
     },
     async submit(texts) {
       const to = (texts.to ?? '').trim()
-      if (topics.includes(to) && confirmed !== to) {
+      if (choice.ranges.some(({ topic }) => topic === to) && confirmed !== to) {
         confirmed = to
         throw refused(`${sameTopicText(to)} Press Enter to send them anyway.`)
       }

@@ -35,6 +35,10 @@ export class Form {
     return this.#error
   }
 
+  get isSubmitting(): boolean {
+    return this.#isSubmitting
+  }
+
   /** Resolves with a sentence when the form is done, or with null if it stays open. */
   async press(key: string): Promise<string | null> {
     if (this.#isSubmitting) return null
@@ -117,7 +121,7 @@ export class Form {
     }
     if (this.#error === null) {
       const keys = this.#isSubmitting
-        ? 'working …'
+        ? 'working …   Esc: close without cancelling'
         : 'Enter: confirm   Tab: next field   Esc: cancel'
       grid.put(inner.x, last, keys, { tone: 'dim' }, inner.width)
     } else {

@@ -3,7 +3,7 @@ import { formatCommand } from '../../inspect/connect-options.ts'
 import { describeNone, explainGroupList } from '../../inspect/hidden.ts'
 import type { GroupView } from '../../inspect/types.ts'
 import { groupColumns } from '../../inspect/watch/columns.ts'
-import { removeGroup } from '../../operations/removal.ts'
+import { previewGroup, removeGroup } from '../../operations/groups/removal.ts'
 import type { Area, Grid } from './grid.ts'
 import { openGroup } from './group-tabs.ts'
 import { ListView } from './list-view.ts'
@@ -84,8 +84,12 @@ export class GroupsView extends ListView<GroupView> {
     if (members > 0) {
       return this.console.say(`${id} has ${plural(members, 'member')}. Stop them first.`, 'warning')
     }
+    const { cluster } = this.console
+    const preview = previewGroup(cluster, id)
+    // Its error only matters if the user confirms.
+    preview.catch(() => {})
     this.console.ask(`Delete group ${id} and its offsets?`, async () => {
-      await removeGroup(this.console.cluster, id)
+      await removeGroup(cluster, await preview)
       return `Deleted group ${id}.`
     })
   }

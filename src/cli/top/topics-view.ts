@@ -63,17 +63,17 @@ export class TopicsView extends ListView<TopicView> {
     else if (topic.isInternal && 'dea'.includes(key)) {
       this.console.say('This is an internal topic.', 'warning')
     } else if (key === 'd') this.#askToDelete(topic)
-    else if (key === 'e') this.console.showForm(emptyForm(this.console, topic.name))
+    else if (key === 'e') this.console.showForm(emptyForm(this.console, topic))
     else if (key === 'a') this.console.showForm(addPartitionsForm(this.console, topic))
     else if (key === 'w') this.console.showForm(produceForm(this.console, { topic: topic.name }))
     else return false
     return true
   }
 
-  #askToDelete({ name, records }: TopicView): void {
+  #askToDelete({ name, topicId, records }: TopicView): void {
     const lost = records === null ? 'its records' : formatRecordsMax(records)
     this.console.ask(`Permanently delete ${name} and ${lost}?`, async () => {
-      await removeTopic(this.console.cluster, name)
+      await removeTopic(this.console.cluster, { topic: name, topicId })
       return `Deleted topic ${name}.`
     })
   }

@@ -77,6 +77,11 @@ export interface Console {
   replace(view: View): void
   /** Asks for y or n before something is changed. */
   ask(question: string, action: () => Promise<string>): void
+  /**
+   * Reads what a question is about, and then lets `show` ask it. A key in the meantime cancels,
+   * because it can't be an answer to something that wasn't shown.
+   */
+  prepare<T>(preview: Promise<T>, show: (preview: T) => void): void
   showForm(form: FormOptions): void
   /** Shows a sentence in the last line, until the next key. */
   say(text: string, tone?: Tone): void

@@ -5,10 +5,10 @@ import { zeroUuid } from '../../base/uuid.ts'
 import { createPartitions as createPartitionsApi } from '../../protocol/apis/create-partitions.ts'
 import { createTopics as createTopicsApi } from '../../protocol/apis/create-topics.ts'
 import { deleteTopics as deleteTopicsApi } from '../../protocol/apis/delete-topics.ts'
-import { KafkaError } from '../../protocol/errors.ts'
+import { errorName, KafkaError } from '../../protocol/errors.ts'
 import { topicNameFault } from '../../protocol/names.ts'
 import type { Cluster } from '../cluster.ts'
-import { type Result, resultOf } from '../result.ts'
+import { failed, type Result, resultOf } from '../result.ts'
 
 export type TimeoutOption = { timeoutMs?: number | undefined }
 
@@ -128,31 +128,40 @@ function creatable({
   }
 }
 
+/** A topic in `topicIds` is deleted by its ID if the brokers can, which spares a namesake. */
 export async function deleteTopics(
   cluster: Cluster,
   names: readonly string[],
-  { timeoutMs }: TimeoutOption = {},
+  { timeoutMs, topicIds }: TimeoutOption & { topicIds?: ReadonlyMap<string, string> } = {},
 ): Promise<Map<string, Result<null>>> {
   const call = { callName: 'deleteTopics', timeoutMs, retriable: ['controllerChange'] as const }
+  const identify = (name: string) => {
+    const topicId = topicIds?.get(name) ?? zeroUuid
+    return { name: topicId === zeroUuid ? name : null, topicId }
+  }
+  const namesById = new Map([...(topicIds ?? [])].map(([name, topicId]) => [topicId, name]))
   return cluster.requestEach(call, names, async (left, attempt) => {
     await cluster.outages.requireMajority()
     const connection = await cluster.controller()
     attempt.begin()
     const byNames = (connection.version(deleteTopicsApi) ?? 0) < 6
     const response = await connection.call(deleteTopicsApi, {
-      ...(byNames ? { topicNames: left } : { topics: left.map(byName) }),
+      ...(byNames ? { topicNames: left } : { topics: left.map(identify) }),
       timeoutMs: Math.ceil(attempt.leftMs),
     })
     return new Map(
-      response.responses.map((each) => [
-        each.name ?? '',
-        resultOf(each.errorCode, each.errorMessage, () => null),
-      ]),
+      response.responses.map(({ name: named, topicId, errorCode, errorMessage }) => {
+        const name = named ?? namesById.get(topicId) ?? ''
+        if (errorName(errorCode) !== 'UNKNOWN_TOPIC_ID')
+          return [name, resultOf(errorCode, errorMessage, () => null)]
+        return [
+          name,
+          failed(new KafkaError('UNKNOWN_TOPIC_ID', `topic ${name} has already been deleted`)),
+        ]
+      }),
     )
   })
 }
-
-const byName = (name: string) => ({ name, topicId: zeroUuid })
 
 export type MorePartitions = {
   /** The new number, including the existing partitions. */

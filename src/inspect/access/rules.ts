@@ -99,12 +99,12 @@ export interface RuleRequest {
 
 /**
  * Empty while a text is missing. A producer and a consumer get the same ACLs as with `--producer`
- * and `--consumer` of `acls`.
+ * and `--consumer` of `acls`. A name with a colon is a whole principal, unless it's one of `users`.
  */
-export function rulesFor(request: RuleRequest): Rule[] {
+export function rulesFor(request: RuleRequest, users: readonly string[]): Rule[] {
   const { purpose, name, group, type, operation } = request
   const user = request.principal.trim()
-  const principal = user.includes(':') ? user : `User:${user}`
+  const principal = user.includes(':') && !users.includes(user) ? user : `User:${user}`
   const on = (type: AclResourceType, given: string, ...operations: Operation[]): Rule[] => {
     const text = type === 'CLUSTER' ? clusterResource : given.trim()
     const isPrefix = text !== wildcard && text.endsWith(wildcard)

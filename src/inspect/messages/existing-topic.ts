@@ -1,3 +1,4 @@
+import { inParallel } from '../../base/in-parallel.ts'
 import { describeMissingName } from '../../base/missing-name.ts'
 import { noSuchTopic } from '../../client/admin/topics.ts'
 import type { Cluster } from '../../client/cluster.ts'
@@ -21,6 +22,46 @@ export async function findExistingTopic(
     throw new KafkaError('UNKNOWN_TOPIC_OR_PARTITION', await noSuchTopic(cluster, name))
   return getCachedTopic(cluster, name)
 }
+
+/** The topic that a question was about. A script has seen none, so it has no ID. */
+export interface ShownTopic {
+  readonly topic: string
+  readonly topicId: string | undefined
+}
+
+/**
+ * Call this right before a confirmed change whose request only takes a topic's name. It throws if
+ * the name no longer belongs to the topic that was shown.
+ */
+export async function findShownTopic(
+  cluster: Cluster,
+  { topic, topicId }: ShownTopic,
+): Promise<TopicMetadata> {
+  try {
+    return await findExistingTopic(cluster, topic, topicId)
+  } catch (error) {
+    if (!(error instanceof TopicDeleted)) throw error
+    const fate = cluster.cache.idOf(topic) === null ? 'deleted' : 'deleted and created again'
+    throw new TopicDeleted(topic, `topic ${topic} was ${fate} meanwhile, so nothing was changed`)
+  }
+}
+
+export async function findShownTopics(
+  cluster: Cluster,
+  topics: readonly ShownTopic[] = [],
+): Promise<void> {
+  await inParallel(topics, (shown) => findShownTopic(cluster, shown))
+}
+
+/** The topics of these partitions, whose metadata has just been requested for a preview. */
+export const listShownTopics = (
+  { cache }: Cluster,
+  partitions: readonly { readonly topic: string }[],
+): ShownTopic[] =>
+  [...new Set(partitions.map(({ topic }) => topic))].flatMap((topic) => {
+    const topicId = cache.idOf(topic)
+    return topicId === null ? [] : { topic, topicId }
+  })
 
 /** Like `findExistingTopic`, for a topic whose metadata has just been requested. */
 export function getCachedTopic(cluster: Cluster, name: string): TopicMetadata {

@@ -108,6 +108,7 @@ export class TopicSamples {
     const { name, isInternal, minIsr, partitions } = this.evidence
     const next: TopicView = {
       name,
+      topicId: this.metadata.topicId,
       isInternal,
       partitions: partitions.length,
       replicationFactor: (partitions[0] && countReplicas(partitions[0])) || null,

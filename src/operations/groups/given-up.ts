@@ -12,6 +12,11 @@ import {
   sameTopicText,
 } from '../../inspect/groups/deliveries.ts'
 import { readDeliveries } from '../../inspect/groups/read-deliveries.ts'
+import {
+  findShownTopics,
+  listShownTopics,
+  type ShownTopic,
+} from '../../inspect/messages/existing-topic.ts'
 import type { Positions } from '../../inspect/messages/types.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import { ensureWritable } from '../messages/produce.ts'
@@ -20,21 +25,36 @@ import { resendMessages } from '../messages/resend.ts'
 /** The number of records that are read, sent and forgotten at once. */
 const portionMax = 5000
 
+/** The records that a question was about. Those that are archived later are left alone. */
 export interface GivenUpChoice {
   readonly group: string
-  /** By default all given-up records. */
-  readonly ranges?: readonly OffsetRange[]
+  readonly ranges: readonly OffsetRange[]
+  /** The topics of the ranges. */
+  readonly topics: readonly ShownTopic[]
+  /** A sentence for each reason why records may be missing. */
+  readonly missing: readonly string[]
 }
 
-/** In the order of the logs, and each record once. Throws if the brokers keep no notes. */
+/**
+ * Those of `ranges` that are still archived, or all archived records. They are in the order of the
+ * logs, each record once. Throws if the brokers keep no notes.
+ */
 export async function chooseGivenUp(
   cluster: Cluster,
-  { group, ranges }: GivenUpChoice,
-): Promise<{ ranges: OffsetRange[]; missing: readonly string[] }> {
+  { group, ranges: wanted }: { readonly group: string; readonly ranges?: readonly OffsetRange[] },
+): Promise<GivenUpChoice> {
   const { isKnown, missing, givenUp } = await readDeliveries(cluster, group)
   if (!isKnown) throw new KafkaError('UNSUPPORTED_VERSION', missing.join(' '))
   const all = joined(givenUp)
-  return { ranges: ranges === undefined ? all : common(all, joined(ranges)), missing }
+  const ranges = wanted === undefined ? all : common(all, joined(wanted))
+  if (ranges.length > 0) await cluster.metadata([...new Set(ranges.map(({ topic }) => topic))])
+  return { group, ranges, topics: listShownTopics(cluster, ranges), missing }
+}
+
+/** What is left of a choice. */
+async function confirmChoice(cluster: Cluster, choice: GivenUpChoice): Promise<GivenUpChoice> {
+  await findShownTopics(cluster, choice.topics)
+  return chooseGivenUp(cluster, choice)
 }
 
 export interface SendGivenUpRequest extends GivenUpChoice {
@@ -52,7 +72,7 @@ export async function sendGivenUp(
   { to, allowsSameTopic = false, ...choice }: SendGivenUpRequest,
 ): Promise<SentGivenUp> {
   if (to === '') throw new KafkaError('INVALID_REQUEST', 'specify the topic to send the records to')
-  const { ranges, missing } = await chooseGivenUp(cluster, choice)
+  const { ranges, missing } = await confirmChoice(cluster, choice)
   if (!allowsSameTopic && ranges.some(({ topic }) => topic === to)) {
     throw new KafkaError('INVALID_REQUEST', sameTopicText(to))
   }
@@ -87,7 +107,7 @@ export async function forgetGivenUp(
   cluster: Cluster,
   choice: GivenUpChoice,
 ): Promise<ForgottenGivenUp> {
-  const { ranges, missing } = await chooseGivenUp(cluster, choice)
+  const { ranges, missing } = await confirmChoice(cluster, choice)
   const problems = [...missing, ...(await forget(cluster, choice.group, ranges))]
   return { forgottenCount: countOf(ranges), problems }
 }

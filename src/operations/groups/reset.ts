@@ -1,9 +1,8 @@
 /** Changes the committed offsets of a group, after a preview. */
 
 import { trimHost } from '../../base/host-name.ts'
-import { describeAnyGroups } from '../../client/admin/any-groups.ts'
 import type { GroupDescription, MemberDescription } from '../../client/admin/describe-groups.ts'
-import { alterGroupOffsets, groupOffsets } from '../../client/admin/group-offsets.ts'
+import { alterGroupOffsets } from '../../client/admin/group-offsets.ts'
 import { alterShareGroupOffsets } from '../../client/admin/share-groups.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { knowTopics } from '../../client/know-topics.ts'
@@ -11,9 +10,15 @@ import { orThrow } from '../../client/result.ts'
 import { comparePartitions, keyOf, type TopicPartition } from '../../client/topic-partition.ts'
 import { readOffsets } from '../../inspect/lag/offsets.ts'
 import { listUncommitted } from '../../inspect/lag/uncommitted.ts'
-import { findExistingTopic } from '../../inspect/messages/existing-topic.ts'
+import {
+  findExistingTopic,
+  findShownTopics,
+  listShownTopics,
+  type ShownTopic,
+} from '../../inspect/messages/existing-topic.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import { describeLeftOut } from './left-out.ts'
+import { readPositions } from './positions.ts'
 import {
   describeEffect,
   describeTotalEffect,
@@ -22,7 +27,7 @@ import {
   readLogGaps,
   unchanged,
 } from './reset-effect.ts'
-import { measureShareReset, readShareStates, type UnfinishedRecords } from './share-reset.ts'
+import { measureShareReset } from './share-reset.ts'
 
 export type ResetTarget =
   | { readonly to: 'earliest' | 'latest' }
@@ -53,6 +58,7 @@ export interface ResetRow {
 
 export interface ResetPreview {
   readonly group: string
+  readonly topics: readonly ShownTopic[]
   /** The reason why the offsets cannot be changed now. Null if they can. */
   readonly refusal: string | null
   readonly rows: readonly ResetRow[]
@@ -64,11 +70,10 @@ export interface ResetPreview {
 
 export async function previewReset(cluster: Cluster, request: ResetRequest): Promise<ResetPreview> {
   const { group, target } = request
-  const description = await describe(cluster, group)
+  const { description, shares, committed } = await readPositions(cluster, group)
   const refusal = refusalOf(description)
-  const shares = description?.type === 'share' ? await readShareStates(cluster, group) : null
-  const committed = shares === null ? await readCommitted(cluster, group) : listStarts(shares)
   const wanted = await listPartitions(cluster, request, committed)
+  const topics = listShownTopics(cluster, wanted)
   const problems = explainLeftOut(cluster, request, wanted)
   const led = wanted.filter((at) => {
     const hasLeader = cluster.leaderOf(at.topic, at.partition) !== null
@@ -100,24 +105,22 @@ export async function previewReset(cluster: Cluster, request: ResetRequest): Pro
     effects.push(effect)
     return [{ ...at, committed: present, offset, text: describeEffect(effect) }]
   })
-  return { group, refusal, rows, problems, effect: describeTotalEffect(effects) }
+  return { group, topics, refusal, rows, problems, effect: describeTotalEffect(effects) }
 }
 
 /**
  * Commits the offsets of the preview. Throws if the group has members, or if its offsets have
- * changed since the preview.
+ * changed or a topic was replaced since the preview.
  */
 export async function resetOffsets(
   cluster: Cluster,
-  { group, rows }: Pick<ResetPreview, 'group' | 'rows'>,
+  { group, topics, rows }: ResetPreview,
 ): Promise<void> {
-  const description = await describe(cluster, group)
+  await findShownTopics(cluster, topics)
+  const { description, shares, committed } = await readPositions(cluster, group)
   const refusal = refusalOf(description)
   if (refusal !== null) throw new KafkaError('NON_EMPTY_GROUP', refusal)
-  const isShared = description?.type === 'share'
-  const committed = isShared
-    ? listStarts(await readShareStates(cluster, group))
-    : await readCommitted(cluster, group)
+  const isShared = shares !== null
   if (rows.some((row) => (committed.get(keyOf(row)) ?? null) !== row.committed)) {
     const text = `The offsets of ${group} changed after the preview, so nothing was reset. Try again.`
     throw new KafkaError('INVALID_REQUEST', text)
@@ -148,26 +151,7 @@ function explainLeftOut(
   return [describeLeftOut(group, leftOut), ...hint]
 }
 
-const listStarts = (shares: ReadonlyMap<string, UnfinishedRecords>): Map<string, bigint> =>
-  new Map([...shares].map(([key, { start }]) => [key, start]))
-
-async function readCommitted(cluster: Cluster, group: string): Promise<Map<string, bigint>> {
-  const results = await groupOffsets(cluster, new Map([[group, null]]))
-  return new Map(
-    orThrow(results.get(group)!).map(({ topic, partition, result }) => [
-      keyOf({ topic, partition }),
-      orThrow(result).offset,
-    ]),
-  )
-}
-
 const namesMax = 5
-
-/** Null if the group does not exist. */
-async function describe(cluster: Cluster, group: string): Promise<GroupDescription | null> {
-  const result = (await describeAnyGroups(cluster, [group])).get(group)!
-  return !result.ok && result.error.error === 'GROUP_ID_NOT_FOUND' ? null : orThrow(result)
-}
 
 /** A member would overwrite the new offsets with its next commit, so brokers refuse them. */
 function refusalOf(description: GroupDescription | null): string | null {

@@ -84,6 +84,7 @@ interface SubjectSummary {
   readonly subject: string
   readonly type: string
   readonly versions: readonly number[]
+  readonly latestId: number
   readonly compatibility: string
 }
 
@@ -101,12 +102,12 @@ export async function summarize(
   subject: string,
 ): Promise<SubjectSummary | null> {
   try {
-    const [versions, { schemaType }, { compatibilityLevel }] = await Promise.all([
+    const [versions, { schemaType, id }, { compatibilityLevel }] = await Promise.all([
       registry.listVersions(subject),
       registry.getVersion(subject, 'latest'),
       registry.getSettings(subject),
     ])
-    return { subject, type: schemaType, versions, compatibility: compatibilityLevel }
+    return { subject, type: schemaType, versions, latestId: id, compatibility: compatibilityLevel }
   } catch (error) {
     if (isMissing(error)) return null
     throw error

@@ -9,18 +9,18 @@ import type { LocalCluster } from '../../cluster/local-cluster.ts'
 import { keepPassword, newPassword } from '../../cluster/passwords.ts'
 import { securedAddresses } from '../../cluster/secure.ts'
 import { readRules, readUsers } from '../../inspect/access/access.ts'
-import type { Rule } from '../../inspect/access/rules.ts'
 import { addRules, removeRule } from '../../operations/access-rules.ts'
-import type { AddedUser, AddUserInput } from '../api.ts'
 import type { CallTable } from './console.ts'
 
 /** A local cluster keeps the passwords for `jackdaw user config`, as with `jackdaw user`. */
-export function accessCalls(cluster: Cluster, local: LocalCluster | null): CallTable {
+export function accessCalls(cluster: Cluster, local: LocalCluster | null) {
   return {
     users: { run: () => readUsers(cluster) },
     addUser: {
       isChange: true,
-      async run({ user, password: given }: AddUserInput): Promise<AddedUser> {
+      async run({ user, password: given, isNew }) {
+        if (isNew && (await readUsers(cluster)).some(({ name }) => name === user))
+          throw new UserError(`user ${user} was added meanwhile, so its password wasn't changed`)
         const password = given === '' ? newPassword(cluster.settings.host.random) : given
         const brokers = local === null ? [] : answeringBrokers(local.host, local.home)
         await setPassword(cluster, { user, password, sockets: brokers.map(({ socket }) => socket) })
@@ -33,14 +33,14 @@ export function accessCalls(cluster: Cluster, local: LocalCluster | null): CallT
     },
     removeUser: {
       isChange: true,
-      async run({ user }: { user: string }) {
+      async run({ user }) {
         if (!(await removeCredentials(cluster, user)))
           throw new UserError(describeMissingName('user', user))
         if (local !== null) await keepPassword(local.host, local.home, { user, password: null })
       },
     },
     rules: { run: () => readRules(cluster) },
-    addRules: { isChange: true, run: (rules: readonly Rule[]) => addRules(cluster, rules) },
-    removeRule: { isChange: true, run: (rule: Rule) => removeRule(cluster, rule) },
-  }
+    addRules: { isChange: true, run: (rules) => addRules(cluster, rules) },
+    removeRule: { isChange: true, run: (rule) => removeRule(cluster, rule) },
+  } satisfies Partial<CallTable>
 }

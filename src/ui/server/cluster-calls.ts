@@ -3,27 +3,18 @@ import { describeConfigs, incrementalAlterConfigs } from '../../client/admin/con
 import { createTopics } from '../../client/admin/topics.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { orThrow } from '../../client/result.ts'
+import { findShownTopic } from '../../inspect/messages/existing-topic.ts'
 import type { Focus, LocalBrokers } from '../../inspect/types.ts'
 import type { Watch } from '../../inspect/watch/watch.ts'
+import { previewGroup, removeGroup } from '../../operations/groups/removal.ts'
 import {
   addPartitions,
-  type MorePartitions,
   previewRecords,
-  type RecordsPreview,
-  type RecordsRequest,
-  removeGroup,
   removeRecords,
   removeTopic,
 } from '../../operations/removal.ts'
 import { KafkaError } from '../../protocol/errors.ts'
-import type {
-  BrokerInput,
-  ChangeSettingInput,
-  CreateTopicInput,
-  SettingsInput,
-  SettingView,
-  WatchInput,
-} from '../api.ts'
+import type { Target, Update, WatchInput } from '../api.ts'
 import type { CallTable, Permission } from './console.ts'
 import { Updates } from './updates.ts'
 import type { Reply } from './web-server.ts'
@@ -34,18 +25,19 @@ export interface ClusterCallsOptions {
   /** Null if this is not the local cluster. */
   readonly local: LocalBrokers | null
   readonly permission: Permission
+  readonly findTarget: () => Target
 }
 
-export function clusterCalls(options: ClusterCallsOptions): CallTable {
+export function clusterCalls(options: ClusterCallsOptions) {
   const { cluster, watch, local } = options
   const viewers = new Viewers(options)
   const resource = (name: string) => ({ type: 'topic', name }) as const
   return {
-    watch: { run: (input: WatchInput, reply) => viewers.follow(input, reply) },
-    focus: { run: async (input: WatchInput) => viewers.focus(input) },
+    watch: { run: (input, reply) => viewers.follow(input, reply) },
+    focus: { run: async (input) => viewers.focus(input) },
     broker: {
       isChange: true,
-      async run({ id, action }: BrokerInput) {
+      async run({ id, action }) {
         if (local === null)
           throw new KafkaError('INVALID_REQUEST', "this broker isn't part of a local cluster")
         await local[action](id)
@@ -61,7 +53,7 @@ export function clusterCalls(options: ClusterCallsOptions): CallTable {
     },
     createTopic: {
       isChange: true,
-      async run({ name, partitions, replicationFactor }: CreateTopicInput) {
+      async run({ name, partitions, replicationFactor }) {
         const created = await createTopics(cluster, [{ name, partitions, replicationFactor }])
         orThrow(created.get(name)!)
         watch.refresh()
@@ -69,35 +61,36 @@ export function clusterCalls(options: ClusterCallsOptions): CallTable {
     },
     removeTopic: {
       isChange: true,
-      async run({ topic }: { topic: string }) {
-        await removeTopic(cluster, topic)
+      async run(shown) {
+        await removeTopic(cluster, shown)
         watch.refresh()
       },
     },
     addPartitions: {
       isChange: true,
-      async run(input: MorePartitions) {
+      async run(input) {
         await addPartitions(cluster, input)
         watch.refresh()
       },
     },
+    previewGroup: { run: ({ group }) => previewGroup(cluster, group) },
     removeGroup: {
       isChange: true,
-      async run({ group }: { group: string }) {
-        await removeGroup(cluster, group)
+      async run(preview) {
+        await removeGroup(cluster, preview)
         watch.refresh()
       },
     },
-    previewRecords: { run: (request: RecordsRequest) => previewRecords(cluster, request) },
+    previewRecords: { run: (request) => previewRecords(cluster, request) },
     removeRecords: {
       isChange: true,
-      async run(preview: RecordsPreview) {
+      async run(preview) {
         await removeRecords(cluster, preview)
         watch.refresh()
       },
     },
     settings: {
-      async run(input: SettingsInput): Promise<readonly SettingView[]> {
+      async run(input) {
         const asked =
           'topic' in input
             ? resource(input.topic)
@@ -120,8 +113,9 @@ export function clusterCalls(options: ClusterCallsOptions): CallTable {
     },
     changeSetting: {
       isChange: true,
-      async run({ topic, name, value }: ChangeSettingInput) {
-        const changed = resource(topic)
+      async run({ name, value, ...shown }) {
+        await findShownTopic(cluster, shown)
+        const changed = resource(shown.topic)
         const change =
           value === null
             ? ({ operation: 'delete', name } as const)
@@ -130,7 +124,7 @@ export function clusterCalls(options: ClusterCallsOptions): CallTable {
         orThrow(results.get(changed)!)
       },
     },
-  }
+  } satisfies Partial<CallTable>
 }
 
 /**
@@ -162,8 +156,8 @@ class Viewers {
     viewer.wake()
   }
 
-  async follow({ viewer: id, focus }: WatchInput, { signal, send }: Reply): Promise<void> {
-    const { watch, permission } = this.#options
+  async follow({ viewer: id, focus }: WatchInput, { signal, send }: Reply<Update>): Promise<void> {
+    const { watch, permission, findTarget } = this.#options
     const updates = new Updates(watch)
     let wake: () => void = () => {}
     let isDue = true
@@ -181,7 +175,7 @@ class Viewers {
     while (!signal.aborted) {
       if (isDue && (watch.isReady || watch.view.problems.length > 0)) {
         isDue = false
-        await send(updates.next(viewer.focus, permission.access))
+        await send({ ...updates.next(viewer.focus, permission.access), target: findTarget() })
         if (this.#viewers.size > heldMax) break
       } else {
         await new Promise<void>((resolve) => {

@@ -1,22 +1,37 @@
 /**
- * Leads each call of the page to its cluster. A call for the cluster of the command line has a
- * plain name, such as `watch`. A call for another one has the name `CLUSTER/watch`.
+ * Leads each call of the page to its cluster, and refuses it if the page shows another one. A call
+ * for the cluster of the command line has a plain name, such as `watch`. A call for another one has
+ * the name `CLUSTER/watch`.
  */
+import { capitalize } from '../../base/format.ts'
+import { UserError } from '../../base/user-error.ts'
 import type { Clock } from '../../host/clock.ts'
+import { describeError } from '../../protocol/describe-error.ts'
 import { KafkaError } from '../../protocol/errors.ts'
-import type { ClusterChoice } from '../api.ts'
+import type { ClusterIdentity, Target } from '../api.ts'
+import type { CallValue, Line } from '../calls.ts'
+import { fromWire, toWire } from '../wire.ts'
+import { type AnyHandler, type CallTable, findHandler, type Permission } from './console.ts'
 import type { Calls, Reply } from './web-server.ts'
 
 export interface OpenCluster {
-  readonly calls: Calls
+  readonly table: CallTable
+  readonly permission: Permission
+  /** What the cluster is, as far as its brokers have told. */
+  findTarget(): Target
+  /**
+   * Whether the profile has changed, or another cluster answers at the address. Before a change, it
+   * asks the brokers instead of relying on their last answer.
+   */
+  isOutdated(call: { readonly isChange: boolean }): Promise<boolean>
   close(): void
 }
 
 export interface ClustersOptions {
-  /** The cluster of the command line. Its owner closes it. */
-  readonly first: Calls
+  /** The cluster of the command line, whose ID is empty. */
+  readonly first: OpenCluster
   /** The clusters between which the page may change. */
-  readonly choices: () => readonly ClusterChoice[]
+  readonly choices: () => CallValue<'clusters'>
   /** Throws if the page may not show this cluster. */
   readonly open: (id: string) => Promise<OpenCluster>
   readonly clock: Clock
@@ -25,65 +40,149 @@ export interface ClustersOptions {
 /** After this time without a call, the console no longer sends requests to another cluster. */
 export const idleMs = 60_000
 
-interface Other {
+interface Entry {
   readonly opened: Promise<OpenCluster>
-  running: number
-  cancelClose: () => void
+  /** Each running call has one, which stops it if it only reads. */
+  readonly calls: Set<AbortController>
+  /** A retired entry takes no more calls, and is closed when its last one has ended. */
+  isRetired: boolean
+  cancelIdle: () => void
 }
 
+class OtherCluster extends Error {}
+
 export class Clusters implements Calls {
-  readonly stringify: Calls['stringify']
-  readonly parse: Calls['parse']
-  readonly explain: Calls['explain']
+  readonly stringify = toWire
+  readonly parse = fromWire
   readonly #options: ClustersOptions
-  readonly #others = new Map<string, Other>()
+  readonly #entries = new Map<string, Entry>()
 
   constructor(options: ClustersOptions) {
     this.#options = options
-    this.stringify = options.first.stringify
-    this.parse = options.first.parse
-    this.explain = options.first.explain
+    this.#add('', Promise.resolve(options.first))
   }
 
-  async call(path: string, input: unknown, reply: Reply): Promise<unknown> {
+  explain(error: unknown): Line<never> {
+    const text = capitalize(describeError(error))
+    return error instanceof OtherCluster ? { error: text, isOtherCluster: true } : { error: text }
+  }
+
+  /** `shown` is null for a script, and for a page that shows nothing yet. */
+  async call(
+    path: string,
+    input: unknown,
+    reply: Reply,
+    shown: ClusterIdentity | null,
+  ): Promise<unknown> {
     const slash = path.lastIndexOf('/')
     const name = path.slice(slash + 1)
     if (name === 'clusters') return this.#options.choices()
-    if (slash < 0) return this.#options.first.call(name, input, reply)
-    const id = decoded(path.slice(0, slash))
-    const other = this.#others.get(id) ?? this.#open(id)
-    other.cancelClose()
-    other.running++
-    try {
-      return await (await other.opened).calls.call(name, input, reply)
-    } finally {
-      if (--other.running === 0 && this.#others.get(id) === other) {
-        other.cancelClose = this.#options.clock.schedule(idleMs, () => this.#close(id))
+    const id = slash < 0 ? '' : decoded(path.slice(0, slash))
+    for (;;) {
+      const entry = this.#entries.get(id) ?? this.#add(id, this.#options.open(id))
+      const stop = new AbortController()
+      entry.cancelIdle()
+      entry.calls.add(stop)
+      try {
+        const cluster = await entry.opened
+        const handler = findHandler(cluster.table, cluster.permission, name)
+        const isChange = handler.isChange === true
+        // A call for another location is refused without asking brokers that may be unreachable.
+        const isHere = shown === null || shown.location === cluster.findTarget().location
+        if (await cluster.isOutdated({ isChange: isChange && isHere })) this.#retire(id, entry)
+        if (entry.isRetired) continue
+        const target = cluster.findTarget()
+        if (!isSameCluster(target, shown)) throw explainMismatch(target, shown)
+        if (!isChange) return await read(cluster, handler, { input, reply, shown, stop })
+        cluster.permission.ensureMayChange()
+        return await handler.run(input, reply)
+      } finally {
+        entry.calls.delete(stop)
+        if (entry.calls.size === 0) this.#rest(id, entry)
       }
     }
   }
 
-  #open(id: string): Other {
-    const other: Other = { opened: this.#options.open(id), running: 0, cancelClose: () => {} }
-    this.#others.set(id, other)
+  #add(id: string, opened: Promise<OpenCluster>): Entry {
+    const entry: Entry = { opened, calls: new Set(), isRetired: false, cancelIdle() {} }
+    this.#entries.set(id, entry)
     // The next call tries again.
-    other.opened.catch(() => this.#others.delete(id))
-    return other
+    opened.catch(() => this.#retire(id, entry))
+    return entry
   }
 
-  #close(id: string): void {
-    const { opened, cancelClose } = this.#others.get(id)!
-    this.#others.delete(id)
-    cancelClose()
-    opened.then(
-      (cluster) => cluster.close(),
-      () => {},
-    )
+  #rest(id: string, entry: Entry): void {
+    if (entry.isRetired) close(entry)
+    else if (id !== '')
+      entry.cancelIdle = this.#options.clock.schedule(idleMs, () => this.#retire(id, entry))
+  }
+
+  #retire(id: string, entry: Entry): void {
+    if (entry.isRetired) return
+    entry.isRetired = true
+    this.#entries.delete(id)
+    for (const stop of entry.calls) stop.abort(new UserError(reopenedText))
+    if (entry.calls.size === 0) close(entry)
   }
 
   close(): void {
-    for (const id of [...this.#others.keys()]) this.#close(id)
+    for (const entry of this.#entries.values()) {
+      entry.cancelIdle()
+      close(entry)
+    }
+    this.#entries.clear()
   }
+}
+
+const reopenedText = "The connection was opened again, because the cluster's settings changed."
+
+interface Reading {
+  readonly input: unknown
+  readonly reply: Reply
+  readonly shown: ClusterIdentity | null
+  readonly stop: AbortController
+}
+
+/** Checks every value too, because another cluster can take the address while a stream runs. */
+async function read(
+  cluster: OpenCluster,
+  handler: AnyHandler,
+  { input, reply, shown, stop }: Reading,
+): Promise<unknown> {
+  let seen = shown
+  const check = () => {
+    const target = cluster.findTarget()
+    if (!isSameCluster(target, seen)) stop.abort(explainMismatch(target, seen))
+    else if (target.clusterId !== '') seen = target
+    return !stop.signal.aborted
+  }
+  if (reply.signal.aborted) return
+  reply.signal.addEventListener('abort', () => stop.abort())
+  const send = async (value: unknown) => (check() ? reply.send(value) : undefined)
+  return handler.run(input, { signal: stop.signal, send }).finally(() => {
+    if (!check()) throw stop.signal.reason
+  })
+}
+
+function close({ opened }: Entry): void {
+  opened.then(
+    (cluster) => cluster.close(),
+    () => {},
+  )
+}
+
+/** A cluster that hasn't answered has no ID, which is no evidence of another cluster. */
+const isSameCluster = ({ location, clusterId }: Target, shown: ClusterIdentity | null): boolean =>
+  shown === null ||
+  (shown.location === location &&
+    (shown.clusterId === clusterId || shown.clusterId === '' || clusterId === ''))
+
+function explainMismatch(target: Target, shown: ClusterIdentity | null): OtherCluster {
+  const now =
+    shown?.location === target.location
+      ? `another cluster now answers as ${target.title}`
+      : `this address now serves ${target.title}`
+  return new OtherCluster(`The cluster changed: ${now}. Reload the page to continue there.`)
 }
 
 function decoded(text: string): string {

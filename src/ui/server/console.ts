@@ -1,22 +1,29 @@
-/** Answers the calls of the page. Checks whether the page may change the cluster. */
+/** The handlers of the page's calls, and the permission that changes require. */
 
-import { describeError } from '../../protocol/describe-error.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import type { Access } from '../api.ts'
-import { fromWire, toWire } from '../wire.ts'
-import type { Calls, Reply } from './web-server.ts'
+import type { CallInput, CallName, CallValue } from '../calls.ts'
+import type { Reply } from './web-server.ts'
 
-export interface Call {
-  /** Whether the call changes the cluster. */
-  readonly isChange?: true
-  /**
-   * The input has the type that `page/calls.ts` declares. Only our own page can send calls, so it
-   * is not validated.
-   */
-  run(input: never, reply: Reply): Promise<unknown>
+/** Only our own page and the token's owner can send calls, so an input is not validated. */
+type Handler<Name extends CallName> = {
+  /** A stream sends its values through `reply`, and may return a last one. */
+  readonly run: (
+    input: CallInput<Name>,
+    reply: Reply<CallValue<Name>>,
+  ) => Promise<CallValue<Name>> | (Name extends CallName<'stream'> ? Promise<void> : never)
+} & (Name extends CallName<'change'> ? { readonly isChange: true } : { readonly isChange?: never })
+
+/** The handlers for one cluster. */
+export type CallTable = {
+  readonly [Name in Exclude<CallName, 'clusters' | 'unlock'>]: Handler<Name>
 }
 
-export type CallTable = { readonly [name: string]: Call }
+/** A handler whose name and input have just arrived over HTTP. */
+export interface AnyHandler {
+  readonly isChange?: true
+  run(input: unknown, reply: Reply): Promise<unknown>
+}
 
 /** Whether the page may change the cluster. */
 export class Permission {
@@ -37,6 +44,11 @@ export class Permission {
     this.access = 'full'
     for (const listener of this.#onChange) listener()
   }
+
+  ensureMayChange(): void {
+    if (this.access !== 'full')
+      throw new KafkaError('CLUSTER_AUTHORIZATION_FAILED', refusals[this.access])
+  }
 }
 
 const refusals = {
@@ -45,23 +57,10 @@ const refusals = {
   locked: 'This cluster is locked against changes. Click "Unlock" in the web UI to allow them.',
 }
 
-export function consoleCalls(table: CallTable, permission: Permission): Calls {
-  const all: CallTable = { ...table, unlock: { run: async () => permission.unlock() } }
-  return {
-    stringify: toWire,
-    parse: fromWire,
-    explain: (error) => {
-      const text = describeError(error)
-      return `${text[0]?.toUpperCase() ?? ''}${text.slice(1)}`
-    },
-    async call(name, input, reply) {
-      const found = Object.hasOwn(all, name) ? all[name] : undefined
-      if (found === undefined) throw new KafkaError('INVALID_REQUEST', `unknown API call ${name}`)
-      const { access } = permission
-      if (found.isChange && access !== 'full') {
-        throw new KafkaError('CLUSTER_AUTHORIZATION_FAILED', refusals[access])
-      }
-      return found.run(input as never, reply)
-    },
-  }
+export function findHandler(table: CallTable, permission: Permission, name: string): AnyHandler {
+  const unlock: Handler<'unlock'> = { run: async () => permission.unlock() }
+  const all: { readonly [name: string]: AnyHandler } = { ...table, unlock }
+  const found = Object.hasOwn(all, name) ? all[name] : undefined
+  if (found === undefined) throw new KafkaError('INVALID_REQUEST', `unknown API call ${name}`)
+  return found
 }

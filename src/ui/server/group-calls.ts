@@ -3,39 +3,30 @@
 import type { Cluster } from '../../client/cluster.ts'
 import { readDeadLetterTopic } from '../../inspect/groups/dead-letters.ts'
 import { readTimeline } from '../../inspect/groups/timeline.ts'
-import {
-  forgetGivenUp,
-  type GivenUpChoice,
-  type SendGivenUpRequest,
-  sendGivenUp,
-} from '../../operations/groups/given-up.ts'
-import {
-  previewReset,
-  type ResetPreview,
-  type ResetRequest,
-  resetOffsets,
-} from '../../operations/groups/reset.ts'
+import { chooseGivenUp, forgetGivenUp, sendGivenUp } from '../../operations/groups/given-up.ts'
+import { previewReset, resetOffsets } from '../../operations/groups/reset.ts'
 import type { CallTable } from './console.ts'
 
-export function groupCalls(cluster: Cluster): CallTable {
+export function groupCalls(cluster: Cluster) {
   return {
-    timeline: { run: ({ group }: { group: string }) => readTimeline(cluster, group) },
+    timeline: { run: ({ group }) => readTimeline(cluster, group) },
     lanes: {
-      async run({ group }: { group: string }) {
+      async run({ group }) {
         const { readLanes } = await import('../../inspect/why/lanes.ts')
         return readLanes(cluster, group)
       },
     },
-    previewReset: { run: (request: ResetRequest) => previewReset(cluster, request) },
-    reset: { isChange: true, run: (preview: ResetPreview) => resetOffsets(cluster, preview) },
-    deadLetterTopic: { run: ({ group }: { group: string }) => readDeadLetterTopic(cluster, group) },
+    previewReset: { run: (request) => previewReset(cluster, request) },
+    reset: { isChange: true, run: (preview) => resetOffsets(cluster, preview) },
+    deadLetterTopic: { run: ({ group }) => readDeadLetterTopic(cluster, group) },
+    chooseGivenUp: { run: (wanted) => chooseGivenUp(cluster, wanted) },
     sendGivenUp: {
       isChange: true,
-      run: (request: SendGivenUpRequest) => sendGivenUp(cluster, request),
+      run: (request) => sendGivenUp(cluster, request),
     },
     forgetGivenUp: {
       isChange: true,
-      run: (choice: GivenUpChoice) => forgetGivenUp(cluster, choice),
+      run: (choice) => forgetGivenUp(cluster, choice),
     },
-  }
+  } satisfies Partial<CallTable>
 }

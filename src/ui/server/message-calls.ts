@@ -13,13 +13,7 @@ import { decodedView, messageView } from '../../inspect/messages/message-view.ts
 import { readDecoded, readRecords } from '../../inspect/messages/records-at.ts'
 import { recordOf } from '../../inspect/messages/scan.ts'
 import { searchMatches } from '../../inspect/messages/search.ts'
-import type {
-  MessageFilter,
-  MessageView,
-  PartView,
-  Positions,
-  ResendRequest,
-} from '../../inspect/messages/types.ts'
+import type { MessageFilter, MessageView, PartView } from '../../inspect/messages/types.ts'
 import { produceMessage } from '../../operations/messages/produce.ts'
 import { resendMessages } from '../../operations/messages/resend.ts'
 import type { Header } from '../../protocol/batch/headers.ts'
@@ -56,42 +50,35 @@ const rowBytesMax = 400
 const recordBytesMax = 4 * 1024 * 1024
 const lineWidth = 72
 
-export function messageCalls(
-  cluster: Cluster,
-  decoder: RecordDecoder,
-  findRegistry: FindRegistry,
-): CallTable {
+export function messageCalls(cluster: Cluster, decoder: RecordDecoder, findRegistry: FindRegistry) {
   const chooseDecoder = ({ keyFormat, valueFormat }: FormatChoice) =>
     (keyFormat ?? valueFormat) === undefined
       ? decoder
       : withFormats(decoder, { key: findFormat(keyFormat), value: findFormat(valueFormat) })
   return {
     messages: {
-      run: (input: RowsInput, reply) =>
-        search(cluster, input, { ...reply, decoder: chooseDecoder(input) }),
+      run: (input, reply) => search(cluster, input, { ...reply, decoder: chooseDecoder(input) }),
     },
     recordLines: {
-      run: (input: SaveInput, reply) =>
-        sendLines(cluster, input, { ...reply, decoder: chooseDecoder(input) }),
+      run: (input, reply) => sendLines(cluster, input, { ...reply, decoder: chooseDecoder(input) }),
     },
-    fields: { run: (input: FieldsInput) => findFields(cluster, input, decoder) },
+    fields: { run: (input) => findFields(cluster, input, decoder) },
     record: {
-      run: (input: RecordPlace & FormatChoice) =>
-        readFullRecord(cluster, input, chooseDecoder(input)),
+      run: (input) => readFullRecord(cluster, input, chooseDecoder(input)),
     },
     produce: {
       isChange: true,
-      run: (input: ProduceInput) => produce(cluster, input, findRegistry),
+      run: (input) => produce(cluster, input, findRegistry),
     },
     topicSchemas: {
-      async run({ topic }: { topic: string }) {
+      async run({ topic }) {
         const { readTopicSchemas } = await import('./encode-parts.ts')
         return readTopicSchemas(await findRegistry('read'), topic)
       },
     },
     resend: {
       isChange: true,
-      run: async (request: ResendRequest, { signal }) => {
+      run: async (request, { signal }) => {
         const { topic, topicId, records, ...copyOptions } = request
         if (records === undefined || Object.keys(copyOptions).length > 0) {
           return resendMessages(cluster, request, { signal })
@@ -101,12 +88,12 @@ export function messageCalls(
       },
     },
     previewSendBack: {
-      run: async (request: { topic: string; topicId?: string; records: Positions }, { signal }) => {
+      run: async (request, { signal }) => {
         const { sendBack } = await import('../../operations/redrive/send-back.ts')
         return sendBack(cluster, request, { signal, isDryRun: true })
       },
     },
-  }
+  } satisfies Partial<CallTable>
 }
 
 /** Writes nothing unless both the key and the value fit their schemas. */
@@ -145,7 +132,7 @@ function findFormat(name: string | undefined) {
 async function search(
   cluster: Cluster,
   { fields, ...query }: RowsInput,
-  { signal, send, decoder }: Reply & { readonly decoder: RecordDecoder },
+  { signal, send, decoder }: Reply<MessageUpdate> & { readonly decoder: RecordDecoder },
 ): Promise<MessageUpdate> {
   const { text = '', where = [] } = query.filter ?? {}
   const filter = text === '' && where.length === 0 ? null : query.filter!
@@ -206,7 +193,7 @@ function stepsOf(paths: readonly string[]): string[][] {
 async function sendLines(
   cluster: Cluster,
   { format, fields, ...query }: SaveInput,
-  { signal, send, decoder }: Reply & { readonly decoder: RecordDecoder },
+  { signal, send, decoder }: Reply<string> & { readonly decoder: RecordDecoder },
 ): Promise<void> {
   const writer = new RecordJsonWriter({ embedsJson: true })
   const steps = stepsOf(fields)

@@ -1,35 +1,36 @@
 /** Calls for the schemas of the cluster. Their code is loaded when a page needs it. */
 
+import { UserError } from '../../base/user-error.ts'
 import type { SchemaRegistry } from '../../registry/client/schema-registry.ts'
-import type { CompatibilityLevel } from '../../schemas/compatibility.ts'
-import type { NewSchemaInput, SchemaInput, SubjectsInput, SummariesInput } from '../api.ts'
 import type { CallTable } from './console.ts'
 
 /** For a write, it throws if the registry belongs to another cluster. */
 export type FindRegistry = (use: 'read' | 'write') => Promise<SchemaRegistry | null>
 
-export function schemaCalls(findRegistry: FindRegistry): CallTable {
+/** `advice` says how to give this cluster a registry. */
+export function schemaCalls(findRegistry: FindRegistry, advice: string) {
   const schemas = async (use: 'read' | 'write' = 'read') => {
-    const { openSchemaPages } = await import('./schema-pages.ts')
-    return openSchemaPages(await findRegistry(use))
+    const { SchemaPages } = await import('./schema-pages.ts')
+    const registry = await findRegistry(use)
+    if (registry !== null) return new SchemaPages(registry)
+    throw new UserError(`no schema registry is configured for this cluster; ${advice}`)
   }
   return {
-    subjects: { run: async (input: SubjectsInput) => (await schemas()).list(input) },
-    summaries: { run: async (input: SummariesInput) => (await schemas()).summarize(input) },
-    schema: { run: async (input: SchemaInput) => (await schemas()).read(input) },
-    trySchema: { run: async (input: NewSchemaInput) => (await schemas()).try(input) },
+    subjects: { run: async (input) => (await schemas()).list(input) },
+    summaries: { run: async (input) => (await schemas()).summarize(input) },
+    schema: { run: async (input) => (await schemas()).read(input) },
+    trySchema: { run: async (input) => (await schemas()).try(input) },
     deleteSubject: {
       isChange: true,
-      run: async ({ subject }: { subject: string }) => (await schemas('write')).delete(subject),
+      run: async (shown) => (await schemas('write')).delete(shown),
     },
     setCompatibility: {
       isChange: true,
-      run: async ({ subject, level }: { subject: string; level: CompatibilityLevel }) =>
-        (await schemas('write')).setCompatibility(subject, level),
+      run: async ({ subject, level }) => (await schemas('write')).setCompatibility(subject, level),
     },
     registerSchema: {
       isChange: true,
-      run: async (input: NewSchemaInput) => (await schemas('write')).register(input),
+      run: async (input) => (await schemas('write')).register(input),
     },
-  }
+  } satisfies Partial<CallTable>
 }

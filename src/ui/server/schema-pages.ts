@@ -12,13 +12,15 @@ import {
   type SchemaRegistry,
   type SchemaVersion,
 } from '../../registry/client/schema-registry.ts'
-import { isMissing, linesOf, summarizeAll } from '../../registry/client/versions.ts'
+import { isMissing, linesOf, summarize, summarizeAll } from '../../registry/client/versions.ts'
 import type { CompatibilityLevel } from '../../schemas/compatibility.ts'
 import type {
   Comparison,
   NewSchemaInput,
+  RegisterInput,
   SchemaInput,
   SchemaView,
+  ShownSubject,
   SubjectsInput,
   SubjectView,
   SummariesInput,
@@ -31,15 +33,7 @@ const changeWidth = 110
 /** The subject has no such schema. */
 const schemaMissing = 40403
 
-/** Throws if the cluster has no registry. */
-export function openSchemaPages(registry: SchemaRegistry | null): SchemaPages {
-  if (registry !== null) return new SchemaPages(registry)
-  throw new UserError(
-    'no schema registry is configured for this cluster; start "jackdaw ui" with --registry URL',
-  )
-}
-
-class SchemaPages {
+export class SchemaPages {
   readonly #registry: SchemaRegistry
 
   constructor(registry: SchemaRegistry) {
@@ -81,27 +75,41 @@ class SchemaPages {
     const content = contentOf(input, latest)
     const faults = await checkContent(this.#registry, subject, content)
     const comparison = { changes: changesOf(content, latest), verdicts: [] }
-    if (faults.length > 0) return { faults, same: null, comparison }
+    const trial = { latestId: latest?.id ?? null, faults, same: null, comparison }
+    if (faults.length > 0) return trial
     const same = await this.#registry.lookUp(subject, content).catch((error) => {
       if (isMissing(error) || (error as RegistryError).errorCode === schemaMissing) return null
       throw error
     })
-    if (same !== null) return { faults, same: same.version, comparison }
+    if (same !== null) return { ...trial, same: same.version }
     const next = { ...content, subject, id: 0, version: (latest?.version ?? 0) + 1 }
     const verdicts = latest === null ? [] : await verdictsOn(this.#registry, latest, next)
-    return { faults, same: null, comparison: { ...comparison, verdicts } }
+    return { ...trial, comparison: { ...comparison, verdicts } }
   }
 
-  async register(input: NewSchemaInput): Promise<{ readonly version: number }> {
-    const { subject } = input
-    const content = contentOf(input, await this.#latest(subject))
+  async register(input: RegisterInput): Promise<{ readonly version: number }> {
+    const { subject, latestId } = input
+    const latest = await this.#latest(subject)
+    // A script has tried nothing, and sends no ID.
+    if (latestId !== undefined && latestId !== (latest?.id ?? null)) {
+      throw new UserError(
+        `the latest version of ${subject} changed after your schema was checked, so nothing was registered`,
+      )
+    }
+    const content = contentOf(input, latest)
     const registered = await registerContent(this.#registry, subject, content)
     if ('faults' in registered) throw new RegistryError(registered.faults.join('\n'), null)
     return { version: registered.version }
   }
 
   /** A soft deletion, so that existing records stay readable. */
-  delete(subject: string): Promise<number[]> {
+  async delete({ subject, versions, latestId }: ShownSubject): Promise<number[]> {
+    const now = versions === undefined ? null : await summarize(this.#registry, subject)
+    if (now !== null && (now.latestId !== latestId || String(now.versions) !== String(versions))) {
+      throw new UserError(
+        `the versions of ${subject} changed after they were shown, so nothing was deleted`,
+      )
+    }
     return this.#registry.deleteSubject(subject)
   }
 

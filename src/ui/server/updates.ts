@@ -35,7 +35,7 @@ export class Updates {
     this.#watched = watched
   }
 
-  next({ topic = null, group = null, ...shown }: Focus, access: Access): Update {
+  next({ topic = null, group = null, ...shown }: Focus, access: Access): Omit<Update, 'target'> {
     const { topics, groups, ...cluster } = this.#watched.view
     const [shownTopics, shownGroups] = [
       new Set([topic, ...(shown.topics ?? none)]),

@@ -8,25 +8,27 @@ import { createHash } from 'node:crypto'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { type HttpServer, readBody, serveHttp } from '../../host/http.ts'
 import { hostCheck, inUrl, isEverywhere } from '../../host/http-hosts.ts'
+import type { ClusterIdentity } from '../api.ts'
+import { identityHeader, type Line } from '../calls.ts'
 import { browsersPath, callsPath, isSecret, type Refusal, refusalOf } from './guard.ts'
 import { GuessLimit } from './guess-limit.ts'
 import type { KnownBrowsers } from './known-browsers.ts'
 
-export interface Reply {
+export interface Reply<Value = unknown> {
   /** Aborted when the page no longer waits for the answer. */
   readonly signal: AbortSignal
   /** Sends one value. Resolves when the page can take more. */
-  send(value: unknown): Promise<void>
+  readonly send: (value: Value) => Promise<void>
 }
 
 export interface Calls {
   /** Answers a call. If the returned value is not undefined, it is sent as the last value. */
-  call(name: string, input: unknown, reply: Reply): Promise<unknown>
+  call(name: string, input: unknown, reply: Reply, shown: ClusterIdentity | null): Promise<unknown>
   /** Converts values to JSON and back. */
   stringify(value: unknown): string
   parse(text: string): unknown
-  /** Describes an error in a sentence. */
-  explain(error: unknown): string
+  /** The last line of a failed call. */
+  explain(error: unknown): Line<never>
 }
 
 export interface PageFile {
@@ -222,7 +224,7 @@ export async function startWebServer(options: WebServerOptions): Promise<WebServ
   ): Promise<void> {
     const left = new AbortController()
     response.on('close', () => left.abort())
-    const send = (line: object): Promise<void> => {
+    const send = (line: Line<unknown>): Promise<void> => {
       if (left.signal.aborted || response.write(`${calls.stringify(line)}\n`)) {
         return Promise.resolve()
       }
@@ -244,13 +246,20 @@ export async function startWebServer(options: WebServerOptions): Promise<WebServ
         'cache-control': 'no-store',
       })
       const reply: Reply = { signal: left.signal, send: (value) => send({ value }) }
-      const value = await calls.call(name, calls.parse(body), reply)
+      const value = await calls.call(name, calls.parse(body), reply, readIdentity(request))
       if (value !== undefined) await send({ value })
     } catch (error) {
-      await send({ error: calls.explain(error) })
+      await send(calls.explain(error))
     }
     response.end()
   }
+}
+
+function readIdentity({ headers }: IncomingMessage): ClusterIdentity | null {
+  const text = headers[identityHeader]
+  if (typeof text !== 'string') return null
+  const fields = new URLSearchParams(text)
+  return { location: fields.get('location') ?? '', clusterId: fields.get('clusterId') ?? '' }
 }
 
 function sendText(response: ServerResponse, status: number, text: string): void {

@@ -1,4 +1,5 @@
 import { useEffect, useState } from 'preact/hooks'
+import type { CallInput, CallName, CallValue } from '../calls.ts'
 import { toWire } from '../wire.ts'
 import { call, messageOf } from './server.ts'
 
@@ -12,7 +13,8 @@ interface State<Value> {
 }
 
 /** Sends a call, and again when its input changes. The last answer stays until the next one. */
-export function useAnswer<Value>(name: string, input: unknown = null) {
+export function useAnswer<Name extends CallName<'read'>>(name: Name, input: CallInput<Name>) {
+  type Value = CallValue<Name>
   const nothing = { value: undefined, error: null, at: 0, isAsking: true }
   const [state, setState] = useState<State<Value>>(nothing)
   const [round, setRound] = useState(0)
@@ -22,7 +24,7 @@ export function useAnswer<Value>(name: string, input: unknown = null) {
       if (isCurrent) setState({ value, error, at: Date.now(), isAsking: false })
     }
     setState((before) => ({ ...before, isAsking: true }))
-    call<Value>(name, input).then(
+    call(name, input).then(
       (value) => take(value, null),
       (cause) => take(undefined, messageOf(cause)),
     )
@@ -33,13 +35,46 @@ export function useAnswer<Value>(name: string, input: unknown = null) {
   return { ...state, askAgain: () => setRound((before) => before + 1) }
 }
 
-/** Sends the call again after each answer. Give its component a `key` for each input. */
-export function useRepeatedAnswer<Value>(
-  name: string,
-  input: unknown,
-  choosePauseMs: (value: Value | undefined) => number,
+/**
+ * The answer for exactly this input, which a confirmation can carry. It is null while the call runs
+ * or the input is null.
+ */
+export function usePreview<Name extends CallName<'read'>>(
+  name: Name,
+  input: CallInput<Name> | null,
+  { delayMs = 0 } = {},
 ) {
-  const answer = useAnswer<Value>(name, input)
+  type Found = { readonly value?: CallValue<Name>; readonly error?: string }
+  const [state, setState] = useState<Found & { readonly asked: string }>()
+  const [round, setRound] = useState(0)
+  const asked = toWire([input, round])
+  useEffect(() => {
+    if (input === null) return
+    let isCurrent = true
+    const take = (found: Found) => isCurrent && setState({ asked, ...found })
+    const ask = () =>
+      call(name, input).then(
+        (value) => take({ value }),
+        (cause) => take({ error: messageOf(cause) }),
+      )
+    const timer = setTimeout(ask, delayMs)
+    return () => {
+      isCurrent = false
+      clearTimeout(timer)
+      setState(undefined)
+    }
+  }, [asked])
+  const { value = null, error = null } = state?.asked === asked ? state : {}
+  return { value, error, askAgain: () => setRound((before) => before + 1) }
+}
+
+/** Sends the call again after each answer. Give its component a `key` for each input. */
+export function useRepeatedAnswer<Name extends CallName<'read'>>(
+  name: Name,
+  input: CallInput<Name>,
+  choosePauseMs: (value: CallValue<Name> | undefined) => number,
+) {
+  const answer = useAnswer(name, input)
   useEffect(() => {
     if (answer.isAsking) return
     const timer = setInterval(

@@ -4,14 +4,16 @@ import { useSignal } from '@preact/signals'
 import { type ComponentChildren, render } from 'preact'
 import { useEffect } from 'preact/hooks'
 import { countText, timeText } from '../../base/format.ts'
-import type { ClusterChoice } from '../api.ts'
+import { useAction } from './actions.ts'
 import { addressOf, clusterId, followLinks, go, path } from './address.ts'
 import { useAnswer } from './answer.ts'
 import { sentence } from './format.ts'
+import { Boundary } from './parts/boundary.tsx'
 import { later } from './parts/later.tsx'
+import { Notices } from './parts/notices.tsx'
 import { pathText } from './paths.ts'
 import { plain } from './plain.ts'
-import { call, messageOf } from './server.ts'
+import { call } from './server.ts'
 import { saveSession } from './session.ts'
 import { access, cluster, followCluster, groups, mayChange, topics, trouble } from './state.ts'
 import './style.css'
@@ -41,8 +43,17 @@ function App() {
       <Navigation open={kind ?? ''} />
       <main id="main" tabIndex={-1}>
         <Trouble />
-        {cluster.value === null ? <Connecting /> : <View kind={kind} name={name} />}
+        {cluster.value === null ? (
+          <Connecting />
+        ) : (
+          !trouble.value?.isOtherCluster && (
+            <Boundary key={addressOf(path.value.slice(0, 2))}>
+              <View kind={kind} name={name} />
+            </Boundary>
+          )
+        )}
       </main>
+      <Notices />
     </>
   )
 }
@@ -73,6 +84,16 @@ function Connecting() {
 /** Stands above every view while its data is old, or the metadata can't change. */
 function Trouble() {
   const shown = cluster.value
+  if (trouble.value?.isOtherCluster) {
+    return (
+      <div class="trouble">
+        <p role="alert">{plain(trouble.value.message)}</p>
+        <button type="button" class="primary" onClick={() => location.reload()}>
+          Reload
+        </button>
+      </div>
+    )
+  }
   const isKnown = shown !== null && shown.clusterId !== ''
   if (trouble.value === null && shown?.outage) {
     return (
@@ -113,25 +134,17 @@ function Age({ at }: { at: number }) {
 }
 
 function StartCluster() {
-  const isBusy = useSignal(false)
-  const error = useSignal<string | null>(null)
-  const isPaused = cluster.value!.brokers.every(({ state }) => state === 'paused')
-  async function start(): Promise<void> {
-    isBusy.value = true
-    error.value = null
-    try {
-      await call('startCluster')
-    } catch (cause) {
-      error.value = messageOf(cause)
-    }
-    isBusy.value = false
-  }
+  const { isRunning, error, run } = useAction()
+  const { brokers } = cluster.value!
+  const isPaused = brokers.length > 0 && brokers.every(({ state }) => state === 'paused')
+  const title = isPaused ? 'Resume the cluster' : 'Start the cluster'
+  const start = () => call('startCluster', null).then(() => ({ text: 'The cluster is running.' }))
   return (
     <>
-      <button type="button" class="primary" disabled={isBusy.value} onClick={() => void start()}>
-        {isBusy.value ? 'Starting …' : isPaused ? 'Resume the cluster' : 'Start the cluster'}
+      <button type="button" class="primary" disabled={isRunning} onClick={() => run(title, start)}>
+        {isRunning ? 'Starting …' : title}
       </button>
-      {error.value !== null && <span class="error">{error.value}</span>}
+      {error !== null && <span class="error">{error}</span>}
     </>
   )
 }
@@ -144,7 +157,7 @@ function Navigation({ open }: { open: string }) {
       <a class="brand" href={addressOf([])}>
         Jackdaw
       </a>
-      {isSignedIn && <ChooseCluster open={open} />}
+      {isSignedIn && !trouble.value?.isOtherCluster && <ChooseCluster open={open} />}
       <Link path="" open={open}>
         Cluster
       </Link>
@@ -183,7 +196,7 @@ function Navigation({ open }: { open: string }) {
 
 /** The name of the cluster. If there are others, it is a list that opens the same view of them. */
 function ChooseCluster({ open }: { open: string }) {
-  const { value: choices = [], askAgain } = useAnswer<readonly ClusterChoice[]>('clusters')
+  const { value: choices = [], askAgain } = useAnswer('clusters', null)
   const isListed = choices.some(({ id }) => id === clusterId)
   const all = isListed
     ? choices
@@ -235,14 +248,18 @@ function Link({
 
 /** Changes of a cluster that is not the local one need a deliberate step. */
 function Lock() {
-  if (cluster.value === null || access.value === 'full') return null
+  const { error, run } = useAction()
+  const unlock = () => call('unlock', null).then(() => ({ text: 'Changes are unlocked.' }))
+  if (cluster.value === null || access.value === 'full' || trouble.value?.isOtherCluster)
+    return null
   if (access.value === 'read-only') return <p>Read-only</p>
   return (
     <p>
       Changes are locked because this isn't the local cluster.{' '}
-      <button type="button" onClick={() => void call('unlock')}>
+      <button type="button" onClick={() => run('Unlock', unlock)}>
         Unlock
       </button>
+      {error !== null && <span class="error"> {error}</span>}
     </p>
   )
 }

@@ -6,7 +6,7 @@ import type {
   SearchStart,
   TopicChange,
 } from '../../inspect/messages/types.ts'
-import type { MessageRow, MessageUpdate, RowsInput } from '../api.ts'
+import type { MessageRow, RowsInput } from '../api.ts'
 import { fromWire, toWire } from '../wire.ts'
 import { messageOf, stream } from './server.ts'
 import { abortedWhenHidden, untilVisible } from './state.ts'
@@ -125,7 +125,7 @@ export class Search {
       this.state.value = { ...state, perSecond: tail.perSecond(performance.now()) }
     }
     try {
-      await stream<MessageUpdate>(
+      await stream(
         'messages',
         { ...query, topicId: this.topicId },
         {

@@ -4,7 +4,7 @@ import type { Focus, GroupDetail, GroupView, TopicDetail, TopicView } from '../.
 import type { Access, Place, Update, WatchInput } from '../api.ts'
 import { toWire } from '../wire.ts'
 import { changed } from './changed.ts'
-import { CallError, call, messageOf, stream } from './server.ts'
+import { CallError, call, messageOf, stream, target } from './server.ts'
 
 export const cluster = signal<Update['cluster'] | null>(null)
 export const access = signal<Access>('read-only')
@@ -18,9 +18,11 @@ export const topicDetail = signal<TopicDetail | null>(null)
 export const groupDetail = signal<GroupDetail | null>(null)
 
 /** Why nothing arrives. Null while all is well. */
-export const trouble = signal<{ readonly message: string; readonly isSignedOut: boolean } | null>(
-  null,
-)
+export const trouble = signal<{
+  readonly message: string
+  readonly isSignedOut?: boolean
+  readonly isOtherCluster?: boolean
+} | null>(null)
 
 /** `randomUUID` does not exist in a page that came over the network without encryption. */
 const viewer = crypto.getRandomValues(new Uint32Array(4)).join('-')
@@ -49,7 +51,7 @@ export async function followCluster(): Promise<never> {
     try {
       const input: WatchInput = { viewer, focus: focus.peek() }
       sent = toWire(input.focus)
-      await stream<Update>('watch', input, {
+      await stream('watch', input, {
         signal: hidden.signal,
         onValue: (update) => {
           all = take(update, all)
@@ -62,7 +64,8 @@ export async function followCluster(): Promise<never> {
           hidden.end()
           continue
         }
-        trouble.value = { message: messageOf(error), isSignedOut }
+        const isOtherCluster = error instanceof CallError && error.isOtherCluster
+        trouble.value = { message: messageOf(error), isSignedOut, isOtherCluster }
       }
     }
     hidden.end()
@@ -88,6 +91,9 @@ function take(update: Update, all: All): All {
     topics: changed(all.topics, update.topics, ({ name }) => name),
     groups: changed(all.groups, update.groups, ({ id }) => id),
   }
+  // An unreachable cluster has no ID yet. The first one that arrives stays.
+  if (target.peek() === null || (update.target.clusterId && !target.peek()!.clusterId))
+    target.value = update.target
   trouble.value = null
   access.value = update.access
   if (found.topics !== all.topics || topics.peek().length !== found.topics.size) {

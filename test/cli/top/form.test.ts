@@ -8,6 +8,8 @@ import { Cluster } from '../../../src/client/cluster.ts'
 import { refused } from '../../../src/compat/tool-error.ts'
 import { messageView } from '../../../src/inspect/messages/message-view.ts'
 import { readMessage } from '../../../src/inspect/messages/records-at.ts'
+import type { TopicView } from '../../../src/inspect/types.ts'
+import { describeConfigs } from '../../../src/protocol/apis/describe-configs.ts'
 import { encodeBatch } from '../../../src/protocol/batch/encode.ts'
 import { records } from '../../../src/protocol/batch/reader.ts'
 import { ScriptedCluster } from '../../client/support/scripted-cluster.ts'
@@ -71,8 +73,13 @@ test('a record that is sent again keeps the fields that the user has not changed
 test('the form for deleting records shows how it has read the time', async () => {
   const scripted = await ScriptedCluster.start(1)
   scripted.addTopic('t', [1])
+  for (const broker of scripted.brokers.values())
+    broker.on(describeConfigs, () => ({ throttleTimeMs: 0, results: [] }))
   const cluster = new Cluster(scripted.options())
-  const form = emptyForm({ cluster, clock: scripted.clock } as unknown as Console, 't')
+  const form = emptyForm(
+    { cluster, clock: scripted.clock } as unknown as Console,
+    { name: 't' } as TopicView,
+  )
   const lines = await play(scripted.clock, form.preview!({ time: '2027-01-04T09:00Z' }))
   expect(lines.join()).toContain(`from before ${momentText(Date.UTC(2027, 0, 4, 9))}`)
   cluster.close()

@@ -41,15 +41,20 @@ test.each<[string, Partial<RuleRequest>, string[]]>([
     { principal: 'Group:ops', type: 'CLUSTER', name: '', operation: 'ALTER_CONFIGS' },
     ['Group:ops may alter the configs of the cluster.'],
   ],
+  [
+    'an existing user with a colon in its name',
+    { principal: 'team:ci', purpose: 'deny' },
+    ['User:team:ci may not read topic orders.'],
+  ],
   ['no user', { principal: ' ' }, []],
   ['no topic', { name: '' }, []],
   ['a consumer without a group', { purpose: 'consume' }, []],
 ])('the form for ACLs says what it adds: %s', (_, given, texts) => {
-  expect(rulesFor({ ...form, ...given }).map(ruleText)).toEqual(texts)
+  expect(rulesFor({ ...form, ...given }, ['team:ci']).map(ruleText)).toEqual(texts)
 })
 
 test("a rule has the numbers of Kafka's protocol, and comes back from them", () => {
-  const [rule] = rulesFor({ ...form, purpose: 'deny', type: 'GROUP', name: 'b*' })
+  const [rule] = rulesFor({ ...form, purpose: 'deny', type: 'GROUP', name: 'b*' }, [])
   expect(aclOf(rule!)).toEqual({
     ...{ principal: 'User:alice', host: '*', permissionType: 2, operation: 3 },
     ...{ resourceType: 3, resourceName: 'b', patternType: 4 },

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import type { Focus } from '../../../src/inspect/types.ts'
 import { accessCalls } from '../../../src/ui/server/access-calls.ts'
 import { clusterCalls } from '../../../src/ui/server/cluster-calls.ts'
-import { consoleCalls, Permission } from '../../../src/ui/server/console.ts'
+import { Permission } from '../../../src/ui/server/console.ts'
 import { groupCalls } from '../../../src/ui/server/group-calls.ts'
 import { messageCalls } from '../../../src/ui/server/message-calls.ts'
 import { schemaCalls } from '../../../src/ui/server/schema-calls.ts'
@@ -10,29 +10,19 @@ import { Updates } from '../../../src/ui/server/updates.ts'
 import { whyCalls } from '../../../src/ui/server/why-calls.ts'
 import { sampleViews } from '../../support/sample-views.ts'
 
-const reply = { signal: new AbortController().signal, send: async () => {} }
-
 test.each([
   ['the local cluster', { isLocal: true, isReadOnly: false }, 'changed', 'changed'],
   ['another cluster', { isLocal: false, isReadOnly: false }, /locked/, 'changed'],
   ['a read-only console', { isLocal: true, isReadOnly: true }, /--read-only/, /--read-only/],
-])('%s can be changed as far as allowed', async (_, given, before, after) => {
-  const table = {
-    read: { run: async () => 'seen' },
-    change: { isChange: true, run: async () => 'changed' },
-  } as const
-  const calls = consoleCalls(table, new Permission(given))
-  const call = (name: string) =>
-    calls.call(name, null, reply).catch((error: Error) => calls.explain(error))
-  expect(await call('read')).toBe('seen')
-  expect(await call('change')).toEqual(
-    typeof before === 'string' ? before : expect.stringMatching(before),
-  )
-  await call('unlock')
-  expect(await call('change')).toEqual(
-    typeof after === 'string' ? after : expect.stringMatching(after),
-  )
-  expect(await call('toString')).toMatch(/Unknown API call toString/)
+])('%s can be changed as far as allowed', (_, given, before, after) => {
+  const permission = new Permission(given)
+  const expectChange = (expected: string | RegExp) =>
+    expected === 'changed'
+      ? expect(() => permission.ensureMayChange()).not.toThrow()
+      : expect(() => permission.ensureMayChange()).toThrow(expected)
+  expectChange(before)
+  permission.unlock()
+  expectChange(after)
 })
 
 test('a read-only console only runs calls that change nothing', () => {
@@ -41,14 +31,24 @@ test('a read-only console only runs calls that change nothing', () => {
     ...clusterCalls(nothing),
     ...groupCalls(nothing),
     ...messageCalls(nothing, nothing, nothing),
-    ...schemaCalls(nothing),
+    ...schemaCalls(nothing, ''),
     ...accessCalls(nothing, null),
     ...whyCalls(nothing, nothing),
   }
-  const allowed = Object.keys(table).filter((name) => table[name]!.isChange !== true)
+  const allowed = Object.entries(table).flatMap(([name, call]) => ('isChange' in call ? [] : name))
   expect(allowed.sort()).toEqual([
+    'chooseGivenUp',
     'deadLetterTopic',
-    ...['fields', 'focus', 'lanes', 'messages', 'passages', 'previewRecords', 'previewReset'],
+    ...[
+      'fields',
+      'focus',
+      'lanes',
+      'messages',
+      'passages',
+      'previewGroup',
+      'previewRecords',
+      'previewReset',
+    ],
     'previewSendBack',
     ...['record', 'recordLines', 'rules', 'schema', 'settings', 'subjects', 'summaries'],
     ...['timeline', 'topicSchemas', 'trySchema', 'users', 'watch', 'why'],

@@ -30,7 +30,7 @@ beforeAll(async () => {
     calls: {
       stringify: JSON.stringify,
       parse: JSON.parse,
-      explain: (error) => (error as Error).message,
+      explain: (error) => ({ error: (error as Error).message }),
       async call(name, input, reply) {
         if (name === 'fail') throw new Error('it has failed')
         called.push(input)
@@ -243,7 +243,12 @@ describe('a browser that was let in before', () => {
       randomText,
       now: () => 0,
       files: new Map([['/', { type: 'text/plain', bytes: Buffer.from('the page') }]]),
-      calls: { stringify: String, parse: String, explain: String, call: async () => undefined },
+      calls: {
+        stringify: String,
+        parse: String,
+        explain: () => ({ error: '' }),
+        call: async () => undefined,
+      },
       browsers: new KnownBrowsers({ file, isReadOnly: false, now: () => 0, randomText }),
     })
     at = Number(new URL(own.url).port)

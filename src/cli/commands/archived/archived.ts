@@ -18,6 +18,7 @@ import { recordOf } from '../../../inspect/messages/scan.ts'
 import {
   chooseGivenUp,
   forgetGivenUp,
+  type GivenUpChoice,
   portionsOf,
   sendGivenUp,
 } from '../../../operations/groups/given-up.ts'
@@ -43,8 +44,7 @@ export type GivenUpOptions = ConnectOptions & {
 type Run = {
   readonly cluster: Cluster
   readonly machine: Machine
-  readonly group: string
-  readonly ranges: readonly OffsetRange[]
+  readonly choice: GivenUpChoice
   readonly options: GivenUpOptions
 }
 
@@ -67,10 +67,11 @@ export async function handleArchived(
   }
   const wanted = places.map(placeOf)
   return withNamedCluster(withoutStart(machine), options, async (cluster) => {
-    const { ranges: all, missing } = await chooseGivenUp(cluster, { group })
-    const run = { cluster, machine, group, options, ranges: chosen(all, wanted, options) }
+    const all = await chooseGivenUp(cluster, { group })
+    const choice = { ...all, ranges: chosen(all.ranges, wanted, options) }
+    const run = { cluster, machine, options, choice }
     const act = sendTo !== undefined ? send : forget ? forgetAll : print
-    const problems = new Set([...missing, ...(await act(run))])
+    const problems = new Set([...all.missing, ...(await act(run))])
     for (const text of problems)
       machine.stderr.write(`jackdaw share-groups archived: ${terminalText(text)}\n`)
     return problems.size === 0 ? 0 : 1
@@ -109,7 +110,8 @@ function chosen(
   })
 }
 
-async function print({ cluster, machine, group, ranges, options }: Run): Promise<string[]> {
+async function print({ cluster, machine, choice, options }: Run): Promise<string[]> {
+  const { group, ranges } = choice
   const { stdout, stderr } = machine
   const output = options.output ?? (shows('layout', machine) && !options.json ? 'pretty' : 'jsonl')
   const formatter = await makeOutputFormatter(output, machine)
@@ -140,12 +142,13 @@ async function print({ cluster, machine, group, ranges, options }: Run): Promise
   return []
 }
 
-async function send({ cluster, machine, group, ranges, options }: Run): Promise<readonly string[]> {
+async function send({ cluster, machine, choice, options }: Run): Promise<readonly string[]> {
+  const { group, ranges } = choice
   const { sendTo: to = '', sameTopic: allowsSameTopic = false } = options
   if (!allowsSameTopic && ranges.some(({ topic }) => topic === to)) {
     throw refused(`${sameTopicText(to)}\nSpecify another topic, or add --same-topic.`)
   }
-  const result = await sendGivenUp(cluster, { group, ranges, to, allowsSameTopic })
+  const result = await sendGivenUp(cluster, { ...choice, to, allowsSameTopic })
   machine.stdout.write(
     options.json
       ? jsonLine({ version: 1, group, to, ...result })
@@ -154,16 +157,12 @@ async function send({ cluster, machine, group, ranges, options }: Run): Promise<
   return result.problems
 }
 
-async function forgetAll({
-  cluster,
-  machine,
-  group,
-  ranges,
-  options,
-}: Run): Promise<readonly string[]> {
-  const result = await forgetGivenUp(cluster, { group, ranges })
+async function forgetAll({ cluster, machine, choice, options }: Run): Promise<readonly string[]> {
+  const result = await forgetGivenUp(cluster, choice)
   machine.stdout.write(
-    options.json ? jsonLine({ version: 1, group, ...result }) : `${forgottenText(result)}\n`,
+    options.json
+      ? jsonLine({ version: 1, group: choice.group, ...result })
+      : `${forgottenText(result)}\n`,
   )
   return result.problems
 }

@@ -4,28 +4,29 @@ import { isAbsolute } from 'node:path'
 import { knownRoots, runningClusters } from '../../../cluster/ports.ts'
 import { refused } from '../../../compat/tool-error.ts'
 import type { ConnectOptions } from '../../../inspect/connect-options.ts'
-import { isLocalCluster } from '../../../inspect/connect-options.ts'
+import { formatCommand, isLocalCluster } from '../../../inspect/connect-options.ts'
 import { Watch } from '../../../inspect/watch/watch.ts'
 import { localBrokers } from '../../../operations/local-brokers.ts'
 import type { ClusterChoice } from '../../../ui/api.ts'
 import { accessCalls } from '../../../ui/server/access-calls.ts'
 import { clusterCalls } from '../../../ui/server/cluster-calls.ts'
 import type { OpenCluster } from '../../../ui/server/clusters.ts'
-import { consoleCalls, Permission } from '../../../ui/server/console.ts'
+import { type CallTable, Permission } from '../../../ui/server/console.ts'
 import { groupCalls } from '../../../ui/server/group-calls.ts'
 import { messageCalls } from '../../../ui/server/message-calls.ts'
 import { type FindRegistry, schemaCalls } from '../../../ui/server/schema-calls.ts'
 import { whyCalls } from '../../../ui/server/why-calls.ts'
 import { openNamedCluster, withPlainErrors } from '../../connect/cluster.ts'
-import { findRegistryOfRecords } from '../../connect/find-registry.ts'
+import { findRegistryOfRecords, urlSetting } from '../../connect/find-registry.ts'
 import { openDecoder } from '../../connect/record-decoder.ts'
 import { findRegistryForWrites } from '../../connect/registry-owner.ts'
-import { readClusters } from '../../connect/settings/named-clusters.ts'
+import { clustersFile, readClusters } from '../../connect/settings/named-clusters.ts'
 import type { TargetOptions } from '../../connect/target.ts'
 import { type FormatOptions, loadFormats } from '../../formatters/formats.ts'
 import { type Context, context as contextOf } from '../../run/context.ts'
 import { silent } from '../../run/machine.ts'
 import { withoutStart } from '../../run/without-start.ts'
+import { ClusterIdentifier, readProfile } from './identity.ts'
 
 type Options = ConnectOptions & TargetOptions & FormatOptions & { readonly readOnly?: boolean }
 
@@ -39,6 +40,7 @@ export async function openCluster(
   const machine = withoutStart(context.machine)
   return withPlainErrors(async () => {
     const formats = await loadFormats(options)
+    const profile = readProfile(machine, options)
     const cluster = await openNamedCluster(context.machine, options)
     const decoder = await openDecoder(options, machine, () => {}, formats, {
       marksBorrowed: true,
@@ -54,22 +56,34 @@ export async function openCluster(
       use === 'write'
         ? findRegistryForWrites(cluster, options, machine)
         : findRegistryOfRecords(options, machine)
-    const table = {
-      ...clusterCalls({ cluster, watch, local, permission }),
+    const identifier = new ClusterIdentifier({ context, options, profile, cluster, watch })
+    const findTarget = () => identifier.target
+    const table: CallTable = {
+      ...clusterCalls({ cluster, watch, local, permission, findTarget }),
       ...messageCalls(cluster, decoder, findRegistry),
       ...groupCalls(cluster),
-      ...schemaCalls(findRegistry),
+      ...schemaCalls(findRegistry, adviseRegistry(context, options)),
       ...accessCalls(cluster, local === null ? null : context),
       ...whyCalls(cluster, options),
     }
     return {
-      calls: consoleCalls(table, permission),
+      table,
+      permission,
+      findTarget,
+      isOutdated: (call) => identifier.isOutdated(call),
       close() {
         watch.close()
         cluster.close()
       },
     }
   })
+}
+
+/** `--registry` only applies to the cluster of the command line, so a profile needs its own. */
+function adviseRegistry({ machine }: Context, options: Options): string {
+  return options.cluster === undefined
+    ? `run "${formatCommand(['ui', '--registry', 'URL'], options)}"`
+    : `add "${urlSetting}" to the profile ${options.cluster} in ${clustersFile(machine.env)}`
 }
 
 /** The local cluster, the other local ones that run, and those with names. */

@@ -14,7 +14,8 @@ import { startWebServer } from '../../../ui/server/web-server.ts'
 import type { TargetOptions } from '../../connect/target.ts'
 import { parseListenPort } from '../../options/port.ts'
 import type { Context } from '../../run/context.ts'
-import { exitCodeOf, type Signal } from '../../run/machine.ts'
+import { exitCodeOf, type Signal, silent } from '../../run/machine.ts'
+import { withoutStart } from '../../run/without-start.ts'
 import { allClusters, openCluster, openOther } from './open-cluster.ts'
 
 export interface UiOptions extends ConnectOptions, TargetOptions {
@@ -38,10 +39,12 @@ export async function ui(context: Context, options: UiOptions): Promise<number> 
   // Whoever shares the page of one cluster does not give away the logins of the others.
   const showsAll = isLocalCluster(options) && options.host === undefined
   const calls = new Clusters({
-    first: first.calls,
+    first,
     clock: machine.clock,
     choices: () => (showsAll ? allClusters(context) : []),
     async open(id) {
+      if (id === '')
+        return openCluster({ ...context, machine: silent(withoutStart(machine)) }, options)
       if (showsAll) return openOther(context, id, options)
       throw refused(
         'the web UI shows only one cluster when started with --cluster, --bootstrap-server or --host',
@@ -81,6 +84,5 @@ export async function ui(context: Context, options: UiOptions): Promise<number> 
     return exitCodeOf[signal]
   } finally {
     calls.close()
-    first.close()
   }
 }

@@ -1,7 +1,10 @@
 /** A dialog over the page. Escape closes it; the browser keeps the focus inside. */
 import type { ComponentChildren } from 'preact'
-import { useEffect, useId, useRef, useState } from 'preact/hooks'
-import { messageOf } from '../server.ts'
+import { useEffect, useId, useRef } from 'preact/hooks'
+import { notify, type Outcome, useAction } from '../actions.ts'
+import { addressOf, path } from '../address.ts'
+import { plain } from '../plain.ts'
+import { target } from '../server.ts'
 
 export interface DialogOptions {
   readonly title: string
@@ -15,32 +18,49 @@ export interface DialogOptions {
   readonly again?: string
   readonly isDangerous?: boolean
   readonly isWide?: boolean
-  /** The dialog closes when this has succeeded, unless it returns false. */
-  readonly onAction: () => Promise<unknown>
+  /** Sends the change. Without it, the dialog only concerns the page. */
+  readonly onAction?: () => Promise<Outcome>
+  /** What the button does in a dialog that only concerns the page. */
+  readonly onChoose?: () => void
+  /** Also called if the dialog disappears with its view, so that it doesn't come back with it. */
   readonly onClose: () => void
 }
 
 export function Dialog(options: DialogOptions) {
-  const { title, children, action, canAct = true, isDone = false, onAction, onClose } = options
+  const { title, children, action, canAct = true, isDone = false, onAction } = options
   const id = useId()
   const element = useRef<HTMLDialogElement>(null)
-  const [error, setError] = useState<string | null>(null)
-  const [isBusy, setBusy] = useState(false)
+  const { isRunning, error, run, leave } = useAction()
+  const own = useRef({ options, isClosed: false, hasActed: false }).current
+  own.options = options
+  function close(): void {
+    if (own.isClosed) return
+    own.isClosed = true
+    leave()
+    own.options.onClose()
+  }
   useEffect(() => {
     const dialog = element.current!
+    const openedAt = addressOf(path.peek())
     dialog.showModal()
-    return () => dialog.close()
+    return () => {
+      dialog.close()
+      if (own.isClosed) return
+      own.isClosed = true
+      own.options.onClose()
+      if (onAction === undefined || own.hasActed || openedAt !== addressOf(path.peek())) return
+      const text = `${own.options.title}: nothing was changed, because what the dialog showed was deleted or replaced meanwhile.`
+      notify({ text, tone: 'failed' })
+    }
   }, [])
   async function act(): Promise<void> {
-    if (isBusy) return
-    setBusy(true)
-    setError(null)
-    try {
-      if ((await onAction()) !== false) onClose()
-    } catch (cause) {
-      setError(messageOf(cause))
+    if (onAction === undefined) {
+      options.onChoose?.()
+      return close()
     }
-    setBusy(false)
+    own.hasActed = true
+    const outcome = await run(title, onAction)
+    if (outcome !== null && !outcome.staysOpen) close()
   }
   return (
     <dialog
@@ -49,38 +69,51 @@ export function Dialog(options: DialogOptions) {
       aria-labelledby={id}
       onCancel={(event) => {
         event.preventDefault()
-        onClose()
+        close()
       }}
+      // Chromium closes a dialog without asking if Escape is pressed repeatedly.
+      onClose={close}
     >
       <form
         onSubmit={(event) => {
           event.preventDefault()
           // Enter in the only field of a form also sends one that has no button any more.
-          if (!isDone) void act()
+          if (!isDone && canAct) void act()
         }}
       >
         <h2 id={id}>{title}</h2>
+        {onAction !== undefined && (
+          <p class="target">
+            Cluster: <bdi>{plain(target.value?.title ?? '')}</bdi>
+          </p>
+        )}
         {children}
         {error !== null && (
           <p class="error" role="alert">
             {error}
           </p>
         )}
+        {isRunning && (
+          <p role="status">
+            The request was sent, and can't be cancelled. If you close this dialog, a notice will
+            show the result.
+          </p>
+        )}
         <footer>
           {isDone && options.again !== undefined && (
-            <button key="again" type="button" disabled={isBusy} onClick={() => void act()}>
+            <button key="again" type="button" disabled={isRunning} onClick={() => void act()}>
               {options.again}
             </button>
           )}
           {/* It takes the place of the action, where a second click does no harm. */}
-          <button key={isDone ? 'close' : 'cancel'} type="button" onClick={onClose}>
-            {isDone ? 'Close' : 'Cancel'}
+          <button key={isDone ? 'close' : 'cancel'} type="button" onClick={close}>
+            {isDone || isRunning ? 'Close' : 'Cancel'}
           </button>
           {!isDone && (
             <button
               type="submit"
               class={options.isDangerous ? 'danger' : 'primary'}
-              disabled={!canAct || isBusy}
+              disabled={!canAct || isRunning}
             >
               {action}
             </button>

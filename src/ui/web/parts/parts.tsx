@@ -1,7 +1,9 @@
 /** Small parts that many views have. */
 import type { ComponentChildren } from 'preact'
-import { addressOf, clusterId, path, query } from '../address.ts'
+import { plainWord } from '../../../base/shell-word.ts'
+import { addressOf, path, query } from '../address.ts'
 import { plain } from '../plain.ts'
+import { target } from '../server.ts'
 import { cluster } from '../state.ts'
 
 export function Header({
@@ -51,11 +53,14 @@ export function Empty({ title, children }: { title: string; children?: Component
 
 /** A command for the terminal. It works with the local cluster, so it is left out for others. */
 export function Example({ lead, children }: { lead: string; children: string }) {
-  if (cluster.value?.isLocal !== true || clusterId !== '') return null
+  if (cluster.value?.isLocal !== true) return null
+  const home = target.value?.home
+  const addHome = (command: string) =>
+    home === undefined ? command : `${command} --home ${plainWord(home)}`
   return (
     <>
       <p>{lead}</p>
-      <code class="command">{children}</code>
+      <code class="command">{children.replace(/\bjackdaw [a-z-]+/g, addHome)}</code>
     </>
   )
 }

@@ -11,7 +11,7 @@ import {
   ruleText,
   wordsOf,
 } from '../../../inspect/access/rules.ts'
-import type { AddedUser, AddUserInput } from '../../api.ts'
+import type { AddedUser } from '../../api.ts'
 import { sentence } from '../format.ts'
 import { Dialog } from '../parts/dialog.tsx'
 import { Example, Field } from '../parts/parts.tsx'
@@ -40,10 +40,14 @@ export function AddUser({ users, onClose }: Adding) {
       isDone={added !== null}
       onClose={onClose}
       onAction={async () => {
-        const input: AddUserInput = { user, password }
-        const done = await call<AddedUser>('addUser', input)
+        const done = await call('addUser', { user, password, isNew: !exists })
         setAdded(done)
-        return done.madePassword === null && !done.lacksListener
+        const { madePassword, lacksListener } = done
+        const made = madePassword === null ? '' : ` Copy it now: ${madePassword}`
+        return {
+          text: `Set the password of ${user}.${made}`,
+          staysOpen: madePassword !== null || lacksListener,
+        }
       }}
     >
       {added !== null ? (
@@ -105,7 +109,7 @@ export function RemoveUser({
       action="Remove user"
       isDangerous
       onClose={onClose}
-      onAction={() => call('removeUser', { user })}
+      onAction={() => call('removeUser', { user }).then(() => ({ text: `Removed user ${user}.` }))}
     >
       <p>
         {plain(user)} will no longer be able to authenticate. Existing connections stay open.
@@ -122,7 +126,9 @@ export const RemoveRule = ({ rule, onClose }: { rule: Rule; onClose: () => void 
     action="Remove ACL"
     isDangerous
     onClose={onClose}
-    onAction={() => call('removeRule', rule)}
+    onAction={() =>
+      call('removeRule', rule).then(() => ({ text: `Removed the ACL: ${ruleText(rule)}` }))
+    }
   >
     <p>This ACL stops applying immediately, even to connected clients:</p>
     <Rules rules={[rule]} />
@@ -162,7 +168,7 @@ export function AddRules({ users, onClose }: Adding) {
     setRequest((before) => ({ ...before, ...changes }))
   const isSingle = request.purpose === 'allow' || request.purpose === 'deny'
   const type = isSingle ? request.type : 'TOPIC'
-  const rules = rulesFor(request)
+  const rules = rulesFor(request, users)
   const groupIds = groups.value.map(({ id }) => id)
   const topicNames = topics.value.flatMap(({ name, isInternal }) => (isInternal ? [] : [name]))
   return (
@@ -171,7 +177,9 @@ export function AddRules({ users, onClose }: Adding) {
       action={rules.length === 0 ? 'Add ACLs' : `Add ${plural(rules.length, 'ACL')}`}
       canAct={rules.length > 0}
       onClose={onClose}
-      onAction={() => call('addRules', rules)}
+      onAction={() =>
+        call('addRules', rules).then(() => ({ text: `Added ${plural(rules.length, 'ACL')}.` }))
+      }
     >
       <div class="fields">
         <TextField

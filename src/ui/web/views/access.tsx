@@ -71,8 +71,8 @@ type Open =
   | { readonly kind: 'remove-rule'; readonly rule: Rule }
 
 export function AccessPage() {
-  const users = useAnswer<readonly UserView[]>('users')
-  const rules = useAnswer<readonly Rule[] | null>('rules')
+  const users = useAnswer('users', null)
+  const rules = useAnswer('rules', null)
   const [open, setOpen] = useState<Open | null>(null)
   const refresh = () => {
     users.askAgain()

@@ -18,7 +18,7 @@ export function ChooseFields({
   const error = useSignal<string | null>(null)
   useEffect(() => {
     const input: FieldsInput = { topic, records }
-    call<readonly string[]>('fields', input).then(
+    call('fields', input).then(
       (fields) => {
         found.value = fields
       },
@@ -34,7 +34,7 @@ export function ChooseFields({
       title="Show fields as columns"
       action="Show"
       onClose={onClose}
-      onAction={async () => chooseFields(topic, chosen.value)}
+      onChoose={() => chooseFields(topic, chosen.value)}
     >
       {error.value !== null && <p class="error">{error.value}</p>}
       {found.value?.length === 0 && <p>The listed records aren't JSON objects.</p>}

@@ -1,6 +1,6 @@
 /** The cluster as a drawing: the brokers, and the partitions that each of them leads or follows. */
 import { useSignal } from '@preact/signals'
-import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
+import { useEffect, useLayoutEffect, useRef } from 'preact/hooks'
 import { bytesText, capitalize, countText, plural, rateText } from '../../../base/format.ts'
 import { groupBy } from '../../../base/group-by.ts'
 import { type FindingView, judge } from '../../../inspect/findings/finding.ts'
@@ -9,13 +9,14 @@ import { describeNone, explainGroupList } from '../../../inspect/hidden.ts'
 import type { BrokerView } from '../../../inspect/types.ts'
 import { formatGroupBehind, formatGroupLag } from '../../../inspect/watch/columns.ts'
 import type { Place } from '../../api.ts'
+import { useAction } from '../actions.ts'
 import { addressOf, changeQuery, query } from '../address.ts'
 import { clockTime, sentence } from '../format.ts'
 import { Dialog } from '../parts/dialog.tsx'
 import { Facts, Header } from '../parts/parts.tsx'
 import { Plot } from '../parts/plot.tsx'
 import { plain } from '../plain.ts'
-import { call, messageOf } from '../server.ts'
+import { call } from '../server.ts'
 import { cluster, focus, groups, mayChange, places, topics, written } from '../state.ts'
 import { ShowSettings } from './settings.tsx'
 import { InternalTopics, NoTopic } from './topics.tsx'
@@ -403,6 +404,7 @@ const actionsOf: { readonly [state in BrokerView['state']]: readonly Action[] } 
 
 interface ActionText {
   readonly title: string
+  readonly done: string
   readonly hint: string
   /** Asked before an action that takes the broker away from its clients. */
   readonly question?: string
@@ -411,49 +413,49 @@ interface ActionText {
 const actions: { readonly [action in Action]: ActionText } = {
   kill: {
     title: 'Kill',
+    done: 'Killed',
     hint: 'Kill the broker to simulate a crash',
     question: 'The broker exits immediately, as in a crash. Click "Start" to bring it back.',
   },
   stop: {
     title: 'Stop',
+    done: 'Stopped',
     hint: 'Shut down the broker gracefully',
     question:
       'The broker transfers leadership of its partitions and shuts down. Click "Start" to bring it back.',
   },
   pause: {
     title: 'Pause',
+    done: 'Paused',
     hint: 'Freeze the broker to simulate a long GC pause',
     question: "The broker freezes and won't respond until you resume it.",
   },
-  resume: { title: 'Resume', hint: 'Resume the paused broker' },
-  start: { title: 'Start', hint: 'Start the broker' },
+  resume: { title: 'Resume', done: 'Resumed', hint: 'Resume the paused broker' },
+  start: { title: 'Start', done: 'Started', hint: 'Start the broker' },
 }
 
 function Actions({ broker: { id, state, leads } }: { broker: BrokerView }) {
-  const busy = useSignal(false)
   const asked = useSignal<Action | null>(null)
-  const [error, setError] = useState<string | null>(null)
-  async function act(action: Action): Promise<void> {
-    busy.value = true
-    setError(null)
-    try {
-      await call('broker', { id, action })
-    } catch (cause) {
-      setError(messageOf(cause))
-    }
-    busy.value = false
+  const { isRunning, error, run, clearError } = useAction()
+  const act = async (action: Action) => {
+    await call('broker', { id, action })
+    return { text: `${actions[action].done} broker ${id}.` }
   }
+  // An error's advice is for the brokers that were running at the time.
+  const running = cluster.value!.brokers.filter((broker) => broker.state === 'running')
+  useEffect(clearError, [running.map((broker) => broker.id).join()])
   return (
     <footer>
       {actionsOf[state].map((action) => (
         <button
           key={action}
           type="button"
-          disabled={busy.value}
+          disabled={isRunning}
           title={actions[action].hint}
           aria-label={`${actions[action].title} broker ${id}`}
           onClick={() => {
-            if (actions[action].question === undefined) void act(action)
+            if (actions[action].question === undefined)
+              void run(`${actions[action].title} broker ${id}`, () => act(action))
             else asked.value = action
           }}
         >
@@ -469,7 +471,7 @@ function Actions({ broker: { id, state, leads } }: { broker: BrokerView }) {
           onClose={() => {
             asked.value = null
           }}
-          onAction={() => call('broker', { id, action: asked.value })}
+          onAction={() => act(asked.value!)}
         >
           <p>
             {actions[asked.value].question}

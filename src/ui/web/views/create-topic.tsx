@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks'
-import { addressOf, go } from '../address.ts'
+import { addressOf } from '../address.ts'
 import { Dialog } from '../parts/dialog.tsx'
 import { Field } from '../parts/parts.tsx'
 import { call } from '../server.ts'
@@ -18,7 +18,7 @@ export function CreateTopic({ onClose }: { onClose: () => void }) {
       onClose={onClose}
       onAction={async () => {
         await call('createTopic', { name, partitions, replicationFactor })
-        go(addressOf(['topics', name]))
+        return { text: `Created topic ${name}.`, next: addressOf(['topics', name]) }
       }}
     >
       <Field label="Name">
@@ -36,6 +36,7 @@ export function CreateTopic({ onClose }: { onClose: () => void }) {
         >
           <input
             type="number"
+            required
             min={1}
             max={10000}
             value={partitions}
@@ -45,6 +46,7 @@ export function CreateTopic({ onClose }: { onClose: () => void }) {
         <Field label="Replicas" hint="How many brokers store each partition.">
           <input
             type="number"
+            required
             min={1}
             max={brokers}
             value={replicationFactor}

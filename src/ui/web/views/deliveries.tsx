@@ -2,9 +2,10 @@
 
 import { useState } from 'preact/hooks'
 import { exactText, plural } from '../../../base/format.ts'
-import type { DeadLetterTopic } from '../../../inspect/groups/dead-letters.ts'
 import {
+  countOf,
   type Deliveries,
+  forgottenText,
   type GivenUp,
   type OffsetRange,
   rangeKey,
@@ -14,9 +15,10 @@ import {
   singleRecords,
 } from '../../../inspect/groups/deliveries.ts'
 import { type Column, givenUpColumns, inFlightColumns } from '../../../inspect/watch/columns.ts'
-import type { GivenUpChoice, SendGivenUpRequest } from '../../../operations/groups/given-up.ts'
+import type { CallInput } from '../../calls.ts'
+import type { Outcome } from '../actions.ts'
 import { addressOf, go } from '../address.ts'
-import { useAnswer } from '../answer.ts'
+import { useAnswer, usePreview } from '../answer.ts'
 import { Dialog } from '../parts/dialog.tsx'
 import { Field, NameLink } from '../parts/parts.tsx'
 import { Table } from '../parts/table.tsx'
@@ -83,7 +85,7 @@ export function DeliveryTables({ group, deliveries }: Shown) {
 }
 
 function DeadLetters({ group }: { group: string }) {
-  const topic = useAnswer<DeadLetterTopic | null>('deadLetterTopic', { group }).value
+  const topic = useAnswer('deadLetterTopic', { group }).value
   if (!topic) return null
   return (
     <p class={topic.fault === null ? 'quiet' : 'problems'}>
@@ -103,12 +105,9 @@ function Rest({ ranges, total }: { ranges: readonly OffsetRange[]; total: number
   )
 }
 
-/** What a dialog is about. It stays as it was when the dialog opened. */
-type Chosen = GivenUpChoice & { readonly count: number; readonly topics: readonly string[] }
-
 function GivenUpTable({ group, deliveries }: Shown) {
   const [ticked, setTicked] = useState<ReadonlySet<string>>(new Set())
-  const [dialog, setDialog] = useState<{ isSending: boolean; chosen: Chosen } | null>(null)
+  const [dialog, setDialog] = useState<{ isSending: boolean; wanted: Wanted } | null>(null)
   const rows = singleRecords(deliveries.givenUp, recordsMax)
   const isTicked = (row: GivenUp) => ticked.has(rangeKey(row))
   const toggle = (row: GivenUp) => {
@@ -117,15 +116,7 @@ function GivenUpTable({ group, deliveries }: Shown) {
     setTicked(next)
   }
   const some = rows.filter(isTicked)
-  const topicsOf = (all: readonly { topic: string }[]) => all.map(({ topic }) => topic)
-  const chosen: Chosen =
-    some.length > 0
-      ? { group, ranges: some, count: some.length, topics: topicsOf(some) }
-      : {
-          group,
-          count: deliveries.givenUpCount,
-          topics: topicsOf(deliveries.partitions.filter((each) => each.givenUpCount > 0)),
-        }
+  const wanted: Wanted = some.length > 0 ? { group, ranges: some } : { group }
   const which = some.length > 0 ? exactText(some.length) : 'all'
   const tickCell = (row: GivenUp) => (
     <input
@@ -142,10 +133,10 @@ function GivenUpTable({ group, deliveries }: Shown) {
       <h2>Archived</h2>
       {mayChange.value && rows.length > 0 && (
         <div class="tools">
-          <button type="button" onClick={() => setDialog({ isSending: true, chosen })}>
+          <button type="button" onClick={() => setDialog({ isSending: true, wanted })}>
             Send {which} to a topic …
           </button>
-          <button type="button" onClick={() => setDialog({ isSending: false, chosen })}>
+          <button type="button" onClick={() => setDialog({ isSending: false, wanted })}>
             Forget {which} …
           </button>
         </div>
@@ -171,32 +162,52 @@ function GivenUpTable({ group, deliveries }: Shown) {
         }
       />
       <Rest ranges={rows} total={deliveries.givenUpCount} />
-      {dialog !== null && <Action chosen={dialog.chosen} onClose={() => setDialog(null)} />}
+      {dialog !== null && <Action wanted={dialog.wanted} onClose={() => setDialog(null)} />}
     </>
   )
 }
 
-type ActionOptions = { readonly chosen: Chosen; readonly onClose: () => void }
+type Wanted = CallInput<'chooseGivenUp'>
+type ActionOptions = { readonly wanted: Wanted; readonly onClose: () => void }
 
-function Send({ chosen: { count, topics, ...choice }, onClose }: ActionOptions) {
+/** Fixes the records when the dialog opens. The page itself only holds the newest ones. */
+function useChoice(wanted: Wanted) {
+  const { value: choice, error } = usePreview('chooseGivenUp', wanted)
+  const count = countOf(choice?.ranges ?? [])
+  const problems = [...(error === null ? [] : [error]), ...(choice?.missing ?? [])]
+  return {
+    choice,
+    isEmpty: count === 0,
+    what: choice === null ? 'records' : plural(count, 'record'),
+    problems: problems.map((problem) => (
+      <p key={problem} class="error">
+        {plain(problem)}
+      </p>
+    )),
+  }
+}
+
+function Send({ wanted, onClose }: ActionOptions) {
+  const { choice, isEmpty, what, problems } = useChoice(wanted)
   const [text, setText] = useState('')
   const [allowsSameTopic, setAllowsSameTopic] = useState(false)
   const [result, setResult] = useState<SentGivenUp | null>(null)
   const to = text.trim()
-  const isSameTopic = topics.includes(to)
+  const isSameTopic = choice?.ranges.some(({ topic }) => topic === to) ?? false
   return (
     <Dialog
-      title={`Send ${plural(count, 'record')} to a topic`}
+      title={`Send ${what} to a topic`}
       action={result === null ? 'Send' : 'Send the rest'}
-      canAct={to !== '' && (allowsSameTopic || !isSameTopic)}
+      canAct={!isEmpty && to !== '' && (allowsSameTopic || !isSameTopic)}
       isDone={result?.leftCount === 0}
       onClose={onClose}
       onAction={async () => {
-        const request: SendGivenUpRequest = { ...choice, to, allowsSameTopic }
-        setResult(await call<SentGivenUp>('sendGivenUp', request))
-        return false
+        const sent = await call('sendGivenUp', { ...choice!, to, allowsSameTopic })
+        setResult(sent)
+        return { ...describeOutcome(sentTexts(to, sent), sent), staysOpen: true }
       }}
     >
+      {result === null && problems}
       <Field
         label="Target topic"
         hint="Keys, values and headers are unchanged. Sent records are removed from this list."
@@ -240,15 +251,26 @@ function Send({ chosen: { count, topics, ...choice }, onClose }: ActionOptions) 
   )
 }
 
-function Forget({ chosen: { count, topics: _, ...choice }, onClose }: ActionOptions) {
+const describeOutcome = (
+  sentences: readonly string[],
+  { problems }: { readonly problems: readonly string[] },
+): Outcome => ({ text: [...sentences, ...problems].join(' '), hasProblems: problems.length > 0 })
+
+function Forget({ wanted, onClose }: ActionOptions) {
+  const { choice, isEmpty, what, problems } = useChoice(wanted)
   return (
     <Dialog
-      title={`Forget ${plural(count, 'record')}`}
+      title={`Forget ${what}`}
       action="Forget"
       isDangerous
+      canAct={!isEmpty}
       onClose={onClose}
-      onAction={() => call('forgetGivenUp', choice)}
+      onAction={async () => {
+        const result = await call('forgetGivenUp', choice!)
+        return describeOutcome([forgottenText(result)], result)
+      }}
     >
+      {problems}
       <p>
         The records are removed from this list but stay in their topic. They won't be redelivered to
         the group.

@@ -14,7 +14,6 @@ import {
   sharePartitionColumns,
 } from '../../../inspect/watch/columns.ts'
 import { listNotesOfGroup, oldGroup } from '../../../inspect/watch/problems.ts'
-import type { Answer } from '../../../inspect/why/cause.ts'
 import { choosePauseMs, selectForGroup } from '../../../inspect/why/finding-lines.ts'
 import { whyLag } from '../../../inspect/why/why-lag.ts'
 import { addressOf, go, path } from '../address.ts'
@@ -172,7 +171,7 @@ export function GroupPage() {
 
 /** The findings of `jackdaw why`, or a description of the lag if there are none. */
 function Reasons({ group, detail }: { group: GroupView; detail: GroupDetail | null }) {
-  const { value } = useRepeatedAnswer<Answer>('why', { asked: group.id }, choosePauseMs)
+  const { value } = useRepeatedAnswer('why', { asked: group.id }, choosePauseMs)
   const { faults = [], causes = [], notes = [] } = value === undefined ? {} : selectForGroup(value)
   if (faults.length + causes.length + notes.length > 0)
     return <Findings faults={faults} causes={causes} notes={notes} />
@@ -191,7 +190,7 @@ function Rebalances({ group, state, members }: { group: string; state: string; m
   const timeline = useSignal<Timeline | null>(null)
   const error = useSignal<string | null>(null)
   useEffect(() => {
-    call<Timeline>('timeline', { group }).then(
+    call('timeline', { group }).then(
       (found) => {
         timeline.value = found
         error.value = null

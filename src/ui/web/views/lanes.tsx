@@ -30,7 +30,7 @@ const legend = [
 ] as const
 
 export function GroupLanes({ group, lag }: { group: string; lag: PlotOptions }) {
-  const { value, error } = useRepeatedAnswer<Lanes>('lanes', { group }, () => refreshMs)
+  const { value, error } = useRepeatedAnswer('lanes', { group }, () => refreshMs)
   const spanMs = useSignal<number>(spans[1][1])
   const axis = chooseAxis(value, lag, spanMs.value)
   return (

@@ -8,7 +8,7 @@ import type { Match } from '../../../inspect/messages/match.ts'
 import { notSearched, topicChangeTexts } from '../../../inspect/messages/not-searched.ts'
 import type { MessageQuery, SearchStart } from '../../../inspect/messages/types.ts'
 import type { Column } from '../../../inspect/watch/columns.ts'
-import type { MessageRow, RowsInput, SaveInput, TopicSchemas } from '../../api.ts'
+import type { MessageRow, RowsInput, SaveInput } from '../../api.ts'
 import { toWire } from '../../wire.ts'
 import { changeQuery, query } from '../address.ts'
 import { useAnswer } from '../answer.ts'
@@ -324,7 +324,7 @@ function Save({ search, asked }: { search: Search; asked: RowsInput }) {
     const input: SaveInput = { ...asked, topicId: search.topicId, limit: search.added, format }
     const { type, ending } = formats[format]
     try {
-      await stream<string>('recordLines', input, { onValue: (some) => lines.push(some) })
+      await stream('recordLines', input, { onValue: (some) => lines.push(some) })
       const link = document.createElement('a')
       link.href = URL.createObjectURL(new Blob(lines, { type }))
       link.download = `${asked.topic}.${ending}`
@@ -488,7 +488,7 @@ function Nothing({
 }
 
 function EmptyTopic({ topic }: { topic: string }) {
-  const { value: schemas, isAsking } = useAnswer<TopicSchemas>('topicSchemas', { topic })
+  const { value: schemas, isAsking } = useAnswer('topicSchemas', { topic })
   const command = schemas?.value
     ? `jackdaw produce ${topic} --schema latest < records.jsonl`
     : `echo hello | jackdaw produce ${topic} --input plain`

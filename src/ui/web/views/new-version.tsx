@@ -1,8 +1,8 @@
 /** Tries a schema against the earlier versions while somebody writes it, and then registers it. */
 import { useSignal } from '@preact/signals'
 import { useEffect, useState } from 'preact/hooks'
-import type { NewSchemaInput, SchemaView, SubjectView, Trial } from '../../api.ts'
-import { addressOf, go } from '../address.ts'
+import type { NewSchemaInput, SubjectView, Trial } from '../../api.ts'
+import { addressOf } from '../address.ts'
 import { sentence } from '../format.ts'
 import { Dialog } from '../parts/dialog.tsx'
 import { plain } from '../plain.ts'
@@ -17,17 +17,23 @@ const typingMs = 300
 /** What was written for a subject, so that a look at another view does not lose it. */
 const drafts = new Map<string, string>()
 
-type Outcome = { readonly input: NewSchemaInput; readonly trial?: Trial; readonly error?: string }
+interface Outcome {
+  readonly input: NewSchemaInput
+  /** The verdict depends on the subject's versions and compatibility level. */
+  readonly known: SubjectView | null
+  readonly trial?: Trial
+  readonly error?: string
+}
 
 export function NewVersion({
   subject,
   known,
-  onRegistered,
+  onChanged,
 }: {
   subject: string
   /** Null if this will be the first version. */
   known: SubjectView | null
-  onRegistered: () => void
+  onChanged: () => void
 }) {
   const [type, setType] = useState(known?.type ?? 'AVRO')
   const [text, setText] = useState(drafts.get(subject) ?? '')
@@ -35,7 +41,7 @@ export function NewVersion({
   const isAsking = useSignal(false)
   useEffect(() => {
     if (known === null) return
-    call<SchemaView>('schema', { subject, version: 'latest' }).then(
+    call('schema', { subject, version: 'latest' }).then(
       (latest) => setText((typed) => typed || latest.text),
       () => {},
     )
@@ -44,10 +50,10 @@ export function NewVersion({
     if (text.trim() === '') return setOutcome(null)
     const input: NewSchemaInput = { subject, type, text }
     let isCurrent = true
-    const show = (found: Partial<Outcome>) => isCurrent && setOutcome({ input, ...found })
+    const show = (found: Partial<Outcome>) => isCurrent && setOutcome({ input, known, ...found })
     const timer = setTimeout(
       () =>
-        call<Trial>('trySchema', input).then(
+        call('trySchema', input).then(
           (trial) => show({ trial }),
           (cause) => show({ error: messageOf(cause) }),
         ),
@@ -57,8 +63,9 @@ export function NewVersion({
       isCurrent = false
       clearTimeout(timer)
     }
-  }, [type, text])
-  const isTried = outcome?.input.text === text && outcome.input.type === type
+  }, [type, text, known])
+  const isTried =
+    outcome?.input.text === text && outcome.input.type === type && outcome.known === known
   const trial = outcome?.trial ?? null
   const changes = trial?.comparison.changes ?? []
   const fits = isTried && trial !== null && trial.faults.length === 0 && trial.same === null
@@ -113,15 +120,17 @@ export function NewVersion({
         <Dialog
           title={`Register a version of ${plain(subject)}`}
           action="Register"
+          canAct={fits}
           onClose={() => {
             isAsking.value = false
           }}
           onAction={async () => {
-            const input: NewSchemaInput = { subject, type, text }
-            const { version } = await call<{ version: number }>('registerSchema', input)
+            const input = { subject, type, text, latestId: trial!.latestId }
+            // After a refusal, this checks the schema against the versions that exist now.
+            const { version } = await call('registerSchema', input).finally(onChanged)
             drafts.delete(subject)
-            onRegistered()
-            go(addressOf(['schemas', subject], { version: String(version) }))
+            const next = addressOf(['schemas', subject], { version: String(version) })
+            return { text: `Registered version ${version} of ${subject}.`, next }
           }}
         >
           <p>Producers and consumers can use the new version immediately.</p>

@@ -5,7 +5,6 @@ import { bytesText, plural } from '../../../base/format.ts'
 import type { Origin } from '../../../inspect/messages/dead-letter-formats.ts'
 import type { HeaderView, PartView } from '../../../inspect/messages/types.ts'
 import { noPassage, passageText } from '../../../inspect/why/passage-text.ts'
-import type { Passage } from '../../../inspect/why/passages.ts'
 import type { FormatChoice, FullRecord, RecordPlace, SchemaName } from '../../api.ts'
 import { addressOf } from '../address.ts'
 import { useAnswer } from '../answer.ts'
@@ -39,11 +38,11 @@ export function RecordPanel({
   const isCut = parts.some((part) => part?.isCut)
   useEffect(() => {
     const [, partition, offset] = /^(\d+)-(\d+)$/.exec(place) ?? ['', '0', '0']
-    call<FullRecord>('record', {
+    call('record', {
       topic,
       topicId,
       partition: Number(partition),
-      offset,
+      offset: BigInt(offset!),
       ...choice,
     }).then(setRecord, (cause) => setError(messageOf(cause)))
   }, [])
@@ -163,7 +162,7 @@ function OriginLink({ origin: { topic, partition, offset } }: { origin: Origin }
 
 /** Where the record went: the groups that have read past it, and those that have not. */
 function Passages({ place }: { place: RecordPlace }) {
-  const { value, error, at, isAsking, askAgain } = useAnswer<readonly Passage[]>('passages', place)
+  const { value, error, at, isAsking, askAgain } = useAnswer('passages', place)
   const timeText = (time: number) => `${day(time)} ${clockTime(time)}`
   return (
     <section aria-label="Read by">

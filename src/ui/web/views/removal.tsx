@@ -1,16 +1,16 @@
 /** Dialogs that delete a topic, its records or a group, and one that adds partitions. */
 
 import { useSignal } from '@preact/signals'
-import { useEffect } from 'preact/hooks'
 import { formatRecordsMax, plural } from '../../../base/format.ts'
+import { stopsAtNewerText } from '../../../inspect/removal-text.ts'
 import type { GroupView, TopicView } from '../../../inspect/types.ts'
-import type { MorePartitions, RecordsPreview, RecordsRequest } from '../../../operations/removal.ts'
-import { addressOf, go } from '../address.ts'
+import { addressOf } from '../address.ts'
+import { usePreview } from '../answer.ts'
 import { Dialog } from '../parts/dialog.tsx'
 import { Field } from '../parts/parts.tsx'
 import { TimeField } from '../parts/time-field.tsx'
 import { plain } from '../plain.ts'
-import { call, messageOf } from '../server.ts'
+import { call } from '../server.ts'
 
 const choices = {
   topic: 'the topic and all its records',
@@ -20,7 +20,7 @@ const choices = {
 type Choice = keyof typeof choices
 
 export function DeleteFromTopic({
-  topic: { name, records, partitions, groups },
+  topic: { name, topicId, records, partitions, groups },
   onClose,
   onDeleted,
 }: {
@@ -31,28 +31,13 @@ export function DeleteFromTopic({
 }) {
   const choice = useSignal<Choice>('topic')
   const time = useSignal('')
-  const preview = useSignal<RecordsPreview | null>(null)
-  const error = useSignal<string | null>(null)
   const isTopic = choice.value === 'topic'
   const olderThan = choice.value === 'old' ? Date.parse(time.value) : null
-  useEffect(() => {
-    preview.value = null
-    error.value = null
-    if (isTopic || Number.isNaN(olderThan)) return
-    const request: RecordsRequest = { topic: name, olderThan }
-    let isCurrent = true
-    call<RecordsPreview>('previewRecords', request).then(
-      (found) => {
-        if (isCurrent) preview.value = found
-      },
-      (cause) => {
-        if (isCurrent) error.value = messageOf(cause)
-      },
-    )
-    return () => {
-      isCurrent = false
-    }
-  }, [choice.value, olderThan])
+  const shown = { topic: name, topicId }
+  const preview = usePreview(
+    'previewRecords',
+    isTopic || Number.isNaN(olderThan) ? null : { ...shown, olderThan },
+  )
   const count = preview.value?.records ?? null
   const readers =
     groups.length === 0
@@ -67,7 +52,7 @@ export function DeleteFromTopic({
       : count === null
         ? 'Counting …'
         : count === 0n
-          ? 'No records match.'
+          ? 'There are no records to delete.'
           : `This deletes ${formatRecordsMax(count)}. Groups that haven't consumed them will skip them. This can't be undone.`
   return (
     <Dialog
@@ -80,11 +65,12 @@ export function DeleteFromTopic({
       onClose={onClose}
       onAction={async () => {
         if (!isTopic) {
-          await call('removeRecords', preview.value)
-          return onDeleted()
+          await call('removeRecords', preview.value!)
+          onDeleted()
+          return { text: `Deleted ${formatRecordsMax(count!)} from ${name}.` }
         }
-        await call('removeTopic', { topic: name })
-        go(addressOf(['topics']))
+        await call('removeTopic', shown)
+        return { text: `Deleted topic ${name}.`, next: addressOf(['topics']) }
       }}
     >
       <Field label="Delete">
@@ -102,28 +88,36 @@ export function DeleteFromTopic({
         </select>
       </Field>
       {choice.value === 'old' && <TimeField label="Older than" value={time} />}
-      {error.value !== null ? <p class="error">{error.value}</p> : <p role="status">{effect}</p>}
+      {preview.error !== null ? (
+        <p class="error">{preview.error}</p>
+      ) : (
+        <p role="status">{effect}</p>
+      )}
+      {choice.value === 'old' && <p class="quiet">{stopsAtNewerText}</p>}
     </Dialog>
   )
 }
 
 export function DeleteGroup({
-  group: { id, members, topics },
+  group: { id, members },
   onClose,
 }: {
   group: GroupView
   onClose: () => void
 }) {
+  // The offsets of a group with members keep moving, and it can't be deleted anyway.
+  const preview = usePreview('previewGroup', members === 0 ? { group: id } : null)
+  const topics = preview.value?.topics ?? []
   return (
     <Dialog
       title={`Delete group ${plain(id)}`}
       action="Delete group"
       isDangerous
-      canAct={members === 0}
+      canAct={preview.value !== null}
       onClose={onClose}
       onAction={async () => {
-        await call('removeGroup', { group: id })
-        go(addressOf(['groups']))
+        await call('removeGroup', preview.value!)
+        return { text: `Deleted group ${id}.`, next: addressOf(['groups']) }
       }}
     >
       {members > 0 ? (
@@ -133,6 +127,8 @@ export function DeleteGroup({
             : `The group still has ${members} active members.`}{' '}
           Stop its consumers first.
         </p>
+      ) : preview.error !== null ? (
+        <p class="error">{preview.error}</p>
       ) : (
         <p>
           Its offsets{topics.length > 0 && ` in ${plain(topics.join(', '))}`} will be deleted. A
@@ -144,7 +140,7 @@ export function DeleteGroup({
 }
 
 export function AddPartitions({
-  topic: { name, partitions },
+  topic: { name, topicId, partitions },
   onClose,
 }: {
   topic: TopicView
@@ -158,14 +154,16 @@ export function AddPartitions({
       action={added > 0 ? `Add ${plural(added, 'partition')}` : 'Add partitions'}
       canAct={added > 0}
       onClose={onClose}
-      onAction={() => {
-        const input: MorePartitions = { topic: name, count: count.value }
-        return call('addPartitions', input)
+      onAction={async () => {
+        const wanted = count.value
+        await call('addPartitions', { topic: name, topicId, count: wanted })
+        return { text: `${name} now has ${wanted} partitions.` }
       }}
     >
       <Field label="Total number of partitions">
         <input
           type="number"
+          required
           min={partitions + 1}
           max={10000}
           value={count.value}

@@ -1,22 +1,16 @@
 /** Moves the committed offsets of a group, after a look at what would change. */
 import { useSignal } from '@preact/signals'
-import { useEffect } from 'preact/hooks'
-import { exactText } from '../../../base/format.ts'
+import { exactText, plural } from '../../../base/format.ts'
 import type { GroupView } from '../../../inspect/types.ts'
 import type { Column } from '../../../inspect/watch/columns.ts'
-import type {
-  ResetPreview,
-  ResetRequest,
-  ResetRow,
-  ResetTarget,
-} from '../../../operations/groups/reset.ts'
-import { toWire } from '../../wire.ts'
+import type { ResetRequest, ResetRow, ResetTarget } from '../../../operations/groups/reset.ts'
+import { usePreview } from '../answer.ts'
 import { Dialog } from '../parts/dialog.tsx'
 import { Field } from '../parts/parts.tsx'
 import { Table } from '../parts/table.tsx'
 import { TimeField, timeInput } from '../parts/time-field.tsx'
 import { plain } from '../plain.ts'
-import { call, messageOf } from '../server.ts'
+import { call } from '../server.ts'
 
 const column = (
   title: string,
@@ -59,32 +53,12 @@ export function ResetOffsets({
   const target = useSignal<Target>('earliest')
   const value = useSignal('')
   const topic = useSignal('')
-  const preview = useSignal<ResetPreview | null>(null)
-  const error = useSignal<string | null>(null)
-  const failures = useSignal(0)
   const to = resetTarget(target.value, value.value)
   const request: ResetRequest | null =
     to === null ? null : { group, topic: topic.value || null, target: to }
-  useEffect(() => {
-    preview.value = null
-    error.value = null
-    if (request === null) return
-    let isCurrent = true
-    const timer = setTimeout(async () => {
-      try {
-        const found = await call<ResetPreview>('previewReset', request)
-        if (isCurrent) preview.value = found
-      } catch (cause) {
-        if (isCurrent) error.value = messageOf(cause)
-      }
-    }, previewMs)
-    return () => {
-      isCurrent = false
-      clearTimeout(timer)
-    }
-  }, [toWire(request), failures.value])
+  const preview = usePreview('previewReset', request, { delayMs: previewMs })
   const field = values[target.value]
-  const { refusal = null, rows = [], problems = [] } = preview.value ?? {}
+  const { refusal = null, rows = [], problems = [], effect } = preview.value ?? {}
   return (
     <Dialog
       title={`Reset offsets for ${plain(group)}`}
@@ -95,10 +69,11 @@ export function ResetOffsets({
       onClose={onClose}
       onAction={async () => {
         try {
-          await call('reset', preview.value)
+          await call('reset', preview.value!)
+          return { text: `Reset ${group}: it will ${effect}.` }
         } catch (cause) {
           // The group may have changed since the preview.
-          failures.value++
+          preview.askAgain()
           throw cause
         }
       }}
@@ -126,6 +101,7 @@ export function ResetOffsets({
           <Field label={field.title}>
             <input
               type="number"
+              required
               step="1"
               value={value.value}
               onInput={(event) => {
@@ -159,8 +135,8 @@ export function ResetOffsets({
           {plain(problem)}
         </p>
       ))}
-      {error.value !== null ? (
-        <p class="error">{error.value}</p>
+      {preview.error !== null ? (
+        <p class="error">{preview.error}</p>
       ) : (
         <Table
           label="Preview"
@@ -170,6 +146,11 @@ export function ResetOffsets({
           rowsMax={10}
           empty={<p class="quiet">{preview.value === null ? 'Loading …' : 'Nothing to reset.'}</p>}
         />
+      )}
+      {rows.length > 0 && (
+        <p role="status">
+          In {plural(rows.length, 'partition')}, {plain(group)} would {effect}.
+        </p>
       )}
     </Dialog>
   )

@@ -3,13 +3,14 @@ import { useSignal } from '@preact/signals'
 import { useEffect, useRef, useState } from 'preact/hooks'
 import { countText, plural } from '../../../base/format.ts'
 import type { Column } from '../../../inspect/watch/columns.ts'
-import type { SubjectsInput, SubjectView, SummariesInput } from '../../api.ts'
+import type { SubjectView } from '../../api.ts'
 import { addressOf, changeQuery, go, path, query } from '../address.ts'
+import { useAnswer } from '../answer.ts'
 import { Dialog } from '../parts/dialog.tsx'
 import { Empty, Field, FilterField, Header, NameLink, Tabs } from '../parts/parts.tsx'
 import { Table } from '../parts/table.tsx'
 import { plain } from '../plain.ts'
-import { call, messageOf } from '../server.ts'
+import { call } from '../server.ts'
 import { focus, mayChange } from '../state.ts'
 import { NewVersion } from './new-version.tsx'
 import { typeTitles } from './schema-words.tsx'
@@ -40,22 +41,6 @@ const columns = [
 
 const cells = { SUBJECT: ({ subject }: SubjectView) => <NameLink path="schemas" name={subject} /> }
 
-/** What the registry answers, and a function that asks again. Null until it has answered. */
-function useAnswer<Value>(name: string, input: SubjectsInput | SummariesInput) {
-  const [answer, setAnswer] = useState<Value | null>(null)
-  const [error, setError] = useState<string | null>(null)
-  const load = () =>
-    call<Value>(name, input).then(
-      (found) => {
-        setError(null)
-        setAnswer(found)
-      },
-      (cause) => setError(messageOf(cause)),
-    )
-  useEffect(() => void load(), [])
-  return { answer, error, load }
-}
-
 export function Schemas() {
   const [, subject] = path.value
   useEffect(() => {
@@ -65,7 +50,7 @@ export function Schemas() {
 }
 
 function Subjects() {
-  const { answer: subjects, error, load } = useAnswer<readonly string[]>('subjects', {})
+  const { value: subjects = null, error, askAgain: load } = useAnswer('subjects', {})
   const isNaming = useSignal(false)
   const text = (query.value.get('filter') ?? '').toLowerCase()
   const found = subjects?.filter((subject) => subject.toLowerCase().includes(text)) ?? []
@@ -133,7 +118,7 @@ function SubjectTable({
     const missing = rows.flatMap(({ subject }) => (asked.current.has(subject) ? [] : [subject]))
     if (missing.length === 0) return
     for (const each of missing) asked.current.add(each)
-    call<readonly SubjectView[]>('summaries', { subjects: missing }).then(
+    call('summaries', { subjects: missing }).then(
       (found) =>
         setKnown((all) => new Map([...all, ...found.map((each) => [each.subject, each] as const)])),
       () => {},
@@ -145,7 +130,8 @@ function SubjectTable({
       columns={columns}
       cells={cells}
       rows={subjects.map(
-        (subject) => known.get(subject) ?? { subject, type: '', versions: [], compatibility: '' },
+        (subject) =>
+          known.get(subject) ?? { subject, type: '', versions: [], latestId: 0, compatibility: '' },
       )}
       keyOf={({ subject }) => subject}
       onShow={show}
@@ -174,7 +160,7 @@ function NameSubject({ onClose }: { onClose: () => void }) {
       action="Continue"
       canAct={name.value.trim() !== ''}
       onClose={onClose}
-      onAction={async () => go(addressOf(['schemas', name.value.trim(), 'new']))}
+      onChoose={() => go(addressOf(['schemas', name.value.trim(), 'new']))}
     >
       <Field
         label="Subject"
@@ -192,7 +178,7 @@ function NameSubject({ onClose }: { onClose: () => void }) {
 }
 
 export function TopicSchemas({ topic }: { topic: string }) {
-  const { answer: subjects, error, load } = useAnswer<readonly string[]>('subjects', { topic })
+  const { value: subjects = null, error, askAgain: load } = useAnswer('subjects', { topic })
   if (error !== null) return <NoRegistry reason={error} onRetry={load} />
   if (subjects === null) return null
   return (
@@ -214,10 +200,10 @@ const tabs = [
 
 function Subject({ subject }: { subject: string }) {
   const {
-    answer: subjects,
+    value: subjects = null,
     error,
-    load,
-  } = useAnswer<readonly SubjectView[]>('summaries', { subjects: [subject] })
+    askAgain: load,
+  } = useAnswer('summaries', { subjects: [subject] })
   const [, , tab = 'versions'] = path.value
   const known = subjects?.[0] ?? null
   return (
@@ -234,7 +220,7 @@ function Subject({ subject }: { subject: string }) {
       {error !== null && <NoRegistry reason={error} onRetry={load} />}
       {error === null && known !== null && <Tabs tabs={tabs} />}
       {error === null && subjects !== null && tab === 'new' && (
-        <NewVersion subject={subject} known={known} onRegistered={load} />
+        <NewVersion subject={subject} known={known} onChanged={load} />
       )}
       {error === null && tab !== 'new' && known !== null && <Versions known={known} />}
       {error === null && subjects?.length === 0 && tab !== 'new' && (

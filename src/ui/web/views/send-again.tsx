@@ -39,9 +39,15 @@ export function SendAgain({
       onAction={async () => {
         const to = target === '' ? {} : { to: { topic: target } }
         const request: ResendRequest = last?.left ?? { ...chosen, ...to }
-        setResults([...results, await call<ResendResult>('resend', request)])
+        const result = await call('resend', request)
+        setResults([...results, result])
         onSent()
-        return false
+        const sent = result.sent.map(
+          ({ topic, count }) => `${plural(count, 'record')} sent to ${topic}.`,
+        )
+        const faults = listFaults(result)
+        const text = [...sent, ...faults].join(' ') || 'No records were sent.'
+        return { text, hasProblems: faults.length > 0, staysOpen: true }
       }}
     >
       <Field
@@ -80,7 +86,7 @@ function Preview({
   records: Positions
   target: string
 }) {
-  const { value, error } = useAnswer<ResendResult>('previewSendBack', { topic, topicId, records })
+  const { value, error } = useAnswer('previewSendBack', { topic, topicId, records })
   const sent = target === '' ? (value?.sent ?? []) : [{ topic: target, count: records.length }]
   const problems = target === '' ? [value?.problems ?? [], value?.error ?? error ?? []].flat() : []
   return (
@@ -107,12 +113,14 @@ function describeReaders(topic: string): string {
   return `It is read by ${joinWords(names)}, which will get these records.`
 }
 
-function Outcome({
-  result: { sent, withoutTarget, problems, missing, error, uncertain },
-}: {
-  result: ResendResult
-}) {
-  const faults = [
+function listFaults({
+  withoutTarget,
+  problems,
+  missing,
+  error,
+  uncertain,
+}: ResendResult): string[] {
+  return [
     ...problems,
     ...(withoutTarget > 0
       ? [`Skipped ${plural(withoutTarget, 'record')} with no target topic.`]
@@ -121,14 +129,17 @@ function Outcome({
     ...(uncertain > 0 ? [`${countText(uncertain)} may or may not have been sent.`] : []),
     ...(error === null ? [] : [error]),
   ]
+}
+
+function Outcome({ result }: { result: ResendResult }) {
   return (
     <div role="status">
-      {sent.map(({ topic, count }) => (
+      {result.sent.map(({ topic, count }) => (
         <p key={topic}>
           {plural(count, 'record')} sent to <a href={addressOf(['topics', topic])}>{topic}</a>.
         </p>
       ))}
-      {faults.map((fault) => (
+      {listFaults(result).map((fault) => (
         <p key={fault} class="error">
           {fault}
         </p>

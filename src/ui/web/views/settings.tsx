@@ -52,7 +52,6 @@ export function ShowSettings({ of, title }: { of: SettingsInput; title: string }
           action=""
           isDone
           isWide
-          onAction={async () => {}}
           onClose={() => (isOpen.value = false)}
         >
           <Settings of={of} />
@@ -62,14 +61,14 @@ export function ShowSettings({ of, title }: { of: SettingsInput; title: string }
   )
 }
 
-export function Settings({ of }: { of: SettingsInput }) {
+export function Settings({ of, topicId }: { of: SettingsInput; topicId?: string }) {
   const topic = 'topic' in of ? of.topic : null
   const settings = useSignal<readonly SettingView[]>([])
   const error = useSignal<string | null>(null)
   const filter = useSignal('')
   const changing = useSignal<SettingView | null>(null)
   const load = () =>
-    call<readonly SettingView[]>('settings', of).then(
+    call('settings', of).then(
       (found) => (settings.value = found),
       (cause) => (error.value = messageOf(cause)),
     )
@@ -124,6 +123,7 @@ export function Settings({ of }: { of: SettingsInput }) {
       {topic !== null && changing.value !== null && (
         <Change
           topic={topic}
+          topicId={topicId}
           setting={changing.value}
           onClose={() => (changing.value = null)}
           onChanged={load}
@@ -148,11 +148,13 @@ function meaningOf({ name, value }: SettingView): string {
 
 function Change({
   topic,
+  topicId,
   setting: { name, value, isOwn, documentation },
   onClose,
   onChanged,
 }: {
   topic: string
+  topicId: string | undefined
   setting: SettingView
   onClose: () => void
   onChanged: () => void
@@ -165,8 +167,14 @@ function Change({
       action="Change"
       onClose={onClose}
       onAction={async () => {
-        await call('changeSetting', { topic, name, value: isDefault.value ? null : next.value })
+        await call('changeSetting', {
+          topic,
+          topicId,
+          name,
+          value: isDefault.value ? null : next.value,
+        })
         onChanged()
+        return { text: `Changed ${name} of ${topic}.` }
       }}
     >
       <p class="explanation">{documentation}</p>

@@ -1,9 +1,9 @@
 /** Changes the compatibility level of a subject, or deletes it. */
 import { useSignal } from '@preact/signals'
 import { plural } from '../../../base/format.ts'
-import { compatibilityLevels } from '../../../schemas/compatibility.ts'
+import { type CompatibilityLevel, compatibilityLevels } from '../../../schemas/compatibility.ts'
 import type { SubjectView } from '../../api.ts'
-import { addressOf, go } from '../address.ts'
+import { addressOf } from '../address.ts'
 import { Dialog } from '../parts/dialog.tsx'
 import { Field } from '../parts/parts.tsx'
 import { plain } from '../plain.ts'
@@ -26,7 +26,7 @@ export function SubjectActions({
   known: SubjectView
   onChanged: () => void
 }) {
-  const { subject, versions, compatibility } = known
+  const { subject, versions, latestId, compatibility } = known
   const open = useSignal<'level' | 'delete' | null>(null)
   const level = useSignal(compatibility)
   const close = () => {
@@ -52,7 +52,12 @@ export function SubjectActions({
           title={`Change the compatibility of ${plain(subject)}`}
           action="Change"
           onClose={close}
-          onAction={() => call('setCompatibility', { subject, level: level.value }).then(onChanged)}
+          onAction={async () => {
+            const chosen = level.value as CompatibilityLevel
+            await call('setCompatibility', { subject, level: chosen })
+            onChanged()
+            return { text: `The compatibility level of ${subject} is now ${chosen}.` }
+          }}
         >
           <Field label="Compatibility level" hint={describeLevel(level.value)}>
             <select
@@ -72,7 +77,16 @@ export function SubjectActions({
           action="Delete"
           isDangerous
           onClose={close}
-          onAction={() => call('deleteSubject', { subject }).then(() => go(addressOf(['schemas'])))}
+          onAction={async () => {
+            try {
+              await call('deleteSubject', { subject, versions, latestId })
+            } catch (cause) {
+              // The dialog then shows the versions that the subject has now.
+              onChanged()
+              throw cause
+            }
+            return { text: `Deleted subject ${subject}.`, next: addressOf(['schemas']) }
+          }}
         >
           <p>
             This soft-deletes {plural(versions.length, 'version')}. Existing records stay readable,

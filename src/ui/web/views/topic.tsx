@@ -29,7 +29,8 @@ const tabs = [
 export function TopicPage() {
   const [, name = '', tab = 'messages'] = path.value
   const isProducing = useSignal(false)
-  const isDeleting = useSignal(false)
+  /** The ID of the topic whose Delete dialog is open. A namesake doesn't inherit the dialog. */
+  const deletingId = useSignal<string | null>(null)
   /** Another number reads the records again. */
   const round = useSignal(0)
   useEffect(() => {
@@ -63,11 +64,11 @@ export function TopicPage() {
           {rateText(recordsPerSecond)}
         </span>
         <a href={addressOf(['why', name])}>Diagnose</a>
-        {mayChange.value && !topic.isInternal && (
+        {mayChange.value && listed?.isInternal === false && (
           <button
             type="button"
             onClick={() => {
-              isDeleting.value = true
+              deletingId.value = topic.topicId
             }}
           >
             Delete …
@@ -89,8 +90,10 @@ export function TopicPage() {
       {tab === 'messages' && (
         <Messages key={round.value} topic={name} partitions={topic.partitions} />
       )}
-      {tab === 'partitions' && <Partitions topic={topic} />}
-      {tab === 'settings' && <Settings of={{ topic: name }} />}
+      {tab === 'partitions' && <Partitions key={topic.topicId} topic={topic} />}
+      {tab === 'settings' && (
+        <Settings key={topic.topicId} of={{ topic: name }} topicId={topic.topicId} />
+      )}
       {tab === 'groups' && (
         <GroupTable
           topic={name}
@@ -99,11 +102,11 @@ export function TopicPage() {
         />
       )}
       {tab === 'schemas' && <TopicSchemas topic={name} />}
-      {isDeleting.value && (
+      {deletingId.value === listed?.topicId && (
         <DeleteFromTopic
           topic={topic}
           onClose={() => {
-            isDeleting.value = false
+            deletingId.value = null
           }}
           onDeleted={() => {
             round.value++

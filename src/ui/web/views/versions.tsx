@@ -17,7 +17,7 @@ export function Versions({ known: { subject, versions } }: { known: SubjectView 
   useEffect(() => {
     let isCurrent = true
     const input: SchemaInput = { subject, version, ...(other !== null && { other }) }
-    call<SchemaView>('schema', input).then(
+    call('schema', input).then(
       (found) => {
         if (!isCurrent) return
         setError(null)

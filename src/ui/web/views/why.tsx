@@ -14,7 +14,7 @@ export function WhyPage() {
   useEffect(() => {
     focus.value = {}
   }, [])
-  const { value: answer, error, at, isAsking, askAgain } = useAnswer<Answer>('why', { asked })
+  const { value: answer, error, at, isAsking, askAgain } = useAnswer('why', { asked })
   return (
     <div class="scrolls why">
       <Header title={`Why aren't records arriving${asked === null ? '' : ` in ${plain(asked)}`}?`}>
