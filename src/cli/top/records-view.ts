@@ -7,6 +7,7 @@ import { dayTime, recordTime } from '../../base/clock-time.ts'
 import { exactText, plural } from '../../base/format.ts'
 import { terminalText } from '../../base/terminal-text.ts'
 import type { Cluster } from '../../client/cluster.ts'
+import { isBackwards, joinProgress } from '../../inspect/messages/coverage.ts'
 import { filterOf } from '../../inspect/messages/filter-text.ts'
 import { followName } from '../../inspect/messages/follow-name.ts'
 import { type Match, matchBytesMax, matchOf } from '../../inspect/messages/match.ts'
@@ -75,6 +76,8 @@ export class RecordsView implements View {
   #height = 1
   /** Whether the last record stays selected when new ones come. */
   #isAtEnd = true
+  /** Whether the list has everything that the search has found up to the end of the topic. */
+  #hasNewest = false
   #older: Positions | null = null
   #newer: Positions | null = null
   /** The topic that the records and positions belong to. */
@@ -126,12 +129,15 @@ export class RecordsView implements View {
     this.#index = this.#top = this.#skipped = 0
     this.#older = this.#newer = this.#progress = this.#error = this.#topicChange = null
     this.#topicId = undefined
+    this.#hasNewest = false
   }
 
   async #read(from: MessageQuery['from']): Promise<void> {
     const { signal } = this.#abort
     this.#state = 'reading'
-    const isBackwards = from === 'newest' || (typeof from === 'object' && 'older' in from)
+    const goesBack = isBackwards(from)
+    const beganAt = this.#console.clock.now()
+    const earlier = this.#progress
     /** Whether the list already has the records before these. */
     const isContinued = typeof from === 'object' && 'newer' in from
     try {
@@ -144,20 +150,26 @@ export class RecordsView implements View {
           onFound: (all) => {
             if (signal.aborted) return
             const found = all.map((each) => this.#remember(each))
-            if (isBackwards) this.#prepend([...found].reverse())
+            if (goesBack) this.#prepend([...found].reverse())
             else this.#append(found)
             this.#console.redraw()
           },
-          onProgress: (progress) => this.#report(progress, signal),
+          onProgress: (progress) =>
+            this.#report(earlier === null ? progress : joinProgress(earlier, progress), signal),
         },
       )
       if (signal.aborted) return
+      this.#report(
+        earlier === null ? result.progress : joinProgress(earlier, result.progress),
+        signal,
+      )
       if (!isContinued) this.#older = result.older
-      if (!isBackwards || this.#newer === null) this.#newer = result.newer
+      if (!goesBack || this.#newer === null) this.#newer = result.newer
       this.#state = 'resting'
       this.#console.redraw()
-      const isAtNewest = from === 'newest' || (!isBackwards && result.why === 'end')
-      if (isAtNewest) await this.#follow(signal)
+      const isAtNewest = from === 'newest' || (!goesBack && result.why === 'end')
+      this.#hasNewest ||= isAtNewest
+      if (isAtNewest) await this.#follow(signal, beganAt)
     } catch (error) {
       if (signal.aborted) return
       this.#state = 'resting'
@@ -166,21 +178,37 @@ export class RecordsView implements View {
     }
   }
 
-  async #follow(signal: AbortSignal): Promise<void> {
+  async #follow(signal: AbortSignal, since: number): Promise<void> {
     this.#state = 'following'
-    const query = { ...this.#query, from: { newer: this.#newer! }, follows: true, limit: portion }
+    const newer = this.#newer!
+    const partitions = (this.#progress?.withoutLeader ?? []).filter((skipped) =>
+      newer.every(({ partition }) => partition !== skipped),
+    )
+    const query: MessageQuery = {
+      ...this.#query,
+      from: { newer },
+      ...(partitions.length > 0 && { offline: { partitions, since } }),
+      follows: true,
+      limit: portion,
+    }
     const begun = this.#begun
+    let earlier = this.#progress
     const result = await followName(this.#cluster, query, {
       signal,
       onTopicChange: (change) => {
         if (signal.aborted) return
         if (change !== 'deleted') this.#clear()
         this.#isAtEnd ||= change !== 'deleted'
+        this.#hasNewest = true
+        earlier = this.#progress
         this.#topicChange = change
         this.#console.redraw()
       },
-      onProgress: ({ topicId }) => {
-        if (!signal.aborted) this.#topicId = topicId
+      onProgress: (progress) => {
+        if (signal.aborted) return
+        const joined = earlier === null ? progress : joinProgress(earlier, progress)
+        this.#progress = { ...joined, reached: earlier?.reached ?? null }
+        this.#topicId = progress.topicId
       },
       decoder: this.#decoder,
       onFound: (found, { skipped }) => {
@@ -251,6 +279,7 @@ export class RecordsView implements View {
 
   /** Removes records from the list. The next search for newer records reads them again. */
   #dropNewest(count: number): void {
+    this.#hasNewest = false
     const dropped = this.#messages.splice(-count).reverse()
     this.#newer = movedTo(this.#newer, dropped, ({ offset }) => offset)
   }
@@ -439,7 +468,7 @@ export class RecordsView implements View {
   }
 
   #stateText({ isWhole }: { isWhole: boolean }): [string, Tone] {
-    if (this.#text !== '') return [this.#searchText(), 'warning']
+    if (this.#text !== '') return [this.#searchText({ isWhole }), 'warning']
     if (this.#state === 'reading') return ['loading …', 'dim']
     if (this.#messages.length === 0) {
       const what = this.#of.partition === undefined ? 'The topic' : 'The partition'
@@ -454,7 +483,7 @@ export class RecordsView implements View {
     return [`live: following new records${more}`, 'good']
   }
 
-  #searchText(): string {
+  #searchText({ isWhole }: { isWhole: boolean }): string {
     const { tested = 0, reached = null, share = 0 } = this.#progress ?? {}
     const now = this.#console.clock.now()
     const back = reached === null ? '' : `, back to ${dayTime(reached, now)}`
@@ -465,7 +494,10 @@ export class RecordsView implements View {
       return `${text}: ${found} found in ${plural(tested, 'record')}${back} (${percent}%). Esc stops`
     }
     if (found === 0) return `${text}: no matches in ${plural(tested, 'record')}. Esc shows all`
-    if (this.#older === null) return `${text}: ${found} found, all records searched. Esc shows all`
+    if (!this.#hasNewest) return `${text}: ${found} found so far. G finds the newest, Esc shows all`
+    if (this.#older === null) {
+      return `${text}: ${found} found${isWhole ? ', all records searched' : ''}. Esc shows all`
+    }
     return `${text}: ${found} found${back}. g finds the oldest, Esc shows all`
   }
 

@@ -2,6 +2,7 @@
 import type { Cluster } from '../../client/cluster.ts'
 import { TopicDeleted } from '../../client/deleted-topic.ts'
 import { pause } from '../../host/clock.ts'
+import { isFollowing } from './coverage.ts'
 import { type SearchEvents, searchMessages } from './search.ts'
 import type { MessageQuery, SearchResult, TopicChange } from './types.ts'
 import { untilAborted } from './until-aborted.ts'
@@ -25,12 +26,12 @@ export async function followName(
     try {
       return await searchMessages(cluster, query, { ...events, onProgress })
     } catch (error) {
-      if (!(error instanceof TopicDeleted) || !(query.follows || query.from === 'live')) throw error
+      if (!(error instanceof TopicDeleted) || !isFollowing(query)) throw error
       onTopicChange('deleted')
       const topicId = await awaitTopic(cluster, query.topic, events.signal)
       if (topicId === null) throw error
       onTopicChange(topicId === followedId ? 'returned' : 'recreated')
-      query = { ...query, topicId, from: 'oldest', follows: true }
+      query = { ...query, topicId, from: { newer: [] }, follows: true, offline: undefined }
     }
   }
 }

@@ -19,7 +19,10 @@ type FollowOptions = {
   readonly limit: number
   readonly signal: AbortSignal | undefined
   readonly onScanned: (scanned: Scanned, bytes: number) => void
+  /** Called after each fetch that has advanced the positions, also without matches. */
   readonly onMatches: (matches: readonly Match[], skipped: number) => Promise<void> | void
+  /** Called if the offset `from` doesn't exist, so that a partition continues at `to`. */
+  readonly onMoved: (partition: number, from: bigint, to: bigint) => void
   /** Called whenever a fetch has waited in vain for new records. */
   readonly onQuiet: () => void
 }
@@ -32,7 +35,7 @@ type FollowOptions = {
 const intervalMs = 100
 const partitionBytesMax = 4 * 1024 * 1024
 
-/** Advances the positions until the signal is aborted. */
+/** Advances the positions until the signal is aborted. The caller may add partitions meanwhile. */
 export async function follow(
   positions: Map<number, bigint>,
   options: FollowOptions,
@@ -50,7 +53,9 @@ export async function follow(
     for (const [partition, answer] of answers) {
       if (answer === 'moved') {
         const at = { topic, partition, offset: positions.get(partition)! }
-        positions.set(partition, await findNearestOffset(cluster, at))
+        const nearest = await findNearestOffset(cluster, at)
+        positions.set(partition, nearest)
+        options.onMoved(partition, at.offset, nearest)
       } else if (answer.bytes.length > 0) arrived.push([partition, answer])
     }
     if (arrived.length > 0) await handOut(arrived, positions, options)
@@ -85,7 +90,7 @@ async function handOut(
   matches.sort((one, other) => Number(one.timestamp - other.timestamp))
   const shown = matches.length > limit ? matches.slice(-limit) : matches
   skipped += matches.length - shown.length
-  if (shown.length > 0) await onMatches(shown, skipped)
+  await onMatches(shown, skipped)
 }
 
 /**

@@ -1,6 +1,6 @@
 import type { Cluster } from '../../client/cluster.ts'
+import { searchMatches, searchRange } from './matches.ts'
 import type { Match } from './scan.ts'
-import { searchMatches, searchRange } from './search.ts'
 import type { MessageQuery } from './types.ts'
 
 /**

@@ -1,7 +1,13 @@
+import { exactText } from '../../base/format.ts'
 import { groupBy } from '../../base/group-by.ts'
 import type { SearchOutage, SearchProgress, TopicChange } from './types.ts'
 
 const partitionsMax = 5
+
+function namePartitions(numbers: readonly number[]): string {
+  const more = numbers.length > partitionsMax ? ` and ${numbers.length - partitionsMax} more` : ''
+  return `partition${numbers.length === 1 ? '' : 's'} ${numbers.slice(0, partitionsMax).join(', ')}${more}`
+}
 
 /**
  * A sentence for each reason why a search could not read some records. Without them, a record might
@@ -10,19 +16,34 @@ const partitionsMax = 5
 export function notSearched({
   outages = [],
   unreadable,
-}: Pick<SearchProgress, 'outages' | 'unreadable'>): string[] {
+  deleted = 0,
+  truncated = [],
+  joinedByTime = [],
+}: Pick<
+  SearchProgress,
+  'outages' | 'unreadable' | 'deleted' | 'truncated' | 'joinedByTime'
+>): string[] {
   const explain = ({ reason, brokers, message }: SearchOutage) =>
     reason === 'leaderless' ? `the replicas are on broker ${brokers.join(', ')}` : message
   const sentences = [...groupBy(outages, explain)].map(([text, alike]) => {
     const numbers = alike.map(({ partition }) => partition)
-    const more = numbers.length > partitionsMax ? ` and ${numbers.length - partitionsMax} more` : ''
-    const [noun, has, was] =
-      numbers.length === 1 ? ['partition', 'has', 'was'] : ['partitions', 'have', 'were']
+    const [has, was] = numbers.length === 1 ? ['has', 'was'] : ['have', 'were']
     const state = alike[0]!.reason === 'leaderless' ? `${has} no leader and ${was}` : was
-    return `${noun} ${numbers.slice(0, partitionsMax).join(', ')}${more} ${state} skipped; ${text}`
+    return `${namePartitions(numbers)} ${state} skipped; ${text}`
   })
   if (unreadable === 1) sentences.push('1 corrupt batch could not be read')
   else if (unreadable > 1) sentences.push(`${unreadable} corrupt batches could not be read`)
+  if (deleted === 1) sentences.push('1 record was deleted before it could be read')
+  else if (deleted > 1)
+    sentences.push(`up to ${exactText(deleted)} records were deleted before they could be read`)
+  if (truncated.length > 0)
+    sentences.push(
+      `the log was truncated in ${namePartitions(truncated)}, so records may be gone or missing`,
+    )
+  if (joinedByTime.length > 0)
+    sentences.push(
+      `${namePartitions(joinedByTime)} had no leader at first, so new records with earlier timestamps may be missing`,
+    )
   return sentences
 }
 

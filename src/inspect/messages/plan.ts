@@ -190,7 +190,11 @@ export class SearchPlan<M extends Found> {
    * was searched.
    */
   rest(): Positions | null {
-    if (this.isOver) return null
+    return this.isOver ? null : this.positions
+  }
+
+  /** Where the search is in each partition, not counting matches that haven't been taken. */
+  get positions(): Positions {
     return this.#partitions.map((each) => {
       const next = each.matches.at(-1)
       const offset =

@@ -3,6 +3,7 @@ import { listOffsets, type OffsetSpec } from '../../client/admin/offsets.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { orThrow } from '../../client/result.ts'
 import { Unavailable } from '../../client/unavailable.ts'
+import { isBackwards } from './coverage.ts'
 import type { Direction, OffsetRange } from './plan.ts'
 import type { MessageQuery } from './types.ts'
 
@@ -13,7 +14,15 @@ export type SearchRanges = {
   readonly begins: readonly bigint[]
   /** The partitions that have no range, because their leaders are out. */
   readonly outages: ReadonlyMap<number, Unavailable>
+  /** As in `SearchResult`. */
+  readonly isCutAtUntil: boolean
 }
+
+/**
+ * Timestamps needn't ascend, so records after the first one from `until` on may still match. If
+ * there are no more than these, stopping early saves too little to risk that.
+ */
+const lateOffsetsMax = 10_000n
 
 export async function findRanges(
   cluster: Cluster,
@@ -24,6 +33,7 @@ export async function findRanges(
     until,
     allowsUnorderedTimes,
     before,
+    offline,
     isCommittedOnly = false,
   }: MessageQuery,
   all: readonly number[],
@@ -43,24 +53,31 @@ export async function findRanges(
   const atTime = (time: number | undefined) =>
     time === undefined ? null : at(BigInt(Math.floor(time)))
   const start = typeof from === 'object' && 'time' in from ? from.time : since
-  const [begins, ends, starts, stops] = await Promise.all([
+  const [begins, ends, starts, stops, returns] = await Promise.all([
     at('earliest'),
     at('latest'),
     atTime(start),
     atTime(allowsUnorderedTimes ? undefined : until),
+    atTime(offline?.since),
   ])
   const positions = positionsIn(from)
   const limits = new Map(before?.map(({ partition, offset }) => [partition, offset]))
-  const direction = from === 'newest' || isOlder(from) ? 'older' : 'newer'
+  const direction = isBackwards(from) ? 'older' : 'newer'
   const partitions = all.filter((partition) => !outages.has(partition))
-  const ranges = partitions.map((partition) => {
-    const [begin, last] = [begins.get(partition)!, ends.get(partition)!]
-    // −1 means that no record is as late as that.
-    const stop = within(stops?.get(partition) ?? last, { begin, last })
-    const end = within(limits.get(partition) ?? stop, { begin, last: stop })
+  // −1 means that no record is as late as that.
+  const bounds = partitions.map((partition) => {
+    const begin = begins.get(partition)!
+    const logEnd = ends.get(partition)!
+    const last = within(limits.get(partition) ?? logEnd, { begin, last: logEnd })
+    return { partition, begin, last, stop: within(stops?.get(partition) ?? last, { begin, last }) }
+  })
+  const late = bounds.reduce((sum, { last, stop }) => sum + last - stop, 0n)
+  const isCutAtUntil = late > lateOffsetsMax
+  const ranges = bounds.map(({ partition, begin, last, stop }) => {
+    const end = isCutAtUntil ? stop : last
     const first =
       from === 'live' ? end : within(starts?.get(partition) ?? begin, { begin, last: end })
-    const position = positions?.get(partition)
+    const position = (offline?.partitions.includes(partition) ? returns : positions)?.get(partition)
     if (position === undefined) return { partition, start: first, end }
     const reached = within(position, { begin: first, last: end })
     return direction === 'older'
@@ -72,6 +89,7 @@ export async function findRanges(
     ranges,
     begins: partitions.map((partition) => begins.get(partition)!),
     outages,
+    isCutAtUntil,
   }
 }
 
@@ -79,8 +97,6 @@ function within(offset: bigint, { begin, last }: { begin: bigint; last: bigint }
   if (offset < 0n || offset > last) return last
   return offset < begin ? begin : offset
 }
-
-const isOlder = (from: MessageQuery['from']): boolean => typeof from === 'object' && 'older' in from
 
 /** The position in each partition. Null if the search begins at an end of the log or at a time. */
 export function positionsIn(from: MessageQuery['from']): {

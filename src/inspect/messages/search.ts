@@ -1,70 +1,19 @@
-/** Searches the records of a topic, and can follow it. */
-
-import { joinSome } from '../../base/format.ts'
-import { partitionForKey } from '../../base/murmur2.ts'
-import { zeroUuid } from '../../base/uuid.ts'
+/** The entry to the search: for the bytes of records, or for a console's views of them. */
 import type { Cluster } from '../../client/cluster.ts'
-import { TopicDeleted } from '../../client/deleted-topic.ts'
-import { TopicReader } from '../../client/topic-reader.ts'
-import { toGap, Unavailable } from '../../client/unavailable.ts'
-import type { RecordDecoder } from '../../record-json/record-view.ts'
 import { AbortedRecords, markOutcome } from './aborted.ts'
-import { findExistingTopic } from './existing-topic.ts'
-import { type RecordFilter, recordFilter } from './filter.ts'
-import { follow } from './follow.ts'
+import { isFollowing } from './coverage.ts'
+import { type MatchEvents, searchMatches } from './matches.ts'
 import { decodedView } from './message-view.ts'
-import { PatternGuard } from './pattern-guard.ts'
-import { type OffsetRange, SearchPlan, type Window } from './plan.ts'
-import { findRanges, positionsIn, type SearchRanges } from './ranges.ts'
-import { type Match, messageOf, recordOf, type Scanned } from './scan.ts'
-import type {
-  MessageFilter,
-  MessageQuery,
-  MessageView,
-  Positions,
-  SearchOutage,
-  SearchProgress,
-  SearchResult,
-} from './types.ts'
-import { WindowReader } from './windows.ts'
+import { searchEverywhere } from './passes.ts'
+import { type Match, messageOf, recordOf } from './scan.ts'
+import type { MessageQuery, MessageView, SearchResult } from './types.ts'
 
-export type SearchEvents = {
-  /**
-   * Called with the matches in the order of the search. `skipped` is the number of earlier matches
-   * that were only counted, because there were more than `MessageQuery.limit`.
-   */
+export { type MatchEvents, searchEverywhere, searchMatches }
+
+export type SearchEvents = Omit<MatchEvents, 'onMatches' | 'allowsGaps'> & {
+  /** As `MatchEvents.onMatches`. */
   readonly onFound: (messages: readonly MessageView[], more: { readonly skipped: number }) => void
-  readonly onProgress?: (progress: SearchProgress) => void
-  /** Stops the search. The result then has the positions from which it can continue. */
-  readonly signal?: AbortSignal
-  /** Skips partitions whose leaders are out instead of failing. The progress names them. */
-  readonly allowsGaps?: boolean
-  /** Shows the filter, and the reader, records with schemas as JSON. */
-  readonly decoder?: RecordDecoder | undefined
 }
-
-/** The events for code that needs the bytes of the records. */
-export type MatchEvents = Omit<SearchEvents, 'onFound'> & {
-  /** Called with the matches. The search waits until the promise resolves. */
-  readonly onMatches: (
-    matches: readonly Match[],
-    skipped: number,
-    topicId: string,
-  ) => Promise<void> | void
-}
-
-const progressMs = 100
-/**
- * How long the broker waits for new records while a search follows the topic. Each fetch costs the
- * broker some time for every partition, so the wait is longer with many partitions. But a fetch of
- * a stopped search may still be waiting, and delays the first records of the next search.
- */
-const followWaitMs = { min: 500, max: 2000, perPartition: 2 }
-/**
- * The smallest first window with a filter. Most records do not match, so it is larger than the
- * limit.
- */
-const filteredOffsetsMin = 1000
 
 /** Throws a ConditionError for an invalid filter, and a KafkaError if the topic does not exist. */
 export function searchMessages(
@@ -76,277 +25,29 @@ export function searchMessages(
   const { decoder } = events
   decoder?.refresh()
   const aborted = new AbortedRecords(cluster)
-  return searchMatches(cluster, query, {
+  async function onMatches(matches: readonly Match[], skipped: number, topicId: string) {
+    const messages: MessageView[] = []
+    for (const match of matches) {
+      const message = messageOf(topic, match)
+      const record = recordOf(topic, match)
+      const asked = decoder?.decode(record) ?? record
+      const decoded = asked instanceof Promise ? await asked : asked
+      const view = { ...decodedView(message, decoded, partBytesMax), topicId }
+      const outcome = match.isTransactional
+        ? await aborted.findOutcome(view, match.offset)
+        : 'committed'
+      messages.push(markOutcome(view, outcome))
+    }
+    onFound(messages, { skipped })
+  }
+  if (isFollowing(query)) {
+    return searchMatches(cluster, query, { ...events, allowsGaps: true, onMatches })
+  }
+  return searchEverywhere(cluster, query, {
     ...events,
-    allowsGaps: true,
-    onMatches: async (matches, skipped, topicId) => {
-      const messages: MessageView[] = []
-      for (const match of matches) {
-        const message = messageOf(topic, match)
-        const record = recordOf(topic, match)
-        const asked = decoder?.decode(record) ?? record
-        const decoded = asked instanceof Promise ? await asked : asked
-        const view = { ...decodedView(message, decoded, partBytesMax), topicId }
-        const outcome = match.isTransactional
-          ? await aborted.findOutcome(view, match.offset)
-          : 'committed'
-        messages.push(markOutcome(view, outcome))
-      }
-      onFound(messages, { skipped })
+    async onMatches(matches, topicId) {
+      await onMatches(matches, 0, topicId)
+      return matches.length
     },
   })
-}
-
-export async function searchMatches(
-  cluster: Cluster,
-  given: MessageQuery,
-  events: MatchEvents,
-): Promise<SearchResult> {
-  const query = withDecodedKey(given, events.decoder)
-  const { since, until, filter = {} } = query
-  const { clock } = cluster.settings.host
-  const guarded = { guard: new PatternGuard(clock), signal: events.signal }
-  const compiled = filterFor(filter, { now: clock.now(), since, until, ...guarded }, events.decoder)
-  const { topicId, partitions, partitionOfKey } = await choosePartitions(cluster, query)
-  // Without gaps, the lookup waits for an election.
-  const leaderless = (events.allowsGaps ? partitions : []).flatMap((partition) => {
-    const error = cluster.outages.findSkippable({ topic: query.topic, partition })
-    return error === null ? [] : [[partition, error] as const]
-  })
-  const skipped = new Map(leaderless)
-  const ranges = await findRanges(
-    cluster,
-    query,
-    partitions.filter((partition) => !skipped.has(partition)),
-  )
-  for (const [partition, error] of ranges.outages) {
-    if (!events.allowsGaps) throw error
-    skipped.set(partition, error)
-  }
-  const outages = [...skipped].map(([partition, error]) => ({ partition, ...toGap(error) }))
-  const search = new Search(cluster, query, { topicId, ranges, outages, filter: compiled, events })
-  return { ...(await search.run()), partitionOfKey }
-}
-
-/** Searches backwards in a range that the caller has just looked up. */
-export async function searchRange(
-  cluster: Cluster,
-  query: MessageQuery,
-  range: OffsetRange,
-  events: MatchEvents,
-): Promise<void> {
-  const ranges = {
-    direction: 'older' as const,
-    ranges: [range],
-    begins: [range.start],
-    outages: new Map(),
-  }
-  const topicId = cluster.cache.idOf(query.topic) ?? zeroUuid
-  await new Search(cluster, query, { topicId, ranges, outages: [], filter: null, events }).run()
-}
-
-/** The text of a decoded key doesn't say which partition its bytes hash to. */
-function withDecodedKey(query: MessageQuery, decoder: RecordDecoder | undefined): MessageQuery {
-  const { filter } = query
-  if (filter?.key === undefined || decoder?.normalizeKey === undefined) return query
-  const key = decoder.normalizeKey(filter.key)
-  return { ...query, filter: { ...filter, key, isInAnyPartition: true } }
-}
-
-/** Filters remember where they have searched, so decoded records have one of their own. */
-function filterFor(
-  filter: MessageFilter,
-  given: Parameters<typeof recordFilter>[1],
-  decoder: RecordDecoder | undefined,
-): RecordFilter | null {
-  const compiled = recordFilter(filter, given)
-  if (compiled === null || decoder === undefined) return compiled
-  return { ...compiled, decoded: { decoder, matches: recordFilter(filter, given)!.matches } }
-}
-
-/** The partitions that the query names, or all. */
-async function choosePartitions(
-  cluster: Cluster,
-  { topic, topicId, partitions, from, filter }: MessageQuery,
-) {
-  const known = await findExistingTopic(cluster, topic, topicId)
-  const positions = positionsIn(from)
-  const isAnywhere = filter?.isInAnyPartition === true || known.partitions.length === 1
-  const key = isAnywhere ? undefined : filter?.key
-  const partitionOfKey =
-    key === undefined ? null : partitionForKey(Buffer.from(key), known.partitions.length)
-  const wanted = known.partitions.filter(
-    ({ partition }) =>
-      (partitions?.includes(partition) ?? true) &&
-      (positions === null || positions.get(partition) !== undefined) &&
-      (partitionOfKey === null || partition === partitionOfKey),
-  )
-  return {
-    topicId: known.topicId,
-    partitions: wanted.map(({ partition }) => partition),
-    partitionOfKey,
-  }
-}
-
-type Given = {
-  readonly topicId: string
-  readonly ranges: SearchRanges
-  readonly outages: SearchOutage[]
-  readonly filter: RecordFilter | null
-  readonly events: MatchEvents
-}
-
-class Search {
-  readonly #cluster: Cluster
-  readonly #query: MessageQuery
-  readonly #given: Given
-  readonly #plan: SearchPlan<Match>
-  readonly #limit: number
-  readonly #progress = { tested: 0, fetchedBytes: 0, unreadable: 0, found: 0 }
-  #reportedAt = Number.NEGATIVE_INFINITY
-
-  constructor(cluster: Cluster, query: MessageQuery, given: Given) {
-    this.#cluster = cluster
-    this.#query = query
-    this.#given = given
-    this.#limit = query.limit ?? Number.POSITIVE_INFINITY
-    const { direction, ranges } = given.ranges
-    const share = Math.ceil(this.#limit / Math.max(1, ranges.length))
-    const offsets = given.filter === null ? share : Math.max(share, filteredOffsetsMin)
-    this.#plan = new SearchPlan(direction, ranges, { firstOffsets: Math.min(offsets, 2 ** 30) })
-  }
-
-  async run(): Promise<Omit<SearchResult, 'partitionOfKey'>> {
-    const { signal } = this.#given.events
-    const follows = this.#follows
-    const limit = follows ? Number.POSITIVE_INFINITY : this.#limit
-    const reader = this.#windowReader(limit)
-    let taken = 0
-    while (signal?.aborted !== true) {
-      const matches = this.#plan.take(limit - taken)
-      taken += matches.length
-      if (matches.length > 0) await this.#handOut(matches, 0)
-      const windows = taken < limit ? this.#plan.windows() : []
-      if (windows.length === 0) break
-      const results = await reader.read(windows).catch((error) => this.#skip(windows, error))
-      for (const searched of results) this.#plan.add(searched)
-    }
-    const positions = follows && signal?.aborted !== true ? await this.#follow() : null
-    this.#report({ isLast: true })
-    const isStopped = signal?.aborted === true
-    return {
-      why: isStopped ? 'stopped' : this.#plan.isOver ? 'end' : 'limit',
-      progress: this.#progressNow(),
-      ...this.#ends(positions),
-    }
-  }
-
-  /** Drops the partitions of a leader that has gone out. The other windows are read again. */
-  #skip(windows: readonly Window[], error: unknown): [] {
-    if (error instanceof TopicDeleted) throw this.#explainDeletion(error)
-    if (!(error instanceof Unavailable) || !this.#given.events.allowsGaps) throw error
-    const lost = windows.filter(({ partition }) => {
-      const leader = this.#cluster.leaderOf(this.#query.topic, partition)
-      return leader === null ? error.reason === 'leaderless' : error.brokers.includes(leader.id)
-    })
-    if (lost.length === 0) throw error
-    for (const { partition } of lost) {
-      this.#plan.drop(partition)
-      this.#given.outages.push({ partition, ...toGap(error) })
-    }
-    return []
-  }
-
-  #explainDeletion({ topic, message }: TopicDeleted): TopicDeleted {
-    const rest = new Map(this.#plan.rest()?.map(({ partition, offset }) => [partition, offset]))
-    const unread = this.#given.ranges.ranges.flatMap(({ partition, start, end }) => {
-      const reached = rest.get(partition)!
-      const [from, to] = this.#plan.direction === 'older' ? [start, reached] : [reached, end]
-      return from < to ? `${from} to ${to - 1n} of partition ${partition}` : []
-    })
-    return new TopicDeleted(topic, `${message}, so offsets ${joinSome(unread)} weren't searched`)
-  }
-
-  get #follows(): boolean {
-    const { from, follows = false } = this.#query
-    return (follows || from === 'live') && this.#plan.direction === 'newer'
-  }
-
-  #windowReader(limit: number): WindowReader {
-    const { topic, isCommittedOnly = false } = this.#query
-    const { topicId, filter, events } = this.#given
-    return new WindowReader({
-      ...{ cluster: this.#cluster, topic, filter, limit },
-      reader: new TopicReader(this.#cluster, topic, { topicId, isCommittedOnly }),
-      direction: this.#plan.direction,
-      signal: events.signal,
-      onScanned: (scanned, bytes) => this.#count(scanned, bytes),
-    })
-  }
-
-  async #follow(): Promise<ReadonlyMap<number, bigint>> {
-    const { topic, isCommittedOnly = false } = this.#query
-    const { topicId, ranges, filter, events } = this.#given
-    const positions = new Map(ranges.ranges.map(({ partition, end }) => [partition, end]))
-    const { min, max, perPartition } = followWaitMs
-    const waitMs = Math.min(max, Math.max(min, perPartition * positions.size))
-    const waits = { topicId, isCommittedOnly, waitMs, bytesMin: 1 }
-    await follow(positions, {
-      ...{ cluster: this.#cluster, topic, filter, limit: this.#limit },
-      reader: new TopicReader(this.#cluster, topic, waits),
-      signal: events.signal,
-      onScanned: (scanned, bytes) => this.#count(scanned, bytes),
-      onMatches: (matches, skipped) => this.#handOut(matches, skipped),
-      // The last records may have arrived too soon after a report, so report them now.
-      onQuiet: () => this.#report({ isLast: true }),
-    })
-    return positions
-  }
-
-  #handOut(matches: readonly Match[], skipped: number): Promise<void> | void {
-    this.#progress.found += matches.length + skipped
-    return this.#given.events.onMatches(matches, skipped, this.#given.topicId)
-  }
-
-  #count({ tested, unreadable }: Scanned, bytes: number): void {
-    this.#progress.tested += tested
-    this.#progress.unreadable += unreadable
-    this.#progress.fetchedBytes += bytes
-    this.#report({ isLast: false })
-  }
-
-  #report({ isLast }: { isLast: boolean }): void {
-    const now = this.#cluster.settings.host.clock.monotonic()
-    if (!isLast && now - this.#reportedAt < progressMs) return
-    this.#reportedAt = now
-    this.#given.events.onProgress?.(this.#progressNow())
-  }
-
-  #progressNow(): SearchProgress {
-    const { topicId, outages } = this.#given
-    const withoutLeader = outages.map(({ partition }) => partition)
-    const { share, reached } = this.#plan
-    return {
-      ...this.#progress,
-      topicId,
-      withoutLeader,
-      ...(outages.length > 0 && { outages }),
-      share,
-      reached,
-    }
-  }
-
-  /** The positions from which searches in both directions can continue. */
-  #ends(followed: ReadonlyMap<number, bigint> | null) {
-    const { direction, ranges, begins } = this.#given.ranges
-    const at = (edge: 'start' | 'end'): Positions =>
-      ranges.map(({ partition, [edge]: offset }) => ({ partition, offset }))
-    if (direction === 'older') return { older: this.#plan.rest(), newer: at('end') }
-    const hasOlder = ranges.some(({ start }, index) => start > begins[index]!)
-    const newer =
-      followed === null
-        ? (this.#plan.rest() ?? at('end'))
-        : [...followed].map(([partition, offset]) => ({ partition, offset }))
-    return { older: hasOlder ? at('start') : null, newer }
-  }
 }

@@ -54,8 +54,8 @@ export interface MessageFilter {
   /** Whether `text` ignores upper and lower case. */
   readonly ignoresCase?: boolean
   /**
-   * The complete key. Only the partition for the usual hash of this key is searched, unless
-   * `isInAnyPartition` is set, because a producer may use another partitioner.
+   * The complete key. A search that neither follows the topic nor names partitions or positions
+   * only reads the key's partition, unless `isInAnyPartition` is set.
    */
   readonly key?: string
   readonly isInAnyPartition?: boolean
@@ -80,7 +80,15 @@ export type SearchStart =
   | { readonly older: Positions }
   | { readonly newer: Positions }
 
-export interface MessageQuery {
+/** Where a search that follows the topic continues, without missing or repeating a record. */
+export interface Bookmark {
+  /** For `{ newer }`. Any other partition was added later, and is read from its beginning. */
+  readonly next: Positions
+  /** The partitions that have had no leader since the search began at this time. */
+  readonly offline?: { readonly partitions: readonly number[]; readonly since: number } | undefined
+}
+
+export interface MessageQuery extends Pick<Bookmark, 'offline'> {
   readonly topic: string
   /** The topic that the query's offsets belong to. By default, the one that has the name now. */
   readonly topicId?: string | undefined
@@ -128,6 +136,12 @@ export interface SearchProgress {
   readonly withoutLeader: readonly number[]
   /** Why, for each of them. */
   readonly outages?: readonly SearchOutage[]
+  /** The number of offsets that were deleted before a search that follows the topic read them. */
+  readonly deleted?: number
+  /** The partitions whose logs have ended before the offset that such a search had reached. */
+  readonly truncated?: readonly number[]
+  /** The partitions that such a search has entered by timestamp, because they had been offline. */
+  readonly joinedByTime?: readonly number[]
 }
 
 /** What has happened to the topic that a search follows. One that has `returned` has its old ID. */
@@ -148,6 +162,10 @@ export interface SearchResult {
   readonly newer: Positions
   /** The only partition that was searched, according to the hash of the key. Null if all were. */
   readonly partitionOfKey: number | null
+  /** Whether the connection's settings name the hash. Otherwise it's Java's. */
+  readonly hasOwnPartitioner: boolean
+  /** Whether a partition was only read up to its first record from `until` on. */
+  readonly isCutAtUntil: boolean
 }
 
 /** Copies records to another topic, or to the topic from which they came. */

@@ -21,6 +21,8 @@ type WindowsOptions = {
   readonly limit: number
   readonly signal: AbortSignal | undefined
   readonly onScanned: (scanned: Scanned, bytes: number) => void
+  /** Called if the records between these offsets no longer exist. */
+  readonly onMoved: (partition: number, from: bigint, to: bigint) => void
 }
 
 type Reading = {
@@ -101,6 +103,7 @@ export class WindowReader {
     const { cluster, topic } = this.#options
     const { partition, to } = reading.window
     const offset = await findNearestOffset(cluster, { topic, partition, offset: reading.next })
+    this.#options.onMoved(partition, reading.next, smaller(offset, to))
     if (offset > reading.next && offset < to) reading.next = offset
     else end(reading)
   }

@@ -1,8 +1,8 @@
 /** `jackdaw find` returns to the partitions that it skipped, if their leader is back in time. */
 import { expect, onTestFinished, test } from 'vitest'
-import { searchEverywhere } from '../../../src/cli/commands/find/search.ts'
 import { Cluster } from '../../../src/client/cluster.ts'
 import { pause } from '../../../src/host/clock.ts'
+import { searchEverywhere } from '../../../src/inspect/messages/search.ts'
 import { apiVersions } from '../../../src/protocol/apis/api-versions.ts'
 import { encodeBatch } from '../../../src/protocol/batch/encode.ts'
 import { ScriptedCluster } from '../../client/support/scripted-cluster.ts'

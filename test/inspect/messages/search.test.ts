@@ -1,9 +1,10 @@
 import { expect, test } from 'vitest'
 import { partitionForKey } from '../../../src/base/murmur2.ts'
 import { Cluster } from '../../../src/client/cluster.ts'
+import { continueQuery, isComplete } from '../../../src/inspect/messages/coverage.ts'
 import { notSearched } from '../../../src/inspect/messages/not-searched.ts'
 import { searchMessages } from '../../../src/inspect/messages/search.ts'
-import type { MessageQuery, MessageView } from '../../../src/inspect/messages/types.ts'
+import type { Bookmark, MessageQuery, MessageView } from '../../../src/inspect/messages/types.ts'
 import { fetch } from '../../../src/protocol/apis/fetch.ts'
 import { controlKey } from '../../../src/protocol/batch/control.ts'
 import { encodeBatch, type NewRecord } from '../../../src/protocol/batch/encode.ts'
@@ -44,6 +45,7 @@ async function begin(partitionCount: number, { brokers = 1 } = {}) {
   const search = async (query: Partial<MessageQuery>, signal?: AbortSignal) => {
     const found: MessageView[] = []
     let skipped = 0
+    let bookmark: Bookmark | undefined
     const searching = searchMessages(
       cluster,
       { topic: 't', from: 'newest', ...query },
@@ -52,13 +54,42 @@ async function begin(partitionCount: number, { brokers = 1 } = {}) {
           found.push(...messages)
           skipped += more.skipped
         },
+        onAdvance: (reached) => {
+          bookmark = reached
+        },
         ...(signal === undefined ? {} : { signal }),
       },
     )
     const result = await play(scripted.clock, searching)
-    return { result, skipped, found, values: found.map(({ value }) => value?.text ?? null) }
+    return {
+      result,
+      skipped,
+      bookmark,
+      found,
+      values: found.map(({ value }) => value?.text ?? null),
+    }
   }
-  return { scripted, cluster, partitions, search }
+  /** Follows the topic while `act` runs. Returns the query that continues there, too. */
+  const follow = async (query: Partial<MessageQuery>, act: () => unknown = () => {}) => {
+    const stop = new AbortController()
+    const following = search(query, stop.signal)
+    await pass(scripted.clock, 1000)
+    await act()
+    await pass(scripted.clock, 5000)
+    stop.abort()
+    const { values, bookmark, result } = await following
+    const rest = {
+      from: { newer: bookmark?.next ?? [] },
+      offline: bookmark?.offline,
+      follows: true,
+    }
+    return { values, rest, notes: notSearched(result.progress) }
+  }
+  const addPartition = () => {
+    partitions.push(scripted.addTopic('spare', [1])[0]!)
+    return partitions.at(-1)!
+  }
+  return { scripted, cluster, partitions, search, follow, addPartition }
 }
 
 /** Ten records in each partition. The partitions take turns, with a second between two records. */
@@ -142,6 +173,53 @@ test('a search for a key reads only the partition of its hash, unless the user w
   const all = await search({ filter: { key: 'user-1', isInAnyPartition: true } })
   expect(all.values.toSorted()).toEqual(['in 0', 'in 1', 'in 2', 'in 3'])
 })
+
+const ownPartition = partitionForKey(bytes('user-1'), 4)
+const otherPartition = (ownPartition + 1) % 4
+
+test.each([
+  { how: 'in all partitions', query: {} },
+  { how: 'in a chosen partition', query: { partitions: [otherPartition] } },
+])('a search $how finds a key that another hash has placed', async ({ query }) => {
+  const { search, partitions } = await begin(4)
+  append(partitions[otherPartition]!, [{ key: 'user-1', value: 'elsewhere' }])
+  const { values, result } = await search({ ...query, filter: { key: 'user-1' } })
+  expect(values).toEqual(['elsewhere'])
+  expect(isComplete(result)).toBe(true)
+})
+
+test.each([
+  { pass: 'first', partition: ownPartition },
+  { pass: 'second', partition: otherPartition },
+])('the $pass pass for a key continues after a partition was added', async ({ partition }) => {
+  const { search, partitions, addPartition, cluster, scripted } = await begin(4)
+  append(
+    partitions[partition]!,
+    ['a', 'b', 'c'].map((value) => ({ key: 'user-1', value })),
+  )
+  const query = { topic: 't', from: 'newest', filter: { key: 'user-1' }, limit: 2 } as const
+  const first = await search(query)
+  addPartition()
+  await play(scripted.clock, cluster.metadata(['t']))
+  const rest = await search(continueQuery(query, first.result)!)
+  expect([first.values, rest.values]).toEqual([['c', 'b'], ['a']])
+})
+
+test.each([
+  { times: [12, 9, 1], later: 0, found: ['9'], isWhole: true },
+  { times: [9, 12, 9.5], later: 0, found: ['9', '9.5'], isWhole: true },
+  { times: [12, 9, 1], later: 20_000, found: ['9'], isWhole: true },
+  { times: [9, 12, 9.5], later: 20_000, found: ['9'], isWhole: false },
+])(
+  'a search from 9 to 10 in $times and $later later records knows whether it is complete',
+  async ({ times, later, found, isWhole }) => {
+    const { search, partitions } = await begin(1)
+    for (const time of times) append(partitions[0]!, [{ value: `${time}`, at: 1000 * time }])
+    if (later > 0) append(partitions[0]!, Array(later).fill({ at: 13_000 }))
+    const { values, result } = await search({ from: 'oldest', since: 9000, until: 10_000 })
+    expect([values, isComplete(result)]).toEqual([found, isWhole])
+  },
+)
 
 test('a search leaves out markers, and aborted records on request, and counts only records', async () => {
   const { search, partitions, scripted } = await begin(1)
@@ -252,6 +330,81 @@ test('a search that follows a topic first returns the existing records', async (
   await pass(scripted.clock, 1000)
   stop.abort()
   expect((await following).values).toEqual(['v8', 'v9', 'new'])
+})
+
+test('a live search for a key reads every partition', async () => {
+  const { follow, partitions } = await begin(4)
+  const { values } = await follow({ from: 'live', filter: { key: 'user-1' } }, () =>
+    append(partitions[otherPartition]!, [{ key: 'user-1', value: 'elsewhere' }]),
+  )
+  expect(values).toEqual(['elsewhere'])
+})
+
+test.each([
+  { what: 'all partitions', query: {}, found: ['added'] },
+  { what: 'a chosen partition', query: { partitions: [0] }, found: [] },
+])('a live search of $what lists $found of a new partition', async ({ query, found }) => {
+  const { follow, addPartition } = await filled(1)
+  const { values } = await follow({ ...query, from: 'live' }, () =>
+    append(addPartition(), [{ value: 'added' }]),
+  )
+  expect(values).toEqual(found)
+})
+
+test('a live search continues at its bookmark, whatever the timestamps', async () => {
+  const { follow, partitions, addPartition } = await filled(2)
+  const first = await follow({ from: 'live' }, () =>
+    append(partitions[0]!, [{ value: 'ahead', at: 9e12 }]),
+  )
+  append(partitions[1]!, [{ value: 'behind', at: 1 }])
+  append(addPartition(), [{ value: 'added', at: 2 }])
+  const second = await follow(first.rest)
+  expect([first.values, second.values, second.notes]).toEqual([['ahead'], ['behind', 'added'], []])
+  expect((await follow(second.rest)).values).toEqual([])
+})
+
+test.each([{ isResumed: false }, { isResumed: true }])(
+  'a live search enters a partition that was offline at its start time (%o)',
+  async ({ isResumed }) => {
+    const { follow, partitions, scripted } = await filled(2)
+    scripted.move('t', 1, -1)
+    const comeBack = () => {
+      append(partitions[1]!, [{ value: 'new', at: scripted.clock.now() }])
+      scripted.move('t', 1, 1)
+    }
+    const start = isResumed ? (await follow({ from: 'live' })).rest : ({ from: 'live' } as const)
+    const { values, notes } = await follow(start, comeBack)
+    expect(values).toEqual(['new'])
+    expect(notes).toEqual([expect.stringMatching(/^partition 1 had no leader at first/)])
+  },
+)
+
+test('a live search keeps the offset of a partition that is offline when it resumes', async () => {
+  const { follow, partitions, scripted, cluster } = await filled(2)
+  const first = await follow({ from: 'live' })
+  append(partitions[1]!, [{ value: 'new' }])
+  scripted.move('t', 1, -1)
+  await play(scripted.clock, cluster.metadata(['t']))
+  const second = await follow(first.rest)
+  expect(second.notes).toEqual([expect.stringMatching(/^partition 1 has no leader/)])
+  const third = await follow(second.rest, () => scripted.move('t', 1, 1))
+  expect([third.values, third.notes]).toEqual([['new'], []])
+})
+
+test('a live search that resumes says what was deleted or truncated meanwhile', async () => {
+  const { follow, partitions } = await filled(2)
+  const { rest } = await follow({ from: 'live' })
+  for (const value of ['gone', 'gone', 'kept']) append(partitions[0]!, [{ value }])
+  partitions[0]!.batches.splice(0, 12)
+  partitions[0]!.logStartOffset = 12n
+  partitions[1]!.batches.splice(5)
+  expect(await follow(rest)).toMatchObject({
+    values: ['kept'],
+    notes: [
+      'up to 2 records were deleted before they could be read',
+      'the log was truncated in partition 1, so records may be gone or missing',
+    ],
+  })
 })
 
 test('a large value is cut between two characters', async () => {
