@@ -31,16 +31,6 @@ export const mapChunks = (input: Input, convert: (bytes: Uint8Array) => Uint8Arr
     end,
   }))
 
-/** The same input, whose chunks `watch` sees first. */
-export const watchChunks = (input: Input, watch: (bytes: Uint8Array) => void): Input =>
-  wrapInput(input, input.sizeBytes ?? 0, ({ chunk, end }) => ({
-    chunk(bytes) {
-      watch(bytes)
-      chunk(bytes)
-    },
-    end,
-  }))
-
 function wrapInput(input: Input, sizeBytes: number, convert: (take: Take) => Take): Input {
   return {
     isTerminal: input.isTerminal,

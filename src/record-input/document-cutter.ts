@@ -228,7 +228,7 @@ export class DocumentCutter {
       return isIndented ? piece.write(withoutBlanks(json), 'latin1') : piece.length
     }
     if (!isUtf8(piece))
-      throw (this.#options.advice ?? new EncodingAdvice()).reject(this.#recordLine, piece)
+      throw (this.#options.advice ?? new EncodingAdvice()).reject(this.#recordLine)
     const text = JSON.parse(piece.toString()) as string
     if (/\p{Surrogate}/u.test(text)) {
       throw kafkaException(

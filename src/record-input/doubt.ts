@@ -29,21 +29,30 @@ export type DoubtKind =
   | `date in ${string}`
 
 /** Evidence that the input is being read in another way than its author meant. */
-export interface Doubt {
+export type Doubt = {
   /** A run reports each kind once. */
   readonly kind: DoubtKind
   /** What happens to the input, as a clause. */
   readonly problem: string
   /** A sentence that names the option for each reading. */
   readonly advice?: string | undefined
-  /**
-   * The default is a warning, in scripts too.
-   *
-   * - `refusal`: a terminal refuses the input instead, so an option has to confirm the reading.
-   * - `remark`: only a terminal shows it, after the summary.
-   * - `hint`: it's only shown to explain a later error, or the absence of records.
-   */
-  readonly level?: 'refusal' | 'remark' | 'hint'
+} & (
+  | {
+      /**
+       * The default is a warning, in scripts too.
+       *
+       * - `remark`: only a terminal shows it, after the summary.
+       * - `hint`: it's only shown to explain a later error, or the absence of records.
+       */
+      readonly level?: 'remark' | 'hint'
+    }
+  | Refusal
+)
+
+/** Strong evidence: the write stops before this line, unless an option confirms the reading. */
+export interface Refusal {
+  readonly level: 'refusal'
+  readonly line: number
 }
 
 export type OnDoubt = (doubt: Doubt) => void

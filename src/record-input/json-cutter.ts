@@ -6,7 +6,7 @@
  * That takes holding the lines of JSON until it ends. The documents that open the input are passed
  * on as they arrive instead, so they may have any size, and a fault in them is an error.
  */
-import { findUnbalancedLine, linesMax, windowSize } from '../protocol/batch/engine/engine.ts'
+import { findUnbalancedLine } from '../protocol/batch/engine/engine.ts'
 import {
   findJsonEnd,
   invalid,
@@ -25,7 +25,7 @@ import type { KeySeparator } from './key-separator.ts'
 import { limitJsonBytes, rejectLongInput } from './limits.ts'
 import { LineCutter } from './line-cutter.ts'
 import type { CutLines, Cutter } from './parts.ts'
-import { joinPieces, listPieces, type Piece, readPiece } from './pieces.ts'
+import { groupPieces, joinPieces, listPieces, type Piece, readPiece, readPieces } from './pieces.ts'
 
 /** Which of the arrays that end on their first line give a record for each element. */
 export type LineArrays = 'none' | 'of objects' | 'all'
@@ -120,7 +120,7 @@ export class JsonCutter implements Cutter {
       for (const line of lines) this.#takeLine(line, false, pieces)
     }
     const last = this.#cutter.finish()
-    if (last !== null) this.#takeLine(readPiece(last, 0), false, pieces)
+    for (const line of readPieces(last)) this.#takeLine(line, false, pieces)
     this.#release(pieces)
     return pieces.length === 0 ? null : joinPieces(pieces)
   }
@@ -321,6 +321,7 @@ export class JsonCutter implements Cutter {
     this.#options.onDoubt?.({
       kind: 'broken JSON',
       level: 'refusal',
+      line: first.line,
       problem: `the JSON that starts on line ${first.line} is not valid, so each of its lines becomes a record`,
       advice: 'Correct the JSON, or use --input plain to write each line as it is.',
     })
@@ -328,14 +329,3 @@ export class JsonCutter implements Cutter {
 }
 
 const isOpening = (byte: number | undefined): boolean => byte === openBrace || byte === openBracket
-
-function* groupPieces(pieces: readonly Piece[]): Generator<CutLines> {
-  for (let from = 0, to = 0; from < pieces.length; from = to) {
-    let size = pieces[to++]!.bytes.length
-    for (; to < pieces.length && to - from < linesMax; to++) {
-      size += pieces[to]!.bytes.length
-      if (size > windowSize) break
-    }
-    yield joinPieces(pieces.slice(from, to))
-  }
-}

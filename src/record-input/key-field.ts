@@ -1,4 +1,5 @@
 /** `--key-field`: takes the key of each record from its JSON value. */
+import { isUtf8 } from 'node:buffer'
 import { nearest } from '../base/nearest.ts'
 import { plainWord } from '../base/shell-word.ts'
 import { refused, type ToolError } from '../compat/tool-error.ts'
@@ -13,6 +14,7 @@ import {
   skipBlanks,
 } from '../record-json/json-syntax.ts'
 import { withoutBlanks } from '../record-json/json-text.ts'
+import { EncodingAdvice } from './encodings.ts'
 import { rejectWithAdvice } from './input-error.ts'
 import { type Part, packEach, RecordPacker } from './packed-records.ts'
 import { kafkaException } from './reader.ts'
@@ -137,15 +139,18 @@ function isName(source: Uint8Array, start: number, end: number, { name, json }: 
 function convertKey(source: Uint8Array, range: Range, line: number): Part | undefined {
   const { start, end } = range
   const first = source[start]
-  if (first === openBrace || first === openBracket)
-    return withoutBlanks(readText(source, start, end))
+  const readKey = () => {
+    if (!isUtf8(source.subarray(start, end))) throw new EncodingAdvice().reject(line)
+    return readText(source, start, end)
+  }
+  if (first === openBrace || first === openBracket) return withoutBlanks(readKey())
   if (first !== quote) return first === 0x6e ? null : undefined
   range.start++
   range.end--
   let at = start
   while (at < end && source[at] !== backslash) at++
   if (at === end) return undefined
-  const text = JSON.parse(readText(source, start, end)) as string
+  const text = JSON.parse(readKey()) as string
   if (!/\p{Surrogate}/u.test(text)) return text
   throw kafkaException(
     `Line ${line} has a key with half of a surrogate pair, which UTF-8 can't store`,

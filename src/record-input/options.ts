@@ -28,6 +28,8 @@ export interface InputOptions extends TableOptions {
   readonly valueOption?: string | undefined
   readonly hasSchema?: boolean
   readonly encoding?: string | undefined
+  /** Whether lines that aren't UTF-8 get U+FFFD, as in Kafka's tool, instead of being rejected. */
+  readonly replacesInvalidText?: boolean
   /** The key of bare values that have no other. */
   readonly fixedKey?: string | undefined
   readonly headers?: readonly Header[]

@@ -12,6 +12,8 @@ import { ownJsonHint as advice } from './reading.ts'
  */
 const fullyExaminedMax = 1000
 
+const recordsAdvice = 'If you do mean records, add --input jsonl.'
+
 export function watchOwnJson(parts: Parts, topic: string, onDoubt: OnDoubt): Parts {
   const kinds = new Set<string>()
   let examinedCount = 0
@@ -24,10 +26,16 @@ export function watchOwnJson(parts: Parts, topic: string, onDoubt: OnDoubt): Par
     if (object === null || isConsumerOutput(object)) return
     const problem = `line ${line} is read as a whole record`
     onDoubt({ kind: 'own JSON', level: 'hint', problem, advice })
-    for (const { kind, text } of findLosses(object, topic)) {
-      kinds.add(kind)
-      onDoubt({ kind, problem: `${problem} and ${text}`, advice })
+    const losses = findLosses(object, topic)
+    if (losses.length === 0) return
+    for (const { kind } of losses) kinds.add(kind)
+    const { kind } = losses[0]!
+    const doubt = {
+      kind,
+      problem: `${problem} and ${losses.map(({ text }) => text).join(', and ')}`,
     }
+    if (kind === 'ignored field') onDoubt({ ...doubt, advice })
+    else onDoubt({ ...doubt, level: 'refusal', line, advice: `${advice} ${recordsAdvice}` })
   }
   return {
     take(lines) {

@@ -18,7 +18,6 @@ import { packedParts } from './packed-records.ts'
 import type { Cutter, LateParts, Parts } from './parts.ts'
 import { isValuePerLine, type Reading } from './reading.ts'
 import { addHeaders, addKey, nullEmptyParts, type Stage, withStages } from './stages.ts'
-import type { Utf8Evidence } from './utf8-evidence.ts'
 import { valueParts } from './value-parts.ts'
 
 export interface Parser {
@@ -43,8 +42,6 @@ export interface ParserSetup {
   readonly options: InputOptions
   readonly topic: string
   readonly onDoubt: OnDoubt
-  /** What the input so far says about its encoding. */
-  readonly evidence?: Utf8Evidence | undefined
   readonly schema?: SchemaSteps | undefined
   /** The reader of Kafka's or Confluent's tool, if its options are set. */
   readonly lineParts?: Parts | LateParts | undefined
@@ -79,12 +76,14 @@ export async function createParser(setup: ParserSetup): Promise<Parser> {
 }
 
 /** Only bare values can keep bytes that aren't text, and not if they are parsed or in an array. */
-export function createEncodingAdvice({ reading, options, evidence }: ParserSetup): EncodingAdvice {
+export function createEncodingAdvice({ reading, options, lineParts }: ParserSetup): EncodingAdvice {
   const { hasSchema, valueFormat, key } = options
-  const isParsed = hasSchema || valueFormat !== undefined || key.kind === 'field'
+  const hasSchemaReader = lineParts !== undefined && 'isLate' in lineParts
+  const isParsed = hasSchema || hasSchemaReader || valueFormat !== undefined || key.kind === 'field'
   const isBare = reading.meaning === 'value' && reading.framing !== 'csv' && !isParsed
   const asBytes = isBare && (reading.framing !== 'json' || isValuePerLine(reading))
-  return new EncodingAdvice(evidence, { asBytes, asFile: isBare })
+  const isNamed = /^utf-?8$/i.test(options.encoding ?? '')
+  return new EncodingAdvice({ asBytes, asFile: isBare && lineParts === undefined, isNamed })
 }
 
 async function loadCutter(setup: ParserSetup): Promise<Cutter> {

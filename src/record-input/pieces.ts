@@ -1,4 +1,5 @@
 /** Pieces of the input as objects, for small inputs and unusual lines. */
+import { linesMax, windowSize } from '../protocol/batch/engine/engine.ts'
 import type { CutLines, Cutter } from './parts.ts'
 
 export type Piece = { readonly bytes: Buffer; readonly line: number }
@@ -9,16 +10,16 @@ export const readPiece = ({ source, bounds, numbers }: CutLines, index: number):
   line: numbers[index]!,
 })
 
+export const readPieces = (lines: CutLines | null): Piece[] =>
+  Array.from({ length: lines?.count ?? 0 }, (_, i) => readPiece(lines!, i))
+
 /** Splits a whole input. */
 export function* listPieces(
   input: Uint8Array,
   cutter: Pick<Cutter, 'push' | 'finish'>,
 ): Generator<Piece> {
-  const copy = (lines: CutLines) =>
-    Array.from({ length: lines.count }, (_, i) => readPiece(lines, i))
-  for (const lines of cutter.push(input)) yield* copy(lines)
-  const last = cutter.finish()
-  if (last !== null) yield* copy(last)
+  for (const lines of cutter.push(input)) yield* readPieces(lines)
+  yield* readPieces(cutter.finish())
 }
 
 export function joinPieces(pieces: readonly Piece[]): CutLines {
@@ -34,5 +35,17 @@ export function joinPieces(pieces: readonly Piece[]): CutLines {
     bounds,
     count: pieces.length,
     numbers: Int32Array.from(pieces, ({ line }) => line),
+  }
+}
+
+/** Joins as many pieces at a time as the engine takes. */
+export function* groupPieces(pieces: readonly Piece[]): Generator<CutLines> {
+  for (let from = 0, to = 0; from < pieces.length; from = to) {
+    let size = pieces[to++]!.bytes.length
+    for (; to < pieces.length && to - from < linesMax; to++) {
+      size += pieces[to]!.bytes.length
+      if (size > windowSize) break
+    }
+    yield joinPieces(pieces.slice(from, to))
   }
 }

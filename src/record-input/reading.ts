@@ -202,7 +202,7 @@ function readKeyedLines(key: Separator, sample: Sample, onDoubt: OnDoubt): Readi
   if (table?.hasQuotedStart && table.delimiter === expandEscapes(key.text)) {
     const problem =
       'the input is CSV, but is read as lines, so the header is a record and keys keep their quotes'
-    onDoubt(doubtQuotedField(problem, key, table))
+    onDoubt(doubtQuotedField(problem, 1, key, table))
   }
   return { framing: 'keyed lines', table, meaning: 'value', key, reason: 'option' }
 }

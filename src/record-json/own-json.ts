@@ -23,7 +23,7 @@ export function isConsumerOutput(object: Record<string, unknown>): boolean {
 export const isInSeconds = (timestamp: unknown): timestamp is number =>
   typeof timestamp === 'number' && timestamp >= 0 && timestamp < secondsMax
 
-/** `topic` is the topic that receives the record. */
+/** The worst comes first. `topic` is the topic that receives the record. */
 export function findLosses(object: Record<string, unknown>, topic: string): Loss[] {
   const losses: Loss[] = []
   const { timestamp } = object

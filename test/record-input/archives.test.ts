@@ -10,11 +10,12 @@ test.each([[1 << 19], [1]])(
       doubts: ['the input is compressed with gzip, but is read as text'],
       advice: 'Pipe it through gunzip first.',
     })
-    expect(parsed.records).not.toEqual([])
+    expect(parsed.fault).toBe('Line 1 is not UTF-8')
   },
 )
 
-test('plain lines in Latin-1 are blamed on their encoding', async () => {
-  const { advice } = await parse(Buffer.from('Köln\n', 'latin1'), { format: 'plain' })
-  expect(advice).toContain('--input-encoding windows-1252')
+test("Kafka's tool stores plain lines from a gzip file, with the same warning", async () => {
+  const parsed = await parse(gzipSync('a\nb\n'), { format: 'plain', replacesInvalidText: true })
+  expect(parsed.advice).toBe('Pipe it through gunzip first.')
+  expect(parsed.records).not.toEqual([])
 })

@@ -3,7 +3,6 @@ import fc from 'fast-check'
 import Papa from 'papaparse'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { formatStrings } from '../../src/record-input/csv/row-cutter.ts'
-import { adviseEncoding } from '../../src/record-input/encodings.ts'
 import type { InputOptions } from '../../src/record-input/options.ts'
 import { packedParts } from '../../src/record-input/packed-records.ts'
 import type { SchemaSteps } from '../../src/record-input/parser.ts'
@@ -158,18 +157,6 @@ test.each([
   }
 })
 
-test.each([
-  ['windows-1252', 'Köln;Zürich', '4bf66c6e3b5afc72696368'],
-  ['windows-1250', 'Łódź;Gdańsk', 'a3f3649f3b476461f1736b'],
-  ['windows-1251', 'Имя;Город', 'c8ecff3bc3eef0eee4'],
-  ['cp949', '이름,도시', 'c0ccb8a72cb5b5bdc3'],
-  ['shift_jis', '名前,まち', '96bc914f2c82dc82bf'],
-  ['gbk', '姓名,城市', 'd0d5c3fb2cb3c7cad0'],
-])('the advice for %s shows "%s" first', (name, text, hex) => {
-  const start = `It reads as "${text}" with --input-encoding ${name}`
-  expect(adviseEncoding(Buffer.from(`${hex}0a`, 'hex')).slice(0, start.length)).toBe(start)
-})
-
 async function readCsv(input: string, options: Partial<InputOptions> = {}, sizes = [1 << 19]) {
   const { records, ...said } = await parse(input, { format: 'csv', ...options }, { sizes })
   return { rows: records.map(({ value }) => JSON.parse(value!)), ...said }
@@ -240,19 +227,8 @@ test.each([
   const said: string[] = []
   const sample = { bytes: Buffer.from(input), isComplete: true, isFile: false }
   chooseReading({ origin: 'stream', format: 'csv', key: { kind: 'none' } }, sample, (doubt) => {
-    if (doubt.level === undefined) said.push(`${doubt.problem}. ${doubt.advice}`)
+    if (doubt.level === undefined || doubt.level === 'refusal') said.push(`${doubt.problem}. ${doubt.advice}`)
   })
   expect(said.at(-1)).toMatch(/line 1 is read as the header, but looks like data.*--columns/)
   expect(/--delimiter ('.*'|\S+)/.exec(said.join('\n'))?.[1] ?? null).toBe(offered)
-})
-
-// biome-ignore format: one row per line
-test.each([
-  ['Mac Roman comes first if lines end with CR', 'Caf\x8e Ren\x8e\rM\x9fller\r', /^It reads as "Café René" with --input-encoding macintosh/],
-  ['a dash is enough', 'Walking \xd0 hills\r', /^It reads as "Walking – hills" with --input-encoding macintosh/],
-  ['Mac Roman is offered for other line ends', 'Caf\x8e Ren\x8e\n', /windows-1252, or as "Café René" with --input-encoding macintosh/],
-  ['CRLF is no sign of it', 'Caf\xe9 Ren\xe9\r\n', /^It reads as "Café René" with --input-encoding windows-1252/],
-  ['one reading is shown if none fits', '3 \xd7 4 \xb1 1\n', /^It reads as "3 × 4 ± 1" with --input-encoding windows-1252\. If/],
-])('the advice about an encoding: %s', (_, text, expected) => {
-  expect(adviseEncoding(Buffer.from(text, 'latin1'))).toMatch(expected)
 })

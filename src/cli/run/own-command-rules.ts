@@ -9,6 +9,8 @@ export const ownCommandRules = {
   takeValues: '`produce` takes values as arguments, and `-` for standard input',
   detectInput: '`produce` detects the format of its input instead of assuming plain lines',
   checkInput: '`produce` checks the start of its input before it sends the first record',
+  refuseInvalidText:
+    '`produce` refuses lines and arguments that aren’t UTF-8, instead of storing U+FFFD',
   drainPipe: '`produce` sends what is already in a pipe when it gets a signal',
   keepCodecProperty:
     '`produce` obeys `--command-property compression.type=…`, unless you pass `--compression-codec`',

@@ -72,14 +72,9 @@ export const terminalRules = {
   refuseEarly: [
     'person',
     'off',
-    'Refuses misspelled reader settings, missing topics and other mistakes before it changes anything',
+    'Refuses misspelled reader settings, doubtful input, missing topics and other mistakes instead of acting on them',
   ],
   refuseFileName: ['output', 'off', '`produce` refuses a value that is the name of a file'],
-  refuseDoubtfulInput: [
-    'stderr',
-    'off',
-    '`produce` refuses input that it would probably misread, unless it has begun to send',
-  ],
   refuseNearMiss: [
     'stdout',
     'off',

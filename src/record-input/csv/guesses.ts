@@ -30,27 +30,30 @@ export function doubtTable(table: Table, options: InputOptions, onDoubt: OnDoubt
     })
   }
   if (columns !== undefined) return
+  /** False if the header doesn't look like data. `advice` says how to read it as a row. */
+  const doubtHeader = (cells: Table, details: string, advice: string): boolean => {
+    // A line may have been skipped by someone who meant to skip the header, but not with 0.
+    const evidence = skipLines === 0 ? null : weighDataAsHeader(cells)
+    if (evidence === null || (evidence === 'weak' && skipLines !== undefined)) return false
+    const problem = `line ${firstLine} is read as the header, but looks like data${details}`
+    if (evidence === 'strong' && skipLines === undefined) {
+      const both = `${advice} If it is the header, add ${skip}.`
+      onDoubt({ kind: 'header', level: 'refusal', line: firstLine, problem, advice: both })
+    } else onDoubt({ kind: 'header', problem, advice })
+    return true
+  }
   if (separator !== undefined) {
     const split = (text = '') => text.trim().split(separator)
     const cut = { ...table, header: split(header[0]), rows: rows.map(([text]) => split(text)) }
-    if (!hasDataAsHeader(cut, skipLines !== undefined)) return
-    return onDoubt({
-      kind: 'header',
-      problem: `line ${firstLine} is read as the header, but looks like data`,
-      advice: `If it is data, also add ${describeColumns(cut.header.length)}.`,
-    })
+    doubtHeader(cut, '', `If it is data, also add ${describeColumns(cut.header.length)}.`)
+    return
   }
-  if (hasDataAsHeader(table, skipLines !== undefined)) {
-    const skipped = titleCount > 0 ? ', and the lines above it were skipped' : ''
-    const skipTitle = firstFullLine > 1 ? `--skip-lines ${firstFullLine - 1} ` : ''
-    const subject =
-      firstFullLine < firstLine ? `the data starts on line ${firstFullLine}` : 'it is data'
-    return onDoubt({
-      kind: 'header',
-      problem: `line ${firstLine} is read as the header, but looks like data${skipped}: ${names}`,
-      advice: `If ${subject}, add ${skipTitle}${describeColumns(header.length)}.`,
-    })
-  }
+  const skipped = titleCount > 0 ? ', and the lines above it were skipped' : ''
+  const skipTitle = firstFullLine > 1 ? `--skip-lines ${firstFullLine - 1} ` : ''
+  const subject =
+    firstFullLine < firstLine ? `the data starts on line ${firstFullLine}` : 'it is data'
+  const asData = `If ${subject}, add ${skipTitle}${describeColumns(header.length)}.`
+  if (doubtHeader(table, `${skipped}: ${names}`, asData)) return
   if (titleCount > 0) {
     onDoubt({
       kind: 'header',
@@ -151,15 +154,18 @@ function hasUsualName(header: readonly string[]): boolean {
   return header.some((text) => usualName.test(text) && isName(text))
 }
 
-/** `isStated`: the user has pointed at the header, so only strong evidence counts. */
-function hasDataAsHeader({ header, rows }: Table, isStated: boolean): boolean {
+/** How strongly the header resembles the rows below it. Null if it doesn't. */
+function weighDataAsHeader({ header, rows }: Table): 'strong' | 'weak' | null {
   const listColumn = (column: number) =>
     rows.map((cells) => cells[column]?.trim() ?? '').filter((text) => text !== '')
   const cells = header.map((text, column) => ({ text: text.trim(), below: listColumn(column) }))
-  if (cells.some(({ text, below }) => isValue(text, below))) return true
-  if (isStated || rows.length < 2 || hasUsualName(header)) return false
+  if (cells.some(({ text, below }) => isValue(text, below))) return 'strong'
+  if (rows.length < 2 || hasUsualName(header)) return null
   // Among words, a header gives itself away only by looking different from some column.
-  return cells.every(({ text, below }) => below.some((other) => shape(other) === shape(text)))
+  const isAlike = cells.every(({ text, below }) =>
+    below.some((other) => shape(other) === shape(text)),
+  )
+  return isAlike ? 'weak' : null
 }
 
 /** Whether a cell is a number, a date, an address or a code, like those below it. */

@@ -5,14 +5,20 @@ import { quote } from '../../record-json/json-syntax.ts'
 import type { Doubt } from '../doubt.ts'
 import type { KeySource } from '../options.ts'
 import type { CutLines, Cutter } from '../parts.ts'
+import { groupPieces, joinPieces, type Piece, readPieces } from '../pieces.ts'
 import { delimiters, type Table } from './table.ts'
 
 /** Names the options for both readings of lines that may be CSV. */
-export function doubtQuotedField(problem: string, key: KeySource, table: Table | null): Doubt {
+export function doubtQuotedField(
+  problem: string,
+  line: number,
+  key: KeySource,
+  table: Table | null,
+): Doubt {
   const column = plainWord(table?.header[0] || 'COLUMN')
   const keys = key.kind === 'separator' ? ` --key-field ${column} instead of the separator` : ''
   const advice = `Use --input csv${keys} to write each row as a JSON object, or --input plain to write each line as it is.`
-  return { kind: 'CSV', level: 'refusal', problem, advice }
+  return { kind: 'CSV', level: 'refusal', line, problem, advice }
 }
 
 /** A quote that stays open for more lines is taken for a stray one. */
@@ -26,12 +32,15 @@ interface OpenRow {
   readonly delimiter: string
   /** The number of fields in the lines before it. Null if there are none. */
   readonly expected: number | null
+  /** Whether the quote is all of its line's last field. Two such quotes are ditto marks. */
+  readonly isLone: boolean
   fieldCount: number
 }
 
 /**
  * A quote in a log rarely starts a field, and is then rarely closed at the end of a field in a row
- * of the usual width. `onBreak` is called once, with the first line of such a row.
+ * of the usual width. `onBreak` is called once, with the first line of such a row. Until a row of
+ * a table is closed, its lines are held back, so that none of them has been sent by then.
  */
 export class QuotedBreakWatch implements Cutter {
   readonly #cutter: Cutter
@@ -39,6 +48,7 @@ export class QuotedBreakWatch implements Cutter {
   #open: OpenRow[] = []
   /** The last lines before the current ones. */
   #context: string[] = []
+  #held: Piece[] = []
 
   constructor(cutter: Cutter, onBreak: (line: number) => void) {
     this.#cutter = cutter
@@ -46,7 +56,12 @@ export class QuotedBreakWatch implements Cutter {
   }
 
   clone(): Cutter {
-    return this.#cutter.clone()
+    const copy = new QuotedBreakWatch(this.#cutter.clone(), () => {})
+    copy.#onBreak = this.#onBreak
+    copy.#open = this.#open.map((row) => ({ ...row }))
+    copy.#context = this.#context
+    copy.#held = [...this.#held]
+    return copy
   }
 
   ensureFits(recordBytesMax: number): void {
@@ -54,15 +69,26 @@ export class QuotedBreakWatch implements Cutter {
   }
 
   *push(chunk: Uint8Array): Generator<CutLines> {
-    for (const lines of this.#cutter.push(chunk)) yield this.#watch(lines)
+    for (const lines of this.#cutter.push(chunk)) {
+      this.#watch(lines)
+      const open = this.#open.find(({ expected }) => expected !== null && expected > 1)
+      if (open === undefined && this.#held.length === 0) yield lines
+      else {
+        const pieces = [...this.#held, ...readPieces(lines)]
+        this.#held = open ? pieces.splice(open.line - pieces[0]!.line) : []
+        yield* groupPieces(pieces)
+      }
+    }
   }
 
   finish(): CutLines | null {
     const last = this.#cutter.finish()
-    return last && this.#watch(last)
+    if (last !== null) this.#watch(last)
+    if (this.#held.length === 0) return last
+    return joinPieces([...this.#held.splice(0), ...readPieces(last)])
   }
 
-  #watch(lines: CutLines): CutLines {
+  #watch(lines: CutLines): void {
     const { count } = lines
     const mayBreak = this.#open.length > 0 || hasQuote(lines)
     for (let i = 0; mayBreak && i < count && this.#onBreak !== null; i++) {
@@ -70,7 +96,6 @@ export class QuotedBreakWatch implements Cutter {
       if (i < count) this.#examine(lines, i)
     }
     this.#context = this.#listContext(lines, count)
-    return lines
   }
 
   #examine(lines: CutLines, index: number): void {
@@ -86,7 +111,8 @@ export class QuotedBreakWatch implements Cutter {
         .map((before) => countFields(before, delimiter)?.count ?? 0)
       const expected = counts.at(-1) ?? null
       const isTable = line <= contextLines || counts.every((count) => count === expected)
-      if (isTable) this.#open.push({ line, delimiter, expected, fieldCount: read.count })
+      const isLone = text.endsWith(`${delimiter}"`)
+      if (isTable) this.#open.push({ line, delimiter, expected, isLone, fieldCount: read.count })
     }
   }
 
@@ -104,6 +130,7 @@ export class QuotedBreakWatch implements Cutter {
     if (read === null || line - row.line > fieldLinesMax) return false
     row.fieldCount += read.count - 1
     if (read.isOpen) return true
+    if (row.isLone && text.endsWith(`${row.delimiter}"`)) return false
     if (row.fieldCount > 1 && row.fieldCount === (row.expected ?? row.fieldCount)) {
       this.#onBreak?.(row.line)
       this.#onBreak = null

@@ -135,10 +135,7 @@ export class RowCutter implements Cutter {
 
   /** `bytes` are whole lines. Keeps a last row that ends inside quotes, unless the input ends. */
   #parse(bytes: Buffer, isLast: boolean): void {
-    if (!isUtf8(bytes)) {
-      const { index, start } = findInvalidLine(bytes)
-      throw this.#given.advice.reject(this.#line + index, bytes.subarray(start))
-    }
+    if (!isUtf8(bytes)) throw this.#given.advice.reject(this.#line + findInvalidLine(bytes).index)
     const table = this.#table
     const spentBytes = this.#rest.reparsedBytes
     this.#rest = { parts: [], size: 0, isOpen: false, hasQuote: false, reparsedBytes: 0 }

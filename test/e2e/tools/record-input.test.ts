@@ -78,7 +78,7 @@ test.each<[string, string, string, string[]]>([
   [
     'records after a byte-order mark',
     piped,
-    '\xef\xbb\xbf{"key":"a","value":1}\n{}',
+    '\xef\xbb\xbf{"key":"a","value":1}\n{"value":null}',
     ['0|a|1|', '0|∅|∅|'],
   ],
   ['records for more partitions', piped, '{"partition":2,"value":"a"}', ['2|∅|a|']],
@@ -183,13 +183,6 @@ test.each([
     /--schema latest/,
   ],
   ['a decoded record', piped, '{"value":"7","valueFormat":"long"}', /decoded as "long"/],
-])('produce rejects %s and creates no topic', async (_, line, input, message) => {
-  const { topic, code, stderr } = await produce(line, input)
-  expect([code, stderr]).toEqual([1, expect.stringMatching(message)])
-  expect((await listTopics(cluster)).map(({ name }) => name)).not.toContain(topic)
-})
-
-test.each([
   ['own JSON that has only record fields', piped, '{"timestamp":5,"topic":"a"}', 'empty record'],
   ['a timestamp in seconds', piped, '{"timestamp":1798364000,"value":21.5}', '--input values'],
   [
@@ -212,16 +205,24 @@ test.each([
   ],
   ['own JSON with a topic and an offset', piped, '{"topic":"news","offset":20}', 'empty record'],
   [
-    'an offset that is no position',
-    piped,
-    '{"topic":"a","offset":0.5,"value":1}',
-    '--input values',
-  ],
-  [
     'a timestamp in seconds beside a position',
     piped,
     '{"partition":0,"offset":3,"timestamp":1798364000,"value":1}',
     'has the timestamp 1798364000',
+  ],
+  ['an argument in Latin-1', 'jackdaw produce T "$(cat in)"', 'K\xf6ln', /U\+FFFD/],
+])('produce rejects %s and creates no topic', async (_, line, input, message) => {
+  const { topic, code, stderr } = await produce(line, input)
+  expect([code, stderr]).toEqual([1, expect.stringMatching(message)])
+  expect((await listTopics(cluster)).map(({ name }) => name)).not.toContain(topic)
+})
+
+test.each([
+  [
+    'an offset that is no position',
+    piped,
+    '{"topic":"a","offset":0.5,"value":1}',
+    '--input values',
   ],
   ['a field that is not stored', piped, '{"topic":"news","value":1}', '"topic"'],
   [
@@ -232,7 +233,6 @@ test.each([
   ],
   ['a separator that no line has', `${piped} -K,`, 'a;1\nb;2\n', "did you mean -K';'?"],
   ['blank lines among keyed ones', `${piped} -K,`, 'a,1\n\n\n', 'blank lines'],
-  ['an argument in Latin-1', 'jackdaw produce T "$(cat in)"', 'K\xf6ln', 'U+FFFD'],
 ])('produce warns of %s', async (_, line, input, warning) => {
   expect(await produce(line, input)).toMatchObject({
     code: 0,
@@ -321,7 +321,7 @@ test.skipIf(which('kcat') === null)('produce restores the bytes that kcat -J pri
   const records = [
     '{"key":"K\\u00f6ln","value":"\\u0000\\"\\n","headers":[{"key":"h"},{"key":"h","value":"1"}]}',
     '{"key":{"base64":"/wA="},"value":"\\u00f6"}',
-    '{"key":"gone"}',
+    '{"key":"gone","value":null}',
   ]
   const copy = `kcat -b ${address} -C -t T -J -e | jackdaw produce T-copy`
   const { topic, code, stderr } = await produce(`${piped} && ${copy}`, records.join('\n'))

@@ -175,7 +175,7 @@ export const consoleProducerDeclaration = {
     {
       name: 'skip-lines',
       description:
-        'Skip this many lines before the header of CSV or TSV, or with --columns before the first row (default: a detected title).',
+        'Skip this many lines before the header of CSV or TSV, or with --columns before the first row (default: a detected title). It also confirms a header that looks like data.',
       argument: { type: 'String', name: 'count' },
       ours: true,
     },

@@ -1,20 +1,22 @@
 import { ToolError } from '../../../compat/tool-error.ts'
-import type { Doubt, DoubtKind, OnDoubt } from '../../../record-input/doubt.ts'
-import { AdvisedInputError } from '../../../record-input/input-error.ts'
+import type { Doubt, DoubtKind, OnDoubt, Refusal } from '../../../record-input/doubt.ts'
+import { AdvisedInputError, rejectWithAdvice } from '../../../record-input/input-error.ts'
+import type { Stage } from '../../../record-input/stages.ts'
 import { isKafkaScript } from '../../run/audience.ts'
 import type { Invocation } from '../../run/invocation.ts'
 import { applies } from '../../run/terminal-rules.ts'
 import type { ConsoleProducerOption } from './declaration.ts'
 
 /**
- * Reports evidence that the input is misread. A terminal refuses some input while nothing has been
- * sent. Otherwise it's a warning, because a script may rely on the records that it gets.
+ * Reports evidence that the input is misread. Strong evidence stops the write, except in a script
+ * that runs `console-producer`.
  */
 export class Doubts {
   readonly #invocation: Invocation<ConsoleProducerOption>
   readonly #raised = new Map<DoubtKind, Doubt>()
   readonly #listeners = new Map<DoubtKind, () => void>()
-  #isSettled = false
+  /** The one with the lowest line. */
+  #refusal: (Doubt & Refusal) | null = null
 
   constructor(invocation: Invocation<ConsoleProducerOption>) {
     this.#invocation = invocation
@@ -30,7 +32,9 @@ export class Doubts {
     if (known !== undefined && known.level !== 'hint' && known.level !== 'remark') return
     this.#raised.set(kind, doubt)
     this.#listeners.get(kind)?.()
-    if (level === undefined || (level === 'refusal' && this.#isSettled)) this.warn(doubt)
+    if (doubt.level === 'refusal' && applies('refuseEarly', this.#invocation.machine)) {
+      if (doubt.line < (this.#refusal?.line ?? Infinity)) this.#refusal = doubt
+    } else if (level === undefined || level === 'refusal') this.warn(doubt)
   }
 
   /** Calls back if there is a doubt of this kind, now or later. */
@@ -49,14 +53,20 @@ export class Doubts {
 
   /** Call this before anything is created or sent. */
   settle(): void {
-    this.#isSettled = true
-    const refusals = this.list('refusal')
-    const [first] = refusals
-    if (first !== undefined && applies('refuseDoubtfulInput', this.#invocation.machine)) {
-      this.#keepQuotes(first.problem, first.advice)
-      throw new ToolError(`${first.problem}. Nothing was sent.`, { hint: first.advice })
-    }
-    for (const doubt of refusals) this.warn(doubt)
+    if (this.#refusal === null) return
+    const { problem, advice } = this.#refusal
+    this.#keepQuotes(problem, advice)
+    throw new ToolError(`${problem}. Nothing was sent.`, { hint: advice })
+  }
+
+  /** Returns the records before a refused line, with the refusal as their fault. */
+  readonly stopAtRefusal: Stage = (taken, lines) => {
+    if (this.#refusal === null) return taken
+    const { line, problem, advice } = this.#refusal
+    const count = lines.subarray(0, taken.slices.count).findIndex((number) => number >= line)
+    if (count < 0) return taken
+    const fault = rejectWithAdvice(`${problem}. Stopped before that line.`, advice)
+    return { ...taken, slices: { ...taken.slices, count }, fault }
   }
 
   /** The error for input that was rejected before anything was sent. */

@@ -72,17 +72,25 @@ export function listGivenValues(
   if (values[0] === 'null' && isForPerson(machine)) {
     warn('the value is the string "null"; use --no-value to write a tombstone')
   }
-  // Node.js decodes arguments as UTF-8, so the original bytes are lost by now.
-  if (
-    [...values, ...options.all('key'), ...options.all('header')].some((text) =>
-      text.includes('\ufffd'),
-    )
-  ) {
-    warn(
-      'an argument contains U+FFFD, which replaces bytes that are not UTF-8; use --file or standard input to write such bytes',
-    )
-  }
   return [{ bytes: isEmpty ? null : Buffer.from(values[0]!) }]
+}
+
+/** Node.js decodes arguments as UTF-8, so other bytes are lost by now. */
+export function checkArgumentText({
+  options,
+  machine,
+  presentation,
+}: Invocation<ConsoleProducerOption>): void {
+  const stored = (['value', 'key', 'header', 'columns'] as const).flatMap((name) =>
+    options.all(name),
+  )
+  if (![...stored, ...options.operands].some((text) => text.includes('\ufffd'))) return
+  const problem = 'an argument contains U+FFFD, which replaces bytes that are not UTF-8'
+  const advice =
+    'Convert it to UTF-8. To write the exact bytes, use --file for a value, or pipe in a JSON record that has {"base64": "…"} as its key, value or header.'
+  if (follows('refuseInvalidText', machine))
+    throw new ToolError(`${problem}. Nothing was sent.`, { hint: advice })
+  presentation.warn(problem, advice)
 }
 
 /** An argument is always one bare value, so `--input` mustn't promise anything else. */

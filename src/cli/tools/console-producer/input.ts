@@ -1,12 +1,7 @@
 /** Opens standard input as UTF-8, and reads as much of it as the choice of a reading takes. */
 import { isException } from '../../../compat/exceptions.ts'
 import { refused } from '../../../compat/tool-error.ts'
-import {
-  type DecodeInput,
-  loadInputDecoder,
-  mapChunks,
-  watchChunks,
-} from '../../../host/decoded-input.ts'
+import { type DecodeInput, loadInputDecoder, mapChunks } from '../../../host/decoded-input.ts'
 import { type Head, heldBytesMax, LookAhead, replayChunks } from '../../../host/look-ahead.ts'
 import type { Input, ReadAt } from '../../../host/stdio.ts'
 import { createLineSkipper } from '../../../record-input/csv/skip-lines.ts'
@@ -15,7 +10,6 @@ import { limitJsonBytes, rejectLongInput } from '../../../record-input/limits.ts
 import type { InputOptions } from '../../../record-input/options.ts'
 import { RecordPacker } from '../../../record-input/packed-records.ts'
 import { chooseReading, isValuePerLine, type Reading } from '../../../record-input/reading.ts'
-import { Utf8Evidence } from '../../../record-input/utf8-evidence.ts'
 import type { Invocation } from '../../run/invocation.ts'
 import type { ConsoleProducerOption } from './declaration.ts'
 import { type Doubts, rejectInput } from './doubts.ts'
@@ -48,8 +42,6 @@ interface Setup {
 
 /** `create` checks the options. `open` may wait for input. */
 export class InputReader {
-  /** It sees all the input that has been read, also ahead of the parser. */
-  readonly evidence = new Utf8Evidence()
   readonly #setup: Setup
   readonly #decodeInput: DecodeInput
   /** Null unless the options decide alone. */
@@ -88,8 +80,7 @@ export class InputReader {
         return this.#packValues(reading, [{ bytes: await this.#readWhole(ahead, recordBytesMax) }])
       raw = ahead
     }
-    const watched = watchChunks(raw, this.evidence.note)
-    const text = this.#decodeInput(watched, () => this.#setup.doubts.raise(utf16Doubt))
+    const text = this.#decodeInput(raw, () => this.#setup.doubts.raise(utf16Doubt))
     if (!plan.checksInput) return { reading: reading!, input: text }
     const input = new LookAhead(this.#skipLines(text), clock, isFile)
     reading ??= await this.#sample(input, recordBytesMax)

@@ -15,7 +15,7 @@ import type { ConsoleProducerOption } from './declaration.ts'
 import { Doubts } from './doubts.ts'
 import { Failures } from './failures.ts'
 import { FirstWait } from './first-wait.ts'
-import { listGivenValues } from './given-values.ts'
+import { checkArgumentText, listGivenValues } from './given-values.ts'
 import { warnOfBursts, warnOfIdleOptions } from './idle-options.ts'
 import { InputReader, type OpenInput } from './input.ts'
 import { WriteLedger } from './ledger.ts'
@@ -59,6 +59,7 @@ export async function open(
   const readProperties = once(() => producerProperties(options, server, machine))
   const findBytesMax = () => limitRecordInput(readProperties(), request)
   const given = request.origin === 'stream' ? null : listGivenValues(invocation, findBytesMax)
+  checkArgumentText(invocation)
   const lineReader = await prepareLineReader(invocation)
   const doubts = new Doubts(invocation)
   const reader = await InputReader.create({ plan, invocation, doubts })
@@ -93,14 +94,7 @@ export async function open(
   const recordBytesMax = findBytesMax()
   const { reading, input, readAt } = await reader.open(given, recordBytesMax)
   const { lineParts } = lineReader
-  const setup = {
-    reading,
-    options: request,
-    topic,
-    onDoubt: doubts.raise,
-    evidence: reader.evidence,
-    lineParts,
-  }
+  const setup = { reading, options: request, topic, onDoubt: doubts.raise, lineParts }
   const hasSchema = request.hasSchema === true || lineReader.ensurePaired !== undefined
   const job = { plan, invocation, wait, recordBytesMax, hasSchema, isBufferSized: sized.memory }
   const { source, register } = request.hasSchema

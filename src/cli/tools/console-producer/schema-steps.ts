@@ -36,7 +36,7 @@ export function createSchemaSteps(
   return {
     encoder,
     jsonParts: convertParts((json, line) => {
-      if (!isUtf8(json)) throw advice.reject(line, json)
+      if (!isUtf8(json)) throw advice.reject(line)
       return encode(line, () => encoder.encode(json.toString()))
     }),
     stage: (taken, lines) =>

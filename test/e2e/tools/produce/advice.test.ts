@@ -131,20 +131,20 @@ describe.each<[string, string, string, string[], Advice[]]>([
     broken.trim().split('\n'),
     [['--input plain', '--input plain', broken.trim().split('\n')]],
   ],
-])('%s', (_, line, input, inScript, advice) => {
-  test('gets a warning in a script', async () => {
-    const { code, records, said } = await run(line, input)
-    expect([code, show(records)]).toEqual([0, inScript])
-    for (const [words] of advice) expect(said).toContain(words)
-  })
-
-  // Scripts that write a file as one record are also run from terminals.
+])('%s', (_, line, input, misread, advice) => {
+  // Scripts write a file as one record on purpose.
   const isRefused = !/--file|-k /.test(line)
-  test(`${isRefused ? 'is refused' : 'gets it'} at a terminal, with an option for each reading`, async () => {
-    const { code, records, said } = await run(line, input, { isWatched: true })
-    expect([code, show(records)]).toEqual(isRefused ? [1, []] : [0, inScript])
-    await follow(said, input, advice)
-  })
+  test.each([
+    ['in a script', false],
+    ['at a terminal', true],
+  ])(
+    `${isRefused ? 'is refused' : 'gets a warning'} %s, with an option for each reading`,
+    async (_, isWatched) => {
+      const { code, records, said } = await run(line, input, { isWatched })
+      expect([code, show(records)]).toEqual(isRefused ? [1, []] : [0, misread])
+      await follow(said, input, advice)
+    },
+  )
 })
 
 const asValue = (json: string): Advice => ['--input values', '--input values', [json]]
@@ -223,7 +223,7 @@ test.each<[string, string, string | Buffer, string, Advice[]]>([
     'Line 3 is not UTF-8',
     [
       [
-        '--input-encoding windows-1252',
+        '--input-encoding NAME',
         '--input csv --input-encoding windows-1252',
         ['{"city":"Kiel","n":"1"}', '{"city":"Köln","n":"2"}'],
       ],
@@ -244,8 +244,14 @@ test.each<[string, string, string | Buffer, string, Advice[]]>([
     'CSV in Korean',
     '--input csv',
     Buffer.from('c0ccb8a72cb5b5bdc30ab0a1b0d42cbcadbfef0a', 'hex'),
-    'It reads as "이름,도시" with --input-encoding cp949',
-    [['cp949', '--input csv --input-encoding cp949', ['{"이름":"가게","도시":"서울"}']]],
+    'Line 1 is not UTF-8',
+    [
+      [
+        '--input-encoding NAME',
+        '--input csv --input-encoding cp949',
+        ['{"이름":"가게","도시":"서울"}'],
+      ],
+    ],
   ],
   [
     'a title with fields',
@@ -281,6 +287,27 @@ test.each<[string, string, string | Buffer, string, Advice[]]>([
     'x\n',
     'requires --input csv or tsv',
     [['--input csv', '--input csv --columns a', ['{"a":"x"}']]],
+  ],
+  [
+    'a table without a header',
+    '--input tsv',
+    'AED\t2008-04-30\nAFA\t2008-05-01\n',
+    'the columns are "AED", "2008-04-30"',
+    [
+      [
+        '--columns a,b',
+        '--input tsv --columns a,b',
+        ['{"a":"AED","b":"2008-04-30"}', '{"a":"AFA","b":"2008-05-01"}'],
+      ],
+      ['--skip-lines 0', '--input tsv --skip-lines 0', ['{"AED":"AFA","2008-04-30":"2008-05-01"}']],
+    ],
+  ],
+  [
+    'an object without a value',
+    '',
+    '{"key":"a"}',
+    'has no "value"',
+    [asValue('{"key":"a"}'), ['--input jsonl', '--input jsonl', ['a → null']]],
   ],
   ['compressed CSV', '--input csv', gzipSync(csv), 'gunzip', []],
   ['a spreadsheet', '--input csv', 'PK\x03\x04\x14\0', 'spreadsheet', []],
@@ -322,17 +349,6 @@ test.each<[string, string, string, string[], Advice]>([
     'a,b\nx,y\n',
     ['{"a,b":"x,y"}'],
     ['--input csv', '--input csv', ['{"a":"x","b":"y"}']],
-  ],
-  [
-    'a table without a header',
-    '--input tsv',
-    'AED\t2008-04-30\nAFA\t2008-05-01\n',
-    ['{"AED":"AFA","2008-04-30":"2008-05-01"}'],
-    [
-      'the columns are "AED", "2008-04-30"\nIf it is data, add --columns a,b',
-      '--input tsv --columns a,b',
-      ['{"a":"AED","b":"2008-04-30"}', '{"a":"AFA","b":"2008-05-01"}'],
-    ],
   ],
   [
     'one column with a regular separator',
@@ -483,7 +499,6 @@ test.each([
 })
 
 test.each([
-  ['the header looks like data', 'a,1\nb,2\n', 'line 1 is read as the header'],
   ['a row has units', 'id,n\n,kg\na,1\nb,2\n', 'looks like units'],
   ['a row has totals', 'id,n\na,1\nTotal,1\n', 'line 3 becomes a record'],
   ['a quoted field swallows rows', 'id,n\na,"x\nb,y\nc,27"\n', 'joins lines 2 to 4'],
@@ -507,9 +522,9 @@ test.each([
   expect((await run(line, input, { isWatched: true })).said).toBe(summary)
 })
 
-test('even a terminal only warns of an archive that is split into keys and values', async () => {
+test('an archive that is split into keys and values is blamed on gzip', async () => {
   const { code, said } = await run('-K :', gzipSync('a:1\n'), { isWatched: true })
-  expect([code, said]).toEqual([0, expect.stringContaining('gunzip')])
+  expect([code, said]).toEqual([1, expect.stringContaining('gunzip')])
 })
 
 test('the advice for a fault after sending has begun is printed once', async () => {
@@ -517,12 +532,15 @@ test('the advice for a fault after sending has begun is printed once', async () 
   expect([code, said.match(/Enclose a field/g)?.length]).toEqual([1, 1])
 })
 
-test('a terminal only warns once sending has begun', async () => {
-  const options = { chunkSizes: [11, 100], isWatched: true }
-  const { code, records, said } = await run('--sync', csv, options)
-  expect([code, show(records)]).toEqual([0, csvLines])
-  expect(said).toContain('line 2 ends inside a quoted CSV field')
-})
+test.each([[[11, 100]], [[11, 1]]])(
+  'once sending has begun, a refusal stops before its line, in chunks of %j bytes',
+  async (sizes) => {
+    const chunkSizes = [sizes[0]!, ...Array<number>(csv.length).fill(sizes[1]!)]
+    const { code, records, said } = await run('--sync', csv, { chunkSizes })
+    expect([code, show(records)]).toEqual([1, ['id,comment']])
+    expect(said).toMatch(/line 2 ends inside a quoted CSV field.*Wrote 1 record/s)
+  },
+)
 
 // The bytes are those of Java's DataOutputStream, which Kafka's serializers follow.
 test.each([
