@@ -24,7 +24,7 @@ export function parseMoment(text: string, now: number): number | null {
   if (text === 'now') return now
   const ago = readDuration(text.replace(/^-(?=\d)/, '').replace(/ ago$/, ''))
   if (ago !== null) return now - ago
-  if (milliseconds.test(text)) return Number(text)
+  if (milliseconds.test(text)) return spellsDate(text) ? null : Number(text)
   if (seconds.test(text)) return Number(text) * 1000
   const today = new Date(now)
   const [, named, timeOfDay] = day.exec(text) ?? (clockTime.test(text) ? ['', 'today', text] : [])
@@ -37,6 +37,14 @@ export function parseMoment(text: string, now: number): number | null {
   return isCalendarDay(+year, +month!, +dayOfMonth!)
     ? momentOn(+year, +month! - 1, +dayOfMonth!, time)
     : null
+}
+
+const packedDate = /^(\d{4}(?=\d{10})|20\d\d)(\d\d)(\d\d)(?:[01]\d|2[0-3])(?:[0-5]\d){1,2}$/
+
+/** As milliseconds, `20270104090000` would be in the year 2612, and `202701040900` in 1976. */
+export function spellsDate(digits: string): boolean {
+  const [, year, month, dayOfMonth] = packedDate.exec(digits) ?? []
+  return year !== undefined && isCalendarDay(+year, +month!, +dayOfMonth!)
 }
 
 const monthLengths = [31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31]

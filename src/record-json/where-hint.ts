@@ -2,8 +2,10 @@
  * What the bytes of a record must contain to meet a condition of `--where`. A search tests this
  * first, because decoding a record takes much longer.
  */
+import { parseMoment } from '../base/moment.ts'
 import { bareName } from './json-path.ts'
 import { type Comparison, type Expression, tryParseExpression } from './where-syntax.ts'
+import { compileTimeOrder } from './where-times.ts'
 
 /**
  * Regular expressions for the bytes as Latin-1, all of which match if a record meets the condition.
@@ -25,7 +27,22 @@ function listHints(expression: Expression): string[] {
   return hints.some(({ length }) => length === 0) ? [] : [hints.map(([hint]) => hint).join('|')]
 }
 
-function findHint({ field, operator, wanted }: Comparison): string | null {
+/** A time equals its other spellings, except in a key. */
+function findHint(comparison: Comparison): string | null {
+  const { field, operator, wanted } = comparison
+  const isTime = operator === '=' && field !== 'key' && compileTimeOrder(wanted, 0) !== null
+  if (!isTime) return findLiteralHint(comparison)
+  if (!/^\d+$/.test(wanted)) return findLiteralHint({ ...comparison, operator: undefined })
+  // Such digits are usually an ID, and keep a narrow hint. A zone shifts the date by a day at most.
+  const ms = parseMoment(wanted, 0)!
+  const dates = [-1, 0, 1].map((days) =>
+    new Date(ms + days * 86_400_000).toISOString().slice(-24, -14).replaceAll('-', '-?'),
+  )
+  const hint = findLiteralHint(comparison)
+  return hint === null ? null : [hint, ...dates].join('|')
+}
+
+function findLiteralHint({ field, operator, wanted }: Comparison): string | null {
   if (operator?.startsWith('!') === true) return null
   // A null key, value or header equals `null`, and so does a missing field. None has any bytes.
   if (operator === '=' && wanted === 'null') return null

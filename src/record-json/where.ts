@@ -6,12 +6,13 @@
  *
  * A field alone means that it exists and is not null. Two numbers are ordered as numbers, and two
  * texts as text. A number and a text have no order, unless quotes ask for that of text, or they are
- * a year and a date. If several headers have the name, one match is enough; `!=` and `!~` mean that
- * none matches.
+ * a year and a date. `where-times.ts` compares times, and `where-amounts.ts` reads numbers with
+ * separators. If several headers have the name, one match is enough; `!=` and `!~` mean that none
+ * matches.
  */
 
 import { memoizeLast } from '../base/memoize-last.ts'
-import { momentForms, parseMoment } from '../base/moment.ts'
+import { momentForms, parseMoment, spellsDate } from '../base/moment.ts'
 import { FieldPath, findField, type Range } from '../protocol/batch/engine/engine.ts'
 import { recordHeaders, recordKey, recordValue } from '../protocol/batch/reader.ts'
 import { type Matcher, matchesText } from './json-escapes.ts'
@@ -19,6 +20,13 @@ import { pathSteps, sourceAt, valueAt } from './json-path.ts'
 import { openBrace, openBracket, skipBlanks } from './json-syntax.ts'
 import { withoutBlanks } from './json-text.ts'
 import type { RecordView } from './record-view.ts'
+import {
+  AmbiguousAmount,
+  adviseOnAmounts,
+  type Comma,
+  type Order,
+  readAmount,
+} from './where-amounts.ts'
 import { refuseMistakes } from './where-mistakes.ts'
 import {
   type Comparison,
@@ -27,10 +35,12 @@ import {
   listComparisons,
   parseExpression,
 } from './where-syntax.ts'
+import { compileTimeOrder } from './where-times.ts'
 
 export { ConditionError }
 
-export type Condition = (record: RecordView) => boolean
+/** Without `comma`, it throws an AmbiguousAmount if the result depends on that. */
+export type Condition = (record: RecordView, comma?: Comma) => boolean
 
 /** An integer above 2^53 is a bigint, because a number would round it. */
 type Candidate = string | number | boolean | bigint | null | Container
@@ -54,35 +64,73 @@ export type Given = {
 /** A comparison in its two steps, so that a read can say which of them no record has passed. */
 export interface CompiledComparison {
   readonly read: Field
-  readonly isMetBy: (values: readonly Candidate[]) => boolean
+  readonly isMetBy: (values: readonly Candidate[], comma?: Comma) => boolean
   /** False if the comparison would have to order a number against something else. */
   readonly isComparable: (value: Candidate) => boolean
 }
 
 /** Throws a ConditionError. */
 export function parseWhere(text: string, given: Given): Condition {
+  const orders: Order[] = []
+  const advice = new Map<string, string>()
+  let dispute = null as { readonly field: string; readonly amount: string } | null
   const compile = (expression: Expression): Condition => {
     if (expression.kind === 'comparison') {
-      const { read, isMetBy } = compileComparison(expression, text, given)
-      return (record) => isMetBy(read(record))
+      const { read, isMetBy } = compileComparison(expression, text, given, (amount) => {
+        dispute ??= { field: expression.field, amount }
+      })
+      if (/[<>]/.test(expression.operator ?? ''))
+        orders.push({ ...expression, fits: (amount, comma) => isMetBy([amount], comma) })
+      return (record, comma) => isMetBy(read(record), comma)
     }
     const parts = expression.parts.map(compile)
     return expression.kind === 'and'
-      ? (record) => parts.every((part) => part(record))
-      : (record) => parts.some((part) => part(record))
+      ? (record, comma) => parts.every((part) => part(record, comma))
+      : (record, comma) => parts.some((part) => part(record, comma))
   }
-  return compile(parseExpression(text, given.name))
+  const test = compile(parseExpression(text, given.name))
+  if (orders.length === 0) return test
+  const explain = ({ field, amount }: NonNullable<typeof dispute>, record: RecordView) => {
+    const ofField = orders.filter((order) => order.field === field)
+    if (!advice.has(field)) advice.set(field, adviseOnAmounts(text, ofField))
+    return new AmbiguousAmount(field, amount, record, advice.get(field)!)
+  }
+  return (record, comma) => {
+    dispute = null
+    const isMet = test(record, comma)
+    if (dispute === null || comma !== undefined || test(record, 'decimal') === isMet) return isMet
+    throw explain(dispute, record)
+  }
+}
+
+/** An amount with two readings does no harm if another condition rejects its record. */
+export function joinConditions(conditions: readonly Condition[]): Condition {
+  const meetsAll: Condition = (record, comma) => conditions.every((test) => test(record, comma))
+  return (record, comma) => {
+    try {
+      return meetsAll(record, comma)
+    } catch (error) {
+      if (!(error instanceof AmbiguousAmount)) throw error
+      const isMet = meetsAll(record, 'thousands')
+      if (isMet !== meetsAll(record, 'decimal')) throw error
+      return isMet
+    }
+  }
 }
 
 /** Whether a valid condition looks into JSON values. */
 export const readsJsonFields = (text: string): boolean =>
   listComparisons(parseExpression(text, '')).some(({ field }) => field.startsWith('$'))
 
-/** `text` is the whole condition. Throws a ConditionError. */
+/**
+ * `text` is the whole condition. `onDispute` gets each amount whose two readings give different
+ * answers. Throws a ConditionError.
+ */
 export function compileComparison(
   comparison: Comparison,
   text: string,
   given: Given,
+  onDispute: (amount: string) => void = () => {},
 ): CompiledComparison {
   const { field, operator, isQuoted } = comparison
   const read = compileField(field)
@@ -103,33 +151,74 @@ export function compileComparison(
     throw new ConditionError(`${given.name} ${field} takes a number, not "${comparison.wanted}"`)
   }
   const wanted = field === 'timestamp' ? timestampOf(comparison.wanted, given) : comparison.wanted
+  if (operator !== '=' && operator !== '!=')
+    return { read, ...compileOrder({ ...comparison, wanted }, given, onDispute) }
   const number = numberOf(wanted)
-  if (operator === '=' || operator === '!=') {
-    const spellings = field.startsWith('$') && !isQuoted ? compileIntegerText(wanted) : null
-    const fits = (value: Candidate) =>
+  const spellings = field.startsWith('$') && !isQuoted ? compileIntegerText(wanted) : null
+  // A key is an identity, so another spelling is another key.
+  const orderTime = field === 'key' ? null : compileTimeOrder(wanted, given.now)
+  const isMetBy = meet(
+    (value) =>
       textOf(value) === wanted ||
       (typeof value === 'number' && value === number) ||
-      (typeof value === 'string' && spellings !== null && spellings.test(value))
-    const isMetBy = meet(fits)
-    if (isQuoted || wanted !== 'null') return { read, isComparable, isMetBy }
-    return {
-      read,
-      isComparable,
-      isMetBy: (values) => isMetBy(values === missing ? [null] : values),
-    }
-  }
-  const isYear = /^\d{4}$/.test(wanted)
-  const isOrderedAsText = (value: string) => isQuoted || (isYear && isoDate.test(value))
-  const hasOrder = (value: Candidate) =>
-    value !== null &&
-    ((numberOf(value) === null) === (number === null) ||
-      (typeof value === 'string' && isOrderedAsText(value)))
+      (typeof value === 'string' && (spellings?.test(value) || orderTime?.(value) === 0)),
+  )
+  if (isQuoted || wanted !== 'null') return { read, isComparable, isMetBy }
+  return { read, isComparable, isMetBy: (values) => isMetBy(values === missing ? [null] : values) }
+}
+
+function compileOrder(
+  comparison: Comparison,
+  given: Given,
+  onDispute: (amount: string) => void,
+): Omit<CompiledComparison, 'read'> {
+  const { operator, isQuoted } = comparison
+  const wanted = readTypedAmount(comparison, given) ?? comparison.wanted
+  const number = numberOf(wanted)
+  const orderTime = compileTimeOrder(comparison.wanted, given.now)
+  const isYear = /^\d{4}$/.test(comparison.wanted)
   const isInOrder = orderings[operator as keyof typeof orderings]
-  return {
-    read,
-    isComparable: hasOrder,
-    isMetBy: meet((value) => hasOrder(value) && isInOrder(orderOf(value, wanted, number))),
+  /** Null if the value has no order with the wanted one. */
+  const findOrder = (value: Candidate, comma: Comma): number | null => {
+    if (value === null) return null
+    const own = numberOf(value)
+    if (own !== null && number !== null) return orderNumbers(value, own, wanted, number)
+    if (typeof value !== 'string')
+      return own === null && number === null ? compare(textOf(value), wanted) : null
+    const timeOrder = orderTime === null ? null : orderTime(value)
+    if (timeOrder !== null) return timeOrder
+    if (isQuoted || (own === null && number === null) || (isYear && isoDate.test(value)))
+      return compare(value, wanted)
+    const readings = number === null ? null : readAmount(value)
+    if (readings === null) return null
+    const [thousands, decimal] = [readings.thousands, readings.decimal].map((reading) =>
+      orderNumbers(reading, Number(reading), wanted, number!),
+    ) as [number, number]
+    if (isInOrder(thousands) !== isInOrder(decimal)) onDispute(value)
+    return comma === 'thousands' ? thousands : decimal
   }
+  return {
+    isComparable: (value) => findOrder(value, 'thousands') !== null,
+    isMetBy: (values, comma = 'thousands') =>
+      values.some((value) => {
+        const order = findOrder(value, comma)
+        return order !== null && isInOrder(order)
+      }),
+  }
+}
+
+/** Null unless the value is a bare amount with separators. Throws if it has two readings. */
+function readTypedAmount(
+  { field, operator, wanted, isQuoted }: Comparison,
+  { name }: Given,
+): string | null {
+  const readings = isQuoted ? null : readAmount(wanted)
+  if (readings === null) return null
+  const { thousands, decimal } = readings
+  if (thousands === decimal) return thousands
+  throw new ConditionError(
+    `${name} can read ${wanted} in two ways; write ${field}${operator}${thousands} or ${field}${operator}${Number(decimal)}`,
+  )
 }
 
 const isoDate = /^\d{4}-(?:0[1-9]|1[0-2])(?:$|-\d\d)/
@@ -153,16 +242,14 @@ const orderings = {
 
 /** A number is milliseconds, as records have it. */
 function timestampOf(text: string, { now, name }: Given): string {
-  if (numeric.test(text)) return text
+  if (numeric.test(text) && !spellsDate(text)) return text
   const moment = parseMoment(text, now)
   if (moment !== null) return String(moment)
   throw new ConditionError(`${name} timestamp takes ${momentForms}; not "${text}"`)
 }
 
-/** Negative if the candidate comes before the wanted text, whose number is `other`. */
-function orderOf(candidate: Candidate, wanted: string, other: number | null): number {
-  const one = numberOf(candidate)
-  if (one === null || other === null) return compare(textOf(candidate), wanted)
+/** Negative if the candidate, whose number is `one`, is less than `wanted`, whose number is `other`. */
+function orderNumbers(candidate: Candidate, one: number, wanted: string, other: number): number {
   if (one !== other || Number.isSafeInteger(one)) return one - other
   // Both may have been rounded to the same number.
   const [exact, exactWanted] = [textOf(candidate), wanted]

@@ -94,3 +94,23 @@ test('a record that meets a condition with and and or contains all of its hints'
   )
   expect(checked).toBeGreaterThan(100)
 })
+
+test.each([
+  ['$.at=2027-01-04T09:30:00Z', '{"at":"2027-01-04T11:30:00.000+02:00"}'],
+  ['$.at=1799055000', '{"at":"2027-01-03T23:30:00-10:00"}'],
+  ['$.at=now', '{"at":"1970-01-01T00:00:00Z"}'],
+  ['value=2027-01-04T09:30:00Z', '2027-01-04T09:30:00.000Z'],
+  ['value=1799055000000', '20270104T093000Z'],
+  ['header.h=2027-01-04 09:30Z', '2027-01-04T09:30:00Z'],
+])('the hints of %s allow its other spelling %s', (condition, value) => {
+  const bytes = Buffer.from(value)
+  const batch = encodeBatch({}, [
+    { key: null, value: bytes, headers: [{ key: 'h', value: bytes }] },
+  ])
+  const cursor = new RecordCursor().open(batch)
+  cursor.next()
+  const view = { topic: 't', partition: 0, leaderEpoch: 0, cursor }
+  expect(parseWhere(condition, { now: 0, name: 'it' })(view)).toBe(true)
+  for (const hint of listWhereHints(condition))
+    expect(Buffer.from(batch).toString('latin1')).toMatch(new RegExp(hint))
+})

@@ -138,7 +138,7 @@ test.each([
   ['(value~^[)]\\)(x|y)$ or key=a)', '))y', true, 'nor is a class or an escape'],
   ['$.path>100', order, false, 'a text has no order with a number'],
   ['$.path<100', order, false, 'in either direction'],
-  ['$.status>1,000', order, false, 'nor has a number with a text'],
+  ['$.status>1k', order, false, 'nor has a number with a text'],
   ['$.status<"abc"', order, false, 'a JSON number is never text'],
   ['$.day>="2026"', order, true, 'quotes ask for the order of text'],
   ['$.day>=2026-11', order, true, 'two texts have an order'],

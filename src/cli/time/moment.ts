@@ -1,4 +1,4 @@
-import { momentForms, momentText, parseMoment } from '../../base/moment.ts'
+import { momentForms, momentText, parseMoment, spellsDate } from '../../base/moment.ts'
 import { refused } from '../../compat/tool-error.ts'
 import { shows } from '../output/display.ts'
 import type { Machine } from '../run/machine.ts'
@@ -7,8 +7,11 @@ import type { Machine } from '../run/machine.ts'
 export function momentOf(text: string, option: string, now: number): number {
   const moment = parseMoment(text, now)
   if (moment !== null) return moment
-  throw refused(`--${option} must be ${momentForms}; not "${text}"`)
+  throw refused(`--${option} must be ${momentForms}; not "${text}"${explainDigits(text)}`)
 }
+
+const explainDigits = (text: string): string =>
+  spellsDate(text) ? ', which looks like a date without its separators' : ''
 
 const edges = { from: /^(beginning|start|earliest|oldest)$/i, to: /^(end|now|latest|newest)$/i }
 
@@ -25,7 +28,9 @@ export function parseBoundary(
   const moment = parseMoment(text, now)
   if (moment !== null) return moment
   const edge = option === 'from' ? 'beginning' : 'end'
-  throw refused(`--${option} must be "${edge}", ${momentForms}; not "${text}"`)
+  throw refused(
+    `--${option} must be "${edge}", ${momentForms}; not "${text}"${explainDigits(text)}`,
+  )
 }
 
 /**

@@ -70,7 +70,10 @@ export class Grid {
 
   /** Writes text into the last rows of the area, and uses as many rows as necessary. */
   putAtBottom({ x, y, width, height }: Area, text: string, style = plain): void {
-    const lines = folded(text, width).slice(0, height)
+    const lines = text
+      .split('\n')
+      .flatMap((line) => folded(line, width))
+      .slice(0, height)
     const top = y + height - lines.length
     this.clear({ x, y: top, width, height: lines.length })
     for (const [i, line] of lines.entries()) this.put(x, top + i, line, style, width)

@@ -8,7 +8,9 @@ import {
   type Condition,
   compileComparison,
   type Given,
+  joinConditions,
 } from '../../record-json/where.ts'
+import { AmbiguousAmount, type Comma, readAmount } from '../../record-json/where-amounts.ts'
 import {
   type Comparison,
   listComparisons,
@@ -30,7 +32,7 @@ export interface Filter extends FilterOption {
 /** Why no record matched. */
 export interface Diagnosis {
   readonly reasons: readonly string[]
-  /** The filters with misspelled fields and missing quotes corrected. Null if there are none. */
+  /** The filters with misspelled fields corrected. Null if there are none. */
   readonly corrected: readonly FilterOption[] | null
   /** A part of the filters that at least one record has met. It may be empty. */
   readonly relaxed: readonly FilterOption[]
@@ -50,7 +52,6 @@ interface Probe extends CompiledComparison {
   hasRejected: boolean
   hasField: boolean
   hasValue: boolean
-  hasText: boolean
   hasComparable: boolean
 }
 
@@ -71,6 +72,8 @@ export class FilterTally {
   /** The number of records that the filters have seen. */
   tested = 0
   readonly #entries: readonly Entry[]
+  /** All filters but a `sample`, whose draw can't be repeated. */
+  readonly #meetsAll: Condition
   /** The probes that may still turn out to make no difference. */
   #suspects: readonly Probe[]
   /** The JSON paths and `header.NAME`s of the sampled records. */
@@ -86,20 +89,35 @@ export class FilterTally {
       probes: filter.option === 'where' ? createProbes(filter.values[0]!, given) : [],
       isMet: false,
     }))
+    this.#meetsAll = joinConditions(
+      filters.flatMap(({ option, test }) => (option === 'sample' ? [] : test)),
+    )
     this.#suspects = this.#entries.flatMap(({ probes }) => probes)
   }
 
   /** If a test throws, the record may be passed again, and counts once. */
   readonly accepts: Condition = (record) => {
-    const entries = this.#entries
-    let passed = 0
-    while (passed < entries.length && entries[passed]!.filter.test(record)) passed++
-    const isMatch = passed === entries.length
+    const passed = this.#countPassed(record)
+    const isMatch = passed === this.#entries.length
     if (this.#suspects.length > 0) this.#probeSuspects(record)
     if (isMatch) this.#hasMatch = true
     else if (!this.#hasMatch) this.#noteRejected(record, passed)
     this.tested++
     return isMatch
+  }
+
+  #countPassed(record: RecordView, comma?: Comma): number {
+    const entries = this.#entries
+    let passed = 0
+    try {
+      while (passed < entries.length && entries[passed]!.filter.test(record, comma)) passed++
+      return passed
+    } catch (error) {
+      if (!(error instanceof AmbiguousAmount)) throw error
+      // This throws again unless the other filters make the reading irrelevant.
+      this.#meetsAll(record)
+      return this.#countPassed(record, 'thousands')
+    }
   }
 
   #probeSuspects(record: RecordView): void {
@@ -115,7 +133,7 @@ export class FilterTally {
       const entry = this.#entries[index]!
       if (entry.isMet || entry.filter.option === 'sample') continue
       for (const probe of entry.probes) if (!probe.isMet) runProbe(probe, record)
-      entry.isMet = index < failed || (index > failed && entry.filter.test(record))
+      entry.isMet = index < failed || (index > failed && entry.filter.test(record, 'thousands'))
     }
   }
 
@@ -186,7 +204,7 @@ export class FilterTally {
 
   #diagnoseProbe(probe: Probe): { reason: string; replacement?: string } {
     const { source } = probe
-    const { field, operator, wanted, isQuoted } = probe.comparison
+    const { field, operator, wanted } = probe.comparison
     if (!probe.hasField) {
       const prefix = field.startsWith('$') ? '$' : 'header.'
       const known = [...this.#names].filter((name) => name.startsWith(prefix))
@@ -198,15 +216,12 @@ export class FilterTally {
       }
     }
     if (probe.hasValue && !probe.hasComparable) {
-      const isNumber = wanted !== '' && !Number.isNaN(Number(wanted))
+      const isNumber =
+        (wanted !== '' && !Number.isNaN(Number(wanted))) || readAmount(wanted) !== null
       const reason = isNumber
         ? `${field} is never a number, so it can't be compared with ${wanted}`
         : `${field} is a number, so it can't be compared with "${wanted}"`
-      if (!isNumber || !probe.hasText || isQuoted) return { reason }
-      return {
-        reason: `${reason}; to compare text, use quotes`,
-        replacement: `${field}${operator}"${wanted}"`,
-      }
+      return { reason }
     }
     if (probe.otherSpelling !== null) return { reason: describeSpelling(probe) }
     // The quotes show that an `and` or `or` was read as a part of the value.
@@ -229,7 +244,6 @@ function createProbes(text: string, given: Omit<Given, 'name'>): Probe[] {
     hasRejected: false,
     hasField: false,
     hasValue: false,
-    hasText: false,
     hasComparable: false,
   }))
 }
@@ -274,7 +288,6 @@ function runProbe(probe: Probe, record: RecordView): void {
     }
     probe.hasField = true
     probe.hasValue ||= value !== null
-    probe.hasText ||= typeof value === 'string'
     probe.hasComparable ||= probe.isComparable(value)
   }
 }

@@ -7,7 +7,7 @@ import type { CurrentRecord } from '../../protocol/batch/cursor.ts'
 import { recordHeaders, recordKey, recordValue } from '../../protocol/batch/reader.ts'
 import { unescapeJson } from '../../record-json/json-escapes.ts'
 import type { RecordDecoder, RecordView } from '../../record-json/record-view.ts'
-import { type Condition, parseWhere } from '../../record-json/where.ts'
+import { type Condition, joinConditions, parseWhere } from '../../record-json/where.ts'
 import { listWhereHints } from '../../record-json/where-hint.ts'
 import { type ByteSearch, byteSearch, PatternSearch } from './byte-search.ts'
 import type { PatternGuard } from './pattern-guard.ts'
@@ -65,7 +65,7 @@ export function recordFilter(
     for (const hint of listWhereHints(each)) searches.push(new PatternSearch(hint))
   }
   if (conditions.length === 0) return null
-  const meetsAll: Condition = (record) => conditions.every((condition) => condition(record))
+  const meetsAll = joinConditions(conditions)
   return {
     mayMatch: (bytes, start, end) => searches.every((search) => search.find(bytes, start) < end),
     matches: guard === undefined ? meetsAll : (record) => guard.test(meetsAll, record, signal),

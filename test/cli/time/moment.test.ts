@@ -28,6 +28,7 @@ test.each([
   ['2026-11-25', new Date(2026, 10, 25).getTime()],
   ['2026-11-25 09:00', new Date(2026, 10, 25, 9).getTime()],
   ['2026-11-25T09:00:00.123456', new Date(2026, 10, 25, 9, 0, 0, 123).getTime()],
+  ['20271304090000', 20_271_304_090_000],
   ['today', new Date(2026, 10, 25).getTime()],
   ['yesterday', new Date(2026, 10, 24).getTime()],
   ['yesterday 17:30', new Date(2026, 10, 24, 17, 30).getTime()],
@@ -46,6 +47,8 @@ test.each([
   '2026-11-25T25:00',
   '2026-11-25T09:00+1',
   'yesterday noon',
+  '20270104090000',
+  '202701040900',
 ])('%j is not a time', (text) => {
   expect(parseMoment(text, now)).toBeNull()
 })

@@ -1,185 +1,75 @@
-/** `consume` and `find` match the records that an independent evaluator of the condition picks. */
-
-import fc from 'fast-check'
+/** Times and amounts in the conditions of `find` and `redrive`. The simulated tables cover `consume`. */
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { runProgram } from '../../../src/cli/program/program.ts'
-import { tool } from '../../../src/cli/tools/console-consumer/console-consumer.ts'
-import { parseBootstrap } from '../../../src/client/bootstrap.ts'
-import { Cluster } from '../../../src/client/cluster.ts'
-import { Producer } from '../../../src/client/producer.ts'
-import { systemClock } from '../../../src/host/clock.ts'
-import { scriptedMachine } from '../../cli/machine.ts'
-import { runsAll } from '../../support/level.ts'
 import { newSession, type Session } from '../session.ts'
 
-const texts = ['ann', 'bob', 'rock and roll', "it's", 'a or key=bob', ':)', '/pay', 'Köln', 'null']
-const numbers = [0, 7, 100, 250, 500, 1200, -3, 2.5]
-const maybe = <T>(values: T[]) => fc.constantFrom<T | undefined>(undefined, ...values)
-
-const records = fc.sample(
-  fc.record({
-    key: maybe(texts),
-    trace: maybe([...texts, '250']),
-    body: fc.record({
-      status: maybe([...numbers, 'n/a', '250', null]),
-      user: fc.record({ name: maybe(texts) }),
-      tags: fc.array(fc.constantFrom(...texts), { maxLength: 2 }),
-    }),
-  }),
-  { seed: 1, numRuns: 60 },
-)
-type Sample = (typeof records)[number]
-
-/** The spellings of each field, and its value in a record. Undefined if the record lacks it. */
-const fields: [string[], (record: Sample, offset: number) => unknown][] = [
-  [['key'], ({ key }) => key ?? null],
-  [['header.trace', 'headers.trace'], ({ trace }) => trace],
-  [['$.status', '$["status"]', "$['status']"], ({ body }) => body.status],
-  [['$.user.name', '$.user["name"]'], ({ body }) => body.user.name],
-  [['$.tags[0]', '$.tags.0'], ({ body }) => body.tags[0]],
-  [['$.tags.length'], ({ body }) => body.tags.length],
-]
-
-const spellings = {
-  equals: ['=', '==', '==='],
-  differs: ['!=', '<>', '!=='],
-  contains: ['~', '=~'],
-  lacks: ['!~'],
-  '<': ['<'],
-  '<=': ['<='],
-  '>': ['>'],
-  '>=': ['>='],
-  and: [' and ', ' AND ', ' && ', '&&'],
-  or: [' or ', '  Or ', ' || ', '||'],
-}
-
-interface Printed {
-  text: string
-  holds: (record: Sample, offset: number) => boolean
-  isOr?: boolean
-}
-
-/** Works on the generated values, and never sees the text of a condition. */
-function evaluate(
-  operator: string,
-  value: unknown,
-  wanted: string | number,
-  isQuoted: boolean,
-  isPath: boolean,
-) {
-  if (
-    value === undefined &&
-    isPath &&
-    wanted === 'null' &&
-    !isQuoted &&
-    /equals|differs/.test(operator)
-  )
-    return operator === 'equals'
-  if (operator === 'equals') return value !== undefined && String(value) === String(wanted)
-  if (operator === 'differs') return value === undefined || String(value) !== String(wanted)
-  const isPresent = value !== undefined && value !== null
-  if (operator === 'contains') return isPresent && String(value).includes(String(wanted))
-  if (operator === 'lacks') return !isPresent || !String(value).includes(String(wanted))
-  if (!isPresent) return false
-  const [isNumber, wantsNumber] = [!Number.isNaN(Number(value)), typeof wanted === 'number']
-  if (isNumber !== wantsNumber && !(isQuoted && typeof value === 'string')) return false
-  const [a, b] = isNumber && wantsNumber ? [Number(value), wanted] : [String(value), String(wanted)]
-  return { '<': a < b, '<=': a <= b, '>': a > b, '>=': a >= b }[operator]!
-}
-
-const comparison = fc
-  .record({
-    field: fc.constantFrom(...fields),
-    operator: fc.constantFrom('equals', ...Object.keys(spellings).slice(0, 8)),
-    wanted: fc.constantFrom<string | number>(...texts, ...numbers),
-    quote: fc.constantFrom('', '"', "'"),
-    blank: fc.constantFrom('', ' '),
-    choice: fc.nat(5),
-  })
-  .map(({ field: [names, read], operator, wanted, quote, blank, choice }): Printed => {
-    const signs = spellings[operator as keyof typeof spellings]
-    const isPattern = operator === 'contains' || operator === 'lacks'
-    const source = isPattern ? String(wanted).replaceAll(/[.)]/g, '\\$&') : String(wanted)
-    const mark = quote === '' && /key=|:\)/.test(source) ? '"' : quote
-    const value = mark + (mark === "'" ? source.replaceAll("'", "''") : source) + mark
-    return {
-      text: [names[choice % names.length], signs[choice % signs.length], value].join(blank),
-      holds: (record, offset) =>
-        evaluate(operator, read(record, offset), wanted, mark !== '', names[0]!.startsWith('$')),
-    }
-  })
-
-const existence = fc.constantFrom(...fields.slice(1)).map(
-  ([[name], read]): Printed => ({
-    text: name!,
-    holds: (record, offset) => (read(record, offset) ?? null) !== null,
-  }),
-)
-
-function generateCondition(depth: number): fc.Arbitrary<Printed> {
-  const leaf = fc.oneof({ arbitrary: comparison, weight: 6 }, { arbitrary: existence, weight: 1 })
-  if (depth === 0) return leaf
-  const part = fc.tuple(generateCondition(depth - 1), fc.constantFrom('', '', '(', '( '))
-  const joined = fc
-    .tuple(fc.boolean(), fc.nat(3), fc.array(part, { minLength: 2, maxLength: 3 }))
-    .map(([isOr, choice, parts]): Printed => {
-      const print = ([{ text, isOr: isInnerOr }, opening]: [Printed, string]) =>
-        opening !== '' || (isInnerOr && !isOr)
-          ? `${opening || '('}${text}${opening.slice(1)})`
-          : text
-      return {
-        isOr,
-        text: parts.map(print).join(spellings[isOr ? 'or' : 'and'][choice]),
-        holds: (record, offset) =>
-          parts[isOr ? 'some' : 'every'](([{ holds }]) => holds(record, offset)),
-      }
-    })
-  return fc.oneof({ arbitrary: leaf, weight: 1 }, { arbitrary: joined, weight: 2 })
-}
-
 let session: Session
-let address: string
+
+async function produce(topic: string, values: object[]): Promise<void> {
+  const lines = values.map((value) => `${JSON.stringify(value)}\n`)
+  writeFileSync(join(session.folder, 'input'), lines.join(''))
+  expect(await session.sh(`jackdaw produce ${topic} < input`)).toMatchObject({ code: 0 })
+}
 
 beforeAll(async () => {
   session = newSession()
-  await session.sh('jackdaw start --no-registry && topics --create --topic t --partitions 1')
-  address = (await session.status()).brokers[0]!.address!
-  const cluster = new Cluster({ bootstrap: parseBootstrap(address) })
-  const producer = new Producer(cluster, {})
-  const topic = await producer.topic('t')
-  for (const { key, trace, body } of records) {
-    const headers = trace === undefined ? [] : [{ key: 'trace', value: Buffer.from(trace) }]
-    const value = Buffer.from(JSON.stringify(body))
-    topic.append(Date.now(), key === undefined ? null : Buffer.from(key), value, headers, 0)
-    // With a batch for each record, a wrong prefilter can't hide behind the record's neighbours.
-    await producer.flush()
-  }
-  cluster.close()
+  await session.sh('jackdaw start && jackdaw topics create times amounts dead early large -p 1')
+  await produce('times', [{ at: '2020-01-04T10:30:00+02:00' }, { at: '2020-01-04T05:30:00-05:00' }])
+  await produce('amounts', [
+    { n: '1500', type: 'sale' },
+    { n: '12,000', type: 'refund' },
+    { n: '1,250.75', type: 'sale' },
+    { n: '900', type: 'sale' },
+  ])
 })
 
 afterAll(() => session.end())
 
-async function readOffsets(run: typeof runProgram, words: string[]): Promise<number[]> {
-  const argv = [...words, '--output', 'jsonl', '--bootstrap-server', address]
-  const machine = { ...scriptedMachine({ argv, env: session.env }), clock: systemClock }
-  const code = await run(machine)
-  const lines = machine.out().split('\n').slice(0, -1)
-  if (code !== 0) expect(machine.err(), words.join(' ')).not.toMatch(/takes|needs|lacks|Invalid/)
-  return lines.map((line) => JSON.parse(line).offset)
-}
+const find = (line: string) => session.sh(`jackdaw find ${line} --oldest`)
+const listOffsets = (stdout: string) => stdout.match(/(?<="offset":)\d+/g)?.join()
 
-test('consume and find match the same records as the evaluator, in every spelling', async () => {
-  const numRuns = runsAll ? 1000 : 100
-  let selective = 0
-  const property = fc.asyncProperty(generateCondition(2), async ({ text, holds }) => {
-    const expected = records.flatMap((record, offset) => (holds(record, offset) ? [offset] : []))
-    if (expected.length > 0 && expected.length < records.length) selective++
-    const [consumed, found] = await Promise.all([
-      readOffsets(tool.run, ['--topic', 't', '--to', 'end', '--where', text]),
-      readOffsets(runProgram, ['find', 't', '--oldest', '--limit', '100', '--where', text]),
-    ])
-    expect({ consumed, found }, text).toEqual({ consumed: expected, found: expected })
-  })
-  await fc.assert(property, { seed: 1, numRuns })
-  expect(selective).toBeGreaterThan(numRuns / 3)
+test.each([
+  ["times '$.at>2020-01-04T09:00:00Z'", '1'],
+  ["times '$.at=2020-01-04T08:30Z'", '0'],
+  ["times '$.at=1578133800'", '1'],
+  ["amounts --where '$.n>1000' --where '$.type=sale'", '0,2'],
+  ["amounts sale --where '$.n>1000'", '0,2'],
+])('find %s prints the offsets %s', async (line, offsets) => {
+  const { code, stdout } = await find(line)
+  expect([code, listOffsets(stdout)]).toEqual([0, offsets])
+})
+
+test('find fails for an amount with two answers, and its conditions work', async () => {
+  const { code, stderr } = await find("amounts '$.n>1000'")
+  expect([code, stderr]).toEqual([2, expect.stringContaining('"12,000" at offset 1')])
+  const results = stderr.match(/(?<=^ {2})\$.+/gm)!.map((text) => find(`amounts '${text}'`))
+  expect((await Promise.all(results)).map(({ stdout }) => listOffsets(stdout))).toEqual([
+    '0,1,2',
+    '0,2',
+  ])
+})
+
+test('find explains an empty result despite an amount that it never had to read', async () => {
+  expect(await find("amounts --key nobody --where '$.n>1000'")).toMatchObject({ code: 1 })
+})
+
+test('redrive compares times as times', async () => {
+  await session.sh(
+    "jackdaw redrive times --send-to early --where '$.at<2020-01-04T09:00Z' --execute",
+  )
+  const { stdout } = await session.sh('jackdaw consume early -e -q --output plain')
+  expect(stdout).toBe('{"at":"2020-01-04T10:30:00+02:00"}\n')
+})
+
+test('redrive stops at an amount with two answers, and says what it has sent', async () => {
+  await produce('dead', [...Array(1200).fill({ n: '1500' }), { n: '12,000' }, { n: '1500' }])
+  const { code, stdout, stderr } = await session.sh(
+    "jackdaw redrive dead --send-to large --where '$.n>1000' --execute",
+  )
+  expect([code, stderr]).toEqual([1, expect.stringContaining('"12,000" at offset 1200')])
+  const sent = Number((await session.sh('jackdaw consume large -e -q | wc -l')).stdout)
+  expect(sent).toBeGreaterThan(0)
+  expect(sent).toBeLessThanOrEqual(1200)
+  expect(stdout).toContain(`Sent ${sent.toLocaleString('en-US')} `)
 })

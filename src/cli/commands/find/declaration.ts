@@ -15,7 +15,8 @@ export const findCommand = defineCommand({
     'The search starts at the newest record. The exit code is 1 if nothing matches, and 2 if the topic couldn’t be searched completely.',
   ],
   endsWithReader: true,
-  errorExitCode: (error) => ((error as Error).name === 'ClusterError' ? 2 : 1),
+  errorExitCode: (error) =>
+    ['ClusterError', 'AmbiguousAmount'].includes((error as Error).name) ? 2 : 1,
   arguments: [
     { syntax: '<topic>', description: 'Topic to search', completes: 'topic' },
     { syntax: '[text]', description: 'A string to look for, or a condition as for --where' },

@@ -38,11 +38,11 @@ interface Given {
 
 type Context = Omit<ConditionContext, 'name'>
 
-const toFilter = (text: string, context: Context): Filter => ({
-  option: 'where',
-  values: [text],
-  test: parseWhere(text, { ...context, name: '--where' }),
-})
+/** A sample has records that the search didn't test, so their amounts mustn't fail the command. */
+function toFilter(text: string, context: Context): Filter {
+  const test = parseWhere(text, { ...context, name: '--where' })
+  return { option: 'where', values: [text], test: (record) => test(record, 'thousands') }
+}
 
 /** The condition that a search text such as `status=500` may stand for, if it's a valid one. */
 function listMeantFilters(text: string | undefined, context: Context): Filter[] {

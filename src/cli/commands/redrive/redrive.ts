@@ -7,8 +7,13 @@ import { PatternGuard } from '../../../inspect/messages/pattern-guard.ts'
 import { defaultMaxAttempts, redrive, type Selection } from '../../../operations/redrive/redrive.ts'
 import { listWarnings } from '../../../operations/redrive/summary.ts'
 import { findReaders } from '../../../operations/redrive/targets.ts'
-import { describeUndecoded, type RecordView } from '../../../record-json/record-view.ts'
-import { ConditionError, parseWhere, readsJsonFields } from '../../../record-json/where.ts'
+import { describeUndecoded } from '../../../record-json/record-view.ts'
+import {
+  ConditionError,
+  joinConditions,
+  parseWhere,
+  readsJsonFields,
+} from '../../../record-json/where.ts'
 import { framedPartOf } from '../../../registry/client/record-schemas.ts'
 import { withNamedCluster, withReadOnlyCluster } from '../../connect/cluster.ts'
 import { openDecoder } from '../../connect/record-decoder.ts'
@@ -120,7 +125,7 @@ async function parseConditions(
   if (conditions.length === 0) return undefined
   const readsFields = options.where!.some(readsJsonFields)
   const decoder = await openDecoder(options, machine, (reason) => reporter.warn(reason))
-  const meetsAll = (record: RecordView) => conditions.every((condition) => condition(record))
+  const meetsAll = joinConditions(conditions)
   let hasWarned = false
   return async (record) => {
     const decoded = await decoder.decode(record)

@@ -1,0 +1,81 @@
+/** Orders the ISO 8601 times in records against the value of a `--where` condition. */
+import { isCalendarDay, parseMoment } from '../base/moment.ts'
+
+interface Time {
+  /** The date and the time of day as they're written, in seconds since 1970-01-01T00:00. */
+  readonly clockSeconds: number
+  /** All digits after the seconds, without trailing zeros, so that they're ordered as text. */
+  readonly fraction: string
+  /** How far the zone is ahead of UTC. Null without a zone. */
+  readonly zoneSeconds: number | null
+}
+
+/** Negative if the text is an earlier time than the condition's. Null if it's no time. */
+export type TimeOrder = (text: string) => number | null
+
+/**
+ * Null unless `wanted` is a time. A date or time without a zone is compared with the clock time
+ * that the record spells. Any other is an instant, against which a time without a zone is local.
+ */
+export function compileTimeOrder(wanted: string, now: number): TimeOrder | null {
+  const other = parseIsoTime(wanted) ?? parseTypedTime(wanted, now)
+  if (other === null) return null
+  const isInstant = other.zoneSeconds !== null
+  const otherSeconds = other.clockSeconds - (other.zoneSeconds ?? 0)
+  return (text) => {
+    const time = parseIsoTime(text)
+    if (time === null) return null
+    const seconds = isInstant ? toEpochSeconds(time) : time.clockSeconds
+    if (seconds !== otherSeconds || time.fraction === other.fraction) return seconds - otherSeconds
+    return time.fraction < other.fraction ? -1 : 1
+  }
+}
+
+/** Java's `ZonedDateTime` appends the zone's name in brackets, as in RFC 9557. */
+const isoTime =
+  /^(\d{4})(?=-\d\d-|\d{4}T)-?(\d\d)-?(\d\d)[T ]([01]\d|2[0-3]):?([0-5]\d)(?::?([0-5]\d|60)(?:[.,](\d+))?)?(?: ?(Z|([+-])([01]\d|2[0-3])(?::?([0-5]\d))?)(?:\[[^\]]+\])?)?$/i
+
+/** `Date.UTC` adds 1900 to a year below 100, and the calendar repeats after this many years. */
+const cycle = { years: 400, seconds: 146_097 * 86_400 }
+
+function parseIsoTime(text: string): Time | null {
+  const match = isoTime.exec(text)
+  if (match === null) return null
+  const [, year, month, day, hour, minute, second = 0, fraction = '', zone, sign] = match
+  if (!isCalendarDay(+year!, +month!, +day!)) return null
+  const ms = Date.UTC(+year! + cycle.years, +month! - 1, +day!, +hour!, +minute!, +second)
+  const ahead = (Number(match[10] ?? 0) * 60 + Number(match[11] ?? 0)) * (sign === '-' ? -60 : 60)
+  return {
+    clockSeconds: ms / 1000 - cycle.seconds,
+    fraction: trimZeros(fraction),
+    zoneSeconds: zone === undefined ? null : ahead,
+  }
+}
+
+function parseTypedTime(text: string, now: number): Time | null {
+  // Appending a zone only gives a valid time if the text has none.
+  const clockMs = /^\d{4}-/.test(text)
+    ? (parseMoment(`${text}Z`, now) ?? parseMoment(`${text} 00:00Z`, now))
+    : null
+  const ms = clockMs ?? parseMoment(text, now)
+  if (ms === null) return null
+  const clockSeconds = Math.floor(ms / 1000)
+  // `parseMoment` keeps only three digits.
+  const typed = /:\d\d[.,](\d+)/.exec(text)?.[1]
+  const fraction = typed ?? String(Math.floor(ms - clockSeconds * 1000)).padStart(3, '0')
+  return { clockSeconds, fraction: trimZeros(fraction), zoneSeconds: clockMs === null ? 0 : null }
+}
+
+function trimZeros(digits: string): string {
+  let end = digits.length
+  while (end > 0 && digits[end - 1] === '0') end--
+  return digits.slice(0, end)
+}
+
+function toEpochSeconds({ clockSeconds, zoneSeconds }: Time): number {
+  if (zoneSeconds !== null) return clockSeconds - zoneSeconds
+  const clock = new Date(clockSeconds * 1000)
+  const local = new Date(2000, 0, 1, 12)
+  local.setFullYear(clock.getUTCFullYear(), clock.getUTCMonth(), clock.getUTCDate())
+  return local.setHours(clock.getUTCHours(), clock.getUTCMinutes(), clock.getUTCSeconds()) / 1000
+}
