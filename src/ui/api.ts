@@ -165,8 +165,19 @@ export interface RowsInput extends MessageQuery, FormatChoice {
   readonly fields: readonly string[]
 }
 
-export interface SaveInput extends RowsInput {
+export interface SaveInput
+  extends Pick<RowsInput, 'topic' | 'topicId' | 'fields' | keyof FormatChoice> {
   readonly format: 'json' | 'csv'
+  /** The rows of the list, in its order. */
+  readonly records: readonly Pick<MessageView, 'partition' | 'offset' | 'timestamp'>[]
+}
+
+/** The last value of `recordLines`. The records that it doesn't count no longer exist. */
+export interface Saved {
+  readonly saved: number
+  readonly aborted: number
+  /** As in `MessageView.isUnstable`. */
+  readonly unstable: number
 }
 
 /** The call `fields` answers with the paths of the fields of these records. */
@@ -181,6 +192,8 @@ export interface MessageUpdate {
   /** So many more matches came in the same moment. */
   readonly skipped?: number
   readonly progress?: SearchProgress
+  /** A live search's `Bookmark` after these rows, as `toWire` writes it. */
+  readonly bookmark?: string
   /** With `recreated` or `returned`, the search starts again, so all earlier records are obsolete. */
   readonly topicChange?: TopicChange
   /** At the end, without records. */

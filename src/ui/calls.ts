@@ -59,7 +59,7 @@ export interface CallTypes {
   changeSetting: Change<api.ChangeSettingInput>
 
   messages: Stream<api.RowsInput, api.MessageUpdate>
-  recordLines: Stream<api.SaveInput, string>
+  recordLines: Stream<api.SaveInput, string | api.Saved>
   fields: Read<api.FieldsInput, readonly string[]>
   record: Read<api.RecordPlace & api.FormatChoice, api.FullRecord>
   topicSchemas: Read<{ readonly topic: string }, api.TopicSchemas>

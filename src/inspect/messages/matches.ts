@@ -39,8 +39,11 @@ export type MatchEvents = {
     skipped: number,
     topicId: string,
   ) => Promise<void> | void
-  /** For a search that follows: called when it begins, and after the matches up to each bookmark. */
-  readonly onAdvance?: (bookmark: Bookmark) => void
+  /**
+   * For a search that follows: called when it begins, and after the matches up to each bookmark.
+   * Until it has caught up with the end of the topic, it waits for the promise.
+   */
+  readonly onAdvance?: (bookmark: Bookmark) => Promise<void> | void
   readonly onProgress?: (progress: SearchProgress) => void
   /** Stops the search. The result then has the positions from which it can continue. */
   readonly signal?: AbortSignal
@@ -203,10 +206,11 @@ class Search {
     if (followed !== null) this.#report({ isLast: true })
     let taken = 0
     while (signal?.aborted !== true) {
-      const matches = this.#plan.take(limit - taken)
+      const matches = this.#plan.take(Math.min(this.#limit, limit - taken))
       taken += matches.length
       if (matches.length > 0) await this.#handOut(matches, 0)
-      if (followed !== null) this.#advance(followed, this.#plan.positions)
+      if (followed !== null) await this.#advance(followed, this.#plan.positions)
+      if (followed !== null && matches.length === this.#limit) continue
       const windows = taken < limit ? this.#plan.windows() : []
       if (windows.length === 0) break
       const results = await reader.read(windows).catch((error) => this.#skip(windows, error))
@@ -280,11 +284,11 @@ class Search {
       onScanned: (scanned, bytes) => this.#count(scanned, bytes),
       onMatches: async (matches, skipped) => {
         if (matches.length > 0) await this.#handOut(matches, skipped)
-        events.onAdvance?.(followed.bookmark)
+        void events.onAdvance?.(followed.bookmark)
       },
       onMoved: (partition, from, to) => {
         followed.noteMove(partition, from, to)
-        events.onAdvance?.(followed.bookmark)
+        void events.onAdvance?.(followed.bookmark)
       },
       // The last records may have arrived too soon after a report, so report them now.
       onQuiet: () => this.#report({ isLast: true }),
@@ -292,9 +296,9 @@ class Search {
     await Promise.race([following, watching]).finally(() => ended.abort())
   }
 
-  #advance(followed: FollowedPartitions, positions: Positions): void {
+  #advance(followed: FollowedPartitions, positions: Positions): Promise<void> | void {
     for (const { partition, offset } of positions) followed.offsets.set(partition, offset)
-    this.#given.events.onAdvance?.(followed.bookmark)
+    return this.#given.events.onAdvance?.(followed.bookmark)
   }
 
   #handOut(matches: readonly Match[], skipped: number): Promise<void> | void {

@@ -2,17 +2,15 @@
 
 import { isFormatName } from '../../base/format-names.ts'
 import { isDate } from '../../base/is-date.ts'
-import { OutputBuffer } from '../../base/output-buffer.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { AbortedRecords, markOutcome } from '../../inspect/messages/aborted.ts'
-import { csvHead, csvRow } from '../../inspect/messages/csv.ts'
+import { isFollowing } from '../../inspect/messages/coverage.ts'
 import { parseFailure } from '../../inspect/messages/dead-letter-formats.ts'
 import { followName } from '../../inspect/messages/follow-name.ts'
 import { matchBytesMax, matchOf } from '../../inspect/messages/match.ts'
 import { decodedView, messageView } from '../../inspect/messages/message-view.ts'
 import { readDecoded, readRecords } from '../../inspect/messages/records-at.ts'
 import { recordOf } from '../../inspect/messages/scan.ts'
-import { searchMatches } from '../../inspect/messages/search.ts'
 import type { MessageFilter, MessageView, PartView } from '../../inspect/messages/types.ts'
 import { produceMessage } from '../../operations/messages/produce.ts'
 import { resendMessages } from '../../operations/messages/resend.ts'
@@ -24,7 +22,6 @@ import { revealCharacters } from '../../record-json/json-escapes.ts'
 import { jsonLayout } from '../../record-json/json-layout.ts'
 import { fieldPaths, fieldTexts, pathSteps } from '../../record-json/json-path.ts'
 import { partFormats } from '../../record-json/part-formats.ts'
-import { RecordJsonWriter } from '../../record-json/record-json-writer.ts'
 import type { RecordDecoder } from '../../record-json/record-view.ts'
 import type {
   FieldsInput,
@@ -37,9 +34,9 @@ import type {
   ProduceInput,
   RecordPlace,
   RowsInput,
-  SaveInput,
   Written,
 } from '../api.ts'
+import { toWire } from '../wire.ts'
 import type { CallTable } from './console.ts'
 import type { FindRegistry } from './schema-calls.ts'
 import type { Reply } from './web-server.ts'
@@ -49,6 +46,8 @@ const rowBytesMax = 400
 /** The page only shows the beginning of larger values. */
 const recordBytesMax = 4 * 1024 * 1024
 const lineWidth = 72
+/** A live search that catches up waits for the page to take this many rows, and then skips. */
+const pacedRowsMax = 100_000
 
 export function messageCalls(cluster: Cluster, decoder: RecordDecoder, findRegistry: FindRegistry) {
   const chooseDecoder = ({ keyFormat, valueFormat }: FormatChoice) =>
@@ -60,7 +59,12 @@ export function messageCalls(cluster: Cluster, decoder: RecordDecoder, findRegis
       run: (input, reply) => search(cluster, input, { ...reply, decoder: chooseDecoder(input) }),
     },
     recordLines: {
-      run: (input, reply) => sendLines(cluster, input, { ...reply, decoder: chooseDecoder(input) }),
+      async run(input, reply) {
+        const { sendCsv, sendJsonLines } = await import('./save-records.ts')
+        if (input.format === 'json') return sendJsonLines(cluster, input, reply)
+        const steps = stepsOf(input.fields)
+        return sendCsv(cluster, input, reply, { decoder: chooseDecoder(input), steps })
+      },
     },
     fields: { run: (input) => findFields(cluster, input, decoder) },
     record: {
@@ -150,6 +154,22 @@ async function search(
     }
     sending = null
   }
+  const queue = (more: Omit<MessageUpdate, 'found'>) => {
+    update = { ...update, ...more }
+    sending ??= sendAll()
+  }
+  /** Live rows leave together with their bookmark, so that a lost connection can't part them. */
+  let held = { rows: [] as MessageRow[], skipped: 0 }
+  let released = 0
+  const release = (more: Pick<MessageUpdate, 'bookmark'>) => {
+    waiting = waiting.concat(held.rows)
+    const late = Math.max(0, waiting.length - waitingMax)
+    waiting = waiting.slice(late)
+    const skipped = (update?.skipped ?? 0) + held.skipped + late
+    released += held.rows.length
+    held = { rows: [], skipped: 0 }
+    queue({ ...more, skipped })
+  }
   const result = await followName(
     cluster,
     { ...query, partBytesMax: filter === null && steps.length === 0 ? rowBytesMax : matchBytesMax },
@@ -157,21 +177,19 @@ async function search(
       signal,
       decoder,
       onFound: (messages, { skipped }) => {
-        waiting = waiting.concat(messages.map((each) => rowOf(each, filter, steps)))
-        const late = Math.max(0, waiting.length - waitingMax)
-        waiting = waiting.slice(late)
-        update = { ...update, skipped: (update?.skipped ?? 0) + skipped + late }
-        sending ??= sendAll()
+        held = { rows: messages.map((each) => rowOf(each, filter, steps)), skipped }
+        if (!isFollowing(query)) release({})
+      },
+      onAdvance: async (bookmark) => {
+        release({ bookmark: toWire(bookmark) })
+        if (released <= pacedRowsMax) await sending
       },
       onTopicChange: (topicChange) => {
         waiting = []
-        update = { topicChange }
-        sending ??= sendAll()
+        update = null
+        queue({ topicChange })
       },
-      onProgress: (progress) => {
-        update = { ...update, progress }
-        sending ??= sendAll()
-      },
+      onProgress: (progress) => queue({ progress }),
     },
   )
   await sending
@@ -186,31 +204,6 @@ function stepsOf(paths: readonly string[]): string[][] {
       'INVALID_REQUEST',
       `a field must be a path such as $.customer.city, not "${path}"`,
     )
-  })
-}
-
-/** Sends whole records: as JSON for `jackdaw produce`, or as CSV for a spreadsheet. */
-async function sendLines(
-  cluster: Cluster,
-  { format, fields, ...query }: SaveInput,
-  { signal, send, decoder }: Reply<string> & { readonly decoder: RecordDecoder },
-): Promise<void> {
-  const writer = new RecordJsonWriter({ embedsJson: true })
-  const steps = stepsOf(fields)
-  if (format === 'csv') await send(csvHead(fields))
-  decoder.refresh()
-  await searchMatches(cluster, query, {
-    signal,
-    decoder,
-    onMatches: async (matches) => {
-      const lines = new OutputBuffer()
-      for (const match of matches) {
-        const record = await decoder.decode(recordOf(query.topic, match))
-        if (format === 'csv') lines.text(csvRow(record, steps))
-        else writer.write(record, lines)
-      }
-      await send(lines.take().toString())
-    },
   })
 }
 

@@ -21,6 +21,7 @@ export function startOf(values: URLSearchParams): { start: Start; value: string 
 export function messageQuery(topic: string, values: URLSearchParams): MessageQuery {
   const { start, value } = startOf(values)
   const partition = values.get('partition')
+  const since = start === 'time' ? timeOf(value) : null
   const until = start === 'time' ? timeOf(values.get('until') ?? '') : null
   const [key, where] = [values.get('key') ?? '', values.get('where') ?? '']
   return {
@@ -34,7 +35,8 @@ export function messageQuery(topic: string, values: URLSearchParams): MessageQue
       ...(where === '' ? {} : { where: [where] }),
     },
     ...(partition === null ? {} : { partitions: [Number(partition)] }),
-    ...(until === null ? {} : { until }),
+    ...(since === null ? {} : { since }),
+    ...(until === null ? {} : { until, allowsUnorderedTimes: values.has('unordered') }),
   }
 }
 

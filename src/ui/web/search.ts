@@ -1,19 +1,23 @@
 /** A search for records that runs on the server, and what it has found so far. */
 import { signal } from '@preact/signals'
+import { smaller } from '../../base/bigint.ts'
+import { continueQuery, joinProgress, joinResults } from '../../inspect/messages/coverage.ts'
 import type {
+  Bookmark,
   SearchProgress,
   SearchResult,
-  SearchStart,
   TopicChange,
 } from '../../inspect/messages/types.ts'
-import type { MessageRow, RowsInput } from '../api.ts'
+import type { MessageRow, MessageUpdate, RowsInput } from '../api.ts'
 import { fromWire, toWire } from '../wire.ts'
-import { messageOf, stream } from './server.ts'
+import { CallError, messageOf, stream } from './server.ts'
 import { abortedWhenHidden, untilVisible } from './state.ts'
 import { Tail, type TailView } from './tail.ts'
 
 export interface SearchState {
   readonly phase: 'new' | 'running' | 'ended'
+  /** Whether a live search is connected, and will list the next record that is written. */
+  readonly isFollowing: boolean
   readonly progress: SearchProgress | null
   readonly result: SearchResult | null
   readonly skipped: number
@@ -25,6 +29,7 @@ export interface SearchState {
 
 const fresh: SearchState = {
   phase: 'new',
+  isFollowing: false,
   progress: null,
   result: null,
   skipped: 0,
@@ -36,6 +41,7 @@ const fresh: SearchState = {
 /** Nobody reads faster, and each drawing costs processor time. */
 const drawMs = 150
 const returnMs = 100
+const retryMs = 1000
 
 /** `fromWire` looks at every field, which is slow for thousands of records a second. */
 const parseUpdate = (text: string): unknown =>
@@ -45,12 +51,28 @@ const parseUpdate = (text: string): unknown =>
 const isSameBut = (one: RowsInput, other: RowsInput): boolean =>
   toWire({ ...one, fields: [] }) === toWire({ ...other, fields: [] })
 
-/** A live search that also finds the records since then. */
-const since = (time: number, query: RowsInput): RowsInput => ({
+/** The live search that continues at this bookmark. */
+const continueAt = ({ next, offline }: Bookmark, query: RowsInput): RowsInput => ({
   ...query,
-  from: { time: Math.max(0, time) },
+  from: { newer: next },
+  offline,
   follows: true,
 })
+
+/** The bookmark from which a live search lists these rows again. */
+function rewind(bookmark: Bookmark, rows: TailView<MessageRow>): Bookmark {
+  const offsets = new Map(bookmark.next.map(({ partition, offset }) => [partition, offset]))
+  for (let index = 0; index < rows.length; index++) {
+    const { partition, offset } = rows.at(index)!
+    offsets.set(partition, smaller(offsets.get(partition)!, BigInt(offset)))
+  }
+  return { ...bookmark, next: [...offsets].map(([partition, offset]) => ({ partition, offset })) }
+}
+
+/** The server has understood the query and refused it, for example for an invalid filter. */
+const isRefusal = (error: unknown): boolean => error instanceof CallError && error.status === 200
+
+const sleep = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms))
 
 export class Search {
   readonly state = signal(fresh)
@@ -59,7 +81,12 @@ export class Search {
   topicId: string | undefined
   onRecreated = (): void => {}
   #tail = new Tail<MessageRow>()
+  /** What `state` becomes with the next drawing. */
+  #state = fresh
+  #timer: ReturnType<typeof setTimeout> | undefined
   #query: RowsInput | null = null
+  /** Where a live search is after the rows so far. Null until the server has found the end. */
+  #bookmark: Bookmark | null = null
   #running: AbortController | null = null
   #isHeld = false
 
@@ -69,21 +96,32 @@ export class Search {
   }
 
   start(query: RowsInput): void {
-    const first = this.#isLive && isSameBut(query, this.#query!) ? this.#tail.first : undefined
+    const kept = this.#isLive && isSameBut(query, this.#query!) ? this.#bookmark : null
+    this.#bookmark = kept && rewind(kept, this.#tail.view({ isReversed: false }))
+    if (kept === null) this.topicId = undefined
     this.#tail = new Tail()
     this.#query = query
-    this.topicId = undefined
-    this.#draw()
-    void this.#run(first === undefined ? query : since(first.timestamp, query))
+    void this.#run(query, null)
   }
 
-  /** Goes on where the search has ended. */
-  resume(from: SearchStart): void {
-    void this.#run({ ...this.#query!, from })
+  /** Goes on where the search has ended. A live one skips what was written meanwhile. */
+  resume(): void {
+    const { result } = this.#state
+    this.#bookmark = null
+    if (this.#isLive) void this.#run(this.#query!, null)
+    else void this.#run(continueQuery(this.#query!, result!)!, result)
+  }
+
+  /** Whether `resume` has anything to read. A search that was stopped doesn't know where it was. */
+  get canResume(): boolean {
+    const { result } = this.#state
+    return this.#isLive || (result !== null && continueQuery(this.#query!, result) !== null)
   }
 
   stop(): void {
     this.#running?.abort()
+    this.#running = null
+    this.#show({ phase: 'ended', error: null })
   }
 
   /** Rows that somebody reads stay where they are. */
@@ -106,69 +144,74 @@ export class Search {
     this.rows.value = this.#tail.view({ isReversed: this.#isLive })
   }
 
-  async #run(query: RowsInput): Promise<void> {
-    this.#running?.abort()
-    const controller = new AbortController()
-    this.#running = controller
-    // A search through old records goes on while somebody looks at another tab.
-    const hidden = abortedWhenHidden({ isPatient: !this.#isLive })
-    hidden.signal.addEventListener('abort', () => controller.abort())
-    let tail = this.#tail
-    let state: SearchState = { ...fresh, phase: 'running' }
-    this.state.value = state
-    let timer: ReturnType<typeof setTimeout> | undefined
-    const show = () => {
-      clearTimeout(timer)
-      timer = undefined
-      if (this.#running !== controller) return
-      this.#draw()
-      this.state.value = { ...state, perSecond: tail.perSecond(performance.now()) }
-    }
-    try {
-      await stream(
-        'messages',
-        { ...query, topicId: this.topicId },
-        {
-          signal: controller.signal,
-          parse: parseUpdate,
-          onValue: ({
-            found,
-            skipped = 0,
-            progress = state.progress,
-            result = null,
-            topicChange,
-          }) => {
-            if (this.#running !== controller) return
-            if (topicChange === 'recreated' || topicChange === 'returned') {
-              tail = this.#tail = new Tail()
-              this.rows.value = tail.view({ isReversed: true })
-              this.onRecreated()
-            }
-            if (topicChange !== undefined) state = { ...state, topicChange }
-            this.topicId = progress?.topicId ?? this.topicId
-            tail.add(found)
-            state = { ...state, progress, result, skipped: state.skipped + skipped }
-            timer ??= setTimeout(show, drawMs)
-          },
-        },
-      )
-    } catch (error) {
-      if (!controller.signal.aborted) state = { ...state, error: messageOf(error) }
-    }
-    hidden.end()
-    if (hidden.signal.aborted) return this.#returnTo(controller, query)
-    state = { ...state, phase: 'ended' }
-    show()
+  #show(change: Partial<SearchState> = {}): void {
+    clearTimeout(this.#timer)
+    this.#timer = undefined
+    this.#state = { ...this.#state, ...change }
+    this.#draw()
+    this.state.value = { ...this.#state, perSecond: this.#tail.perSecond(performance.now()) }
   }
 
-  /** Goes on when somebody sees the page again. New records from the meantime are not missed. */
-  async #returnTo(running: AbortController, query: RowsInput): Promise<void> {
-    const time = Date.now()
-    // This timer stands still in a page that the browser keeps for its Back button.
-    await new Promise((resolve) => setTimeout(resolve, returnMs))
-    await untilVisible()
-    if (this.#running !== running) return
-    if (this.#isLive) void this.#run(since(time, query))
-    else this.start(this.#query!)
+  /** A live search connects again and again, until it is stopped or replaced. */
+  async #run(query: RowsInput, earlier: SearchResult | null): Promise<void> {
+    this.#running?.abort()
+    const running = new AbortController()
+    this.#running = running
+    this.#show({ ...fresh, phase: 'running', progress: earlier?.progress ?? null })
+    while (!running.signal.aborted) {
+      // A search through old records goes on while somebody looks at another tab.
+      const hidden = abortedWhenHidden({ isPatient: !this.#isLive })
+      const asked = this.#bookmark === null ? query : continueAt(this.#bookmark, query)
+      const attempt = new AbortController()
+      const { signal } = attempt
+      hidden.signal.onabort = running.signal.onabort = () => attempt.abort()
+      const failure = await this.#receive(asked, earlier, signal).catch((error: unknown) => error)
+      hidden.end()
+      if (running.signal.aborted) return
+      const error = failure === undefined || signal.aborted ? null : messageOf(failure)
+      const isFinal = !this.#isLive || (this.#bookmark === null && isRefusal(failure))
+      if (isFinal && !signal.aborted) return this.#show({ phase: 'ended', error })
+      this.#show({ error, isFollowing: false })
+      // This timer stands still in a page that the browser keeps for its Back button.
+      await sleep(signal.aborted ? returnMs : retryMs)
+      await untilVisible()
+      if (!this.#isLive && !running.signal.aborted) return this.start(this.#query!)
+    }
+  }
+
+  #receive(query: RowsInput, earlier: SearchResult | null, signal: AbortSignal): Promise<void> {
+    const { progress: before } = this.#state
+    // A live search still owes the records of a skipped partition, and reports it if it's still out.
+    let base = before && this.#isLive ? { ...before, outages: [] } : before
+    const onValue = ({ found, skipped = 0, bookmark, topicChange, ...update }: MessageUpdate) => {
+      if (signal.aborted) return
+      let state = { ...this.#state, skipped: this.#state.skipped + skipped }
+      if (topicChange !== undefined) state = { ...state, topicChange, error: null }
+      if (topicChange === 'recreated' || topicChange === 'returned') {
+        this.#tail = new Tail()
+        this.#bookmark = { next: [] }
+        this.rows.value = this.#tail.view({ isReversed: true })
+        this.onRecreated()
+        base = null
+      }
+      const progress = update.result?.progress ?? update.progress
+      if (progress !== undefined) {
+        this.topicId = progress.topicId
+        state = { ...state, progress: base === null ? progress : joinProgress(base, progress) }
+      }
+      if (update.result !== undefined) {
+        const { result } = update
+        state = { ...state, result: earlier === null ? result : joinResults(earlier, result) }
+      }
+      if (bookmark !== undefined) {
+        this.#bookmark = fromWire(bookmark)
+        state = { ...state, isFollowing: true, error: null }
+      }
+      this.#tail.add(found)
+      this.#state = state
+      this.#timer ??= setTimeout(() => this.#show(), drawMs)
+    }
+    const input = { ...query, topicId: this.topicId }
+    return stream('messages', input, { signal, parse: parseUpdate, onValue })
   }
 }

@@ -25,10 +25,6 @@ export class Tail<Item> {
     if (this.#items.length > 2 * keptMax) this.#items = this.#items.slice(-keptMax)
   }
 
-  get first(): Item | undefined {
-    return this.#items[0]
-  }
-
   /** Items per second in the last seconds. */
   perSecond(at: number): number {
     const counts = this.#counts

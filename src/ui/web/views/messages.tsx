@@ -3,12 +3,13 @@ import { type Signal, useSignal } from '@preact/signals'
 import { useEffect, useLayoutEffect, useMemo, useRef } from 'preact/hooks'
 import { countText, plural, rateText } from '../../../base/format.ts'
 import { isDate } from '../../../base/is-date.ts'
+import { describeKeyPartition, isComplete } from '../../../inspect/messages/coverage.ts'
 import { fieldName } from '../../../inspect/messages/field-name.ts'
 import type { Match } from '../../../inspect/messages/match.ts'
 import { notSearched, topicChangeTexts } from '../../../inspect/messages/not-searched.ts'
-import type { MessageQuery, SearchStart } from '../../../inspect/messages/types.ts'
+import type { MessageQuery } from '../../../inspect/messages/types.ts'
 import type { Column } from '../../../inspect/watch/columns.ts'
-import type { MessageRow, RowsInput, SaveInput } from '../../api.ts'
+import type { MessageRow, RowsInput } from '../../api.ts'
 import { toWire } from '../../wire.ts'
 import { changeQuery, query } from '../address.ts'
 import { useAnswer } from '../answer.ts'
@@ -20,11 +21,11 @@ import { Empty, Example } from '../parts/parts.tsx'
 import { Table, TextCell } from '../parts/table.tsx'
 import { plain } from '../plain.ts'
 import { Search, type SearchState } from '../search.ts'
-import { messageOf, stream } from '../server.ts'
 import { mayChange } from '../state.ts'
 import { ChooseFields } from './choose-fields.tsx'
 import { MessageTools } from './message-tools.tsx'
 import { RecordPanel } from './record.tsx'
+import { SaveRecords } from './save-records.tsx'
 import { SendAgain } from './send-again.tsx'
 import { describeTransaction } from './transaction-state.ts'
 
@@ -304,65 +305,16 @@ function Records({ topic, partitions }: MessagesOptions) {
   )
 }
 
-const formats = {
-  json: {
-    type: 'application/x-ndjson',
-    ending: 'jsonl',
-    help: 'One record per line, in the format that jackdaw produce reads',
-  },
-  csv: { type: 'text/csv', ending: 'csv', help: 'For spreadsheets, with the selected columns' },
-} as const
-
-/** Saves the records of the list with all their bytes. */
-function Save({ search, asked }: { search: Search; asked: RowsInput }) {
-  const isBusy = useSignal(false)
-  const error = useSignal<string | null>(null)
-  async function save(format: SaveInput['format']): Promise<void> {
-    isBusy.value = true
-    error.value = null
-    const lines: string[] = []
-    const input: SaveInput = { ...asked, topicId: search.topicId, limit: search.added, format }
-    const { type, ending } = formats[format]
-    try {
-      await stream('recordLines', input, { onValue: (some) => lines.push(some) })
-      const link = document.createElement('a')
-      link.href = URL.createObjectURL(new Blob(lines, { type }))
-      link.download = `${asked.topic}.${ending}`
-      link.click()
-      URL.revokeObjectURL(link.href)
-    } catch (cause) {
-      error.value = messageOf(cause)
-    }
-    isBusy.value = false
-  }
-  return (
-    <>
-      {(['json', 'csv'] as const).map((format) => (
-        <button
-          key={format}
-          type="button"
-          disabled={isBusy.value}
-          title={formats[format].help}
-          onClick={() => void save(format)}
-        >
-          Save as {format.toUpperCase()}
-        </button>
-      ))}
-      {error.value !== null && <span class="error">{error.value}</span>}
-    </>
-  )
-}
-
 /** How far the search is, and how it goes on. */
 function Status({ search, asked }: { search: Search; asked: RowsInput }) {
   const { phase, error, progress, topicChange } = search.state.value
-  if (error !== null) return <span class="error">{error}</span>
-  const missing = progress === null ? [] : notSearched(progress)
   const isLive = asked.from === 'live'
-  const next = nextStart(search.state.value, asked)
+  if (error !== null && !isLive) return <span class="error">{error}</span>
+  const missing = progress === null ? [] : notSearched(progress)
   return (
     <>
       {isLive ? <LiveStatus search={search} /> : <Found search={search} asked={asked} />}
+      {error !== null && <span class="error">{error}</span>}
       {topicChange !== null && (
         <span class="error">{sentence(topicChangeTexts[topicChange])}.</span>
       )}
@@ -376,9 +328,11 @@ function Status({ search, asked }: { search: Search; asked: RowsInput }) {
           {isLive ? 'Pause' : 'Stop'}
         </button>
       )}
-      {phase === 'ended' && !isLive && search.added > 0 && <Save search={search} asked={asked} />}
-      {phase === 'ended' && next !== null && (
-        <button type="button" onClick={() => search.resume(next)}>
+      {phase === 'ended' && !isLive && search.added > 0 && (
+        <SaveRecords search={search} asked={asked} />
+      )}
+      {phase === 'ended' && search.canResume && (
+        <button type="button" onClick={() => search.resume()}>
           {isLive ? 'Resume from now' : search.added === 0 ? 'Continue searching' : 'Show more'}
         </button>
       )}
@@ -386,21 +340,12 @@ function Status({ search, asked }: { search: Search; asked: RowsInput }) {
   )
 }
 
-/**
- * Where the search can go on. Null at the end of the topic, or if it was stopped too early to say.
- */
-function nextStart({ result }: SearchState, { from }: MessageQuery): SearchStart | null {
-  if (from === 'live') return 'live'
-  if (result === null) return null
-  if (from === 'newest') return result.older === null ? null : { older: result.older }
-  return result.why === 'end' ? null : { newer: result.newer }
-}
-
 function LiveStatus({ search }: { search: Search }) {
-  const { phase, progress, skipped, perSecond } = search.state.value
+  const { phase, isFollowing, progress, skipped, perSecond } = search.state.value
+  const activity = isFollowing ? `Live, ${rateText(Math.round(perSecond))}` : 'Connecting …'
   return (
     <span role="status">
-      {phase === 'running' ? `Live, ${rateText(Math.round(perSecond))}` : 'Paused'}
+      {phase === 'ended' ? 'Paused' : activity}
       <span class="quiet">
         {progress !== null && ` · ${plural(progress.tested, 'record')} scanned`}
         {skipped > 0 && `, ${countText(skipped)} not shown`}
@@ -411,7 +356,7 @@ function LiveStatus({ search }: { search: Search }) {
 
 function Found({ search, asked }: { search: Search; asked: MessageQuery }) {
   const { phase, progress, result } = search.state.value
-  const partitionOfKey = result?.partitionOfKey ?? null
+  const keyPartition = result && describeKeyPartition(result)
   return (
     <span role="status">
       <span>
@@ -426,14 +371,22 @@ function Found({ search, asked }: { search: Search; asked: MessageQuery }) {
             ` · at ${day(progress.reached)} ${clockTime(progress.reached)}`}
         </span>
       )}
-      {partitionOfKey !== null && (
+      {keyPartition !== null && (
+        <>
+          <span class="quiet"> · only in {keyPartition} </span>
+          <button type="button" onClick={() => changeQuery({ anywhere: '1' })}>
+            Search all partitions
+          </button>
+        </>
+      )}
+      {result?.isCutAtUntil && (
         <>
           <span class="quiet">
             {' '}
-            · only in partition {partitionOfKey}, where Java puts this key{' '}
+            · only up to the first later record, assuming that timestamps ascend{' '}
           </span>
-          <button type="button" onClick={() => changeQuery({ anywhere: '1' })}>
-            Search all partitions
+          <button type="button" onClick={() => changeQuery({ unordered: '1' })}>
+            Search the later records
           </button>
         </>
       )}
@@ -451,7 +404,7 @@ const noFilter = {
 }
 
 function Nothing({
-  state: { phase, error, progress, result },
+  state: { phase, isFollowing, error, progress, result },
   asked,
 }: {
   state: SearchState
@@ -459,6 +412,7 @@ function Nothing({
 }) {
   if (error !== null) return null
   if (asked.from === 'live') {
+    if (phase === 'ended' || !isFollowing) return null
     return (
       <Empty title="Waiting for new records.">
         <p>Records appear here as they are produced.</p>
@@ -476,7 +430,7 @@ function Nothing({
       <p>
         {result?.why !== 'end'
           ? 'The search was stopped before it finished.'
-          : isWhole
+          : isComplete(result)
             ? 'All records in this range were searched.'
             : "Some records in this range couldn't be read."}
       </p>
