@@ -149,7 +149,9 @@ export class RowCutter implements Cutter {
     // A row that starts before this position and is open at the end of its line never closes.
     let openUpTo = 0
     while (at < bytes.length) {
-      if (isLoaded && at >= openUpTo) at = this.#packWellFormed(at, bytes.length)
+      // The engine can't compare the first row with `--columns` in every script's cases.
+      const mayBeHeader = this.#isExact && this.#lastRow.line === 0
+      if (isLoaded && at >= openUpTo && !mayBeHeader) at = this.#packWellFormed(at, bytes.length)
       // The last of the lines that end with CR may end with CRLF.
       if (table.newline === '\r' && bytes[at] === 10) at++
       if (at === bytes.length) return
@@ -264,9 +266,11 @@ export class RowCutter implements Cutter {
 
   /** `cat *.csv` repeats the header, with the byte-order mark of each file. */
   #skipsHeader(cells: readonly string[], names: readonly string[], line: number): boolean {
-    if (names.length < 2 || cells[1] !== names[1]) return false
+    // People type `--columns` in any case. A row that is skipped must be the header exactly.
+    const isSame = this.#isExact ? equalsIgnoringCase : Object.is
+    if (names.length < 2 || !isSame(cells[1]!, names[1]!)) return false
     const first = cells[0]!.replace(/^\ufeff"(.*)"$|^\ufeff/, '$1')
-    if (!names.every((name, i) => name === (i === 0 ? first : cells[i]))) return false
+    if (!names.every((name, i) => isSame(i === 0 ? first : cells[i]!, name))) return false
     this.#given.onDoubt({
       kind: 'repeated header',
       problem: `line ${line} repeats the ${this.#isExact ? 'names of the columns' : 'header'}`,
@@ -317,3 +321,6 @@ function findColumn(names: readonly string[], field: string): number {
   }
   throw rejectWithAdvice(`The header has no column "${field}"`, suggestField(field, names))
 }
+
+const equalsIgnoringCase = (one: string, other: string): boolean =>
+  one.length === other.length && one.toLowerCase() === other.toLowerCase()

@@ -144,7 +144,7 @@ function writeRow(
       firstCellEnd = out
     } else if (column === 1 && <i32>(out - text) === prefixSize - 6) {
       // The row may repeat the header. The prefix is `","NAME":"`.
-      if (memory.compare(text, prefix + 7, out - text) === 0) return 0
+      if (differsOnlyInCase(text, prefix + 7, out - text)) return 0
     }
     if (column === keyColumn) {
       keyStart = from
@@ -165,6 +165,14 @@ function writeRow(
   store<u8>(out, quote)
   store<u8>(out, closeBrace, 1)
   return isFilled ? out + 2 : 0
+}
+
+/** One bit tells the cases apart in ASCII, and in most of Latin-1. */
+function differsOnlyInCase(one: usize, other: usize, size: usize): bool {
+  for (let at: usize = 0; at < size; at++) {
+    if (((load<u8>(one + at) ^ load<u8>(other + at)) & ~0x20) !== 0) return false
+  }
+  return true
 }
 
 /** What follows the backslash, or 0 for a rare control character. */
