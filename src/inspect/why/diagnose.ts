@@ -362,6 +362,21 @@ function findMissing(facts: Facts, clients: Clients | null): Finding[] {
     groups.some(({ group }) => group.id === asked) ||
     silentGroups.includes(asked)
   if (exists) return []
+  if (facts.otherProtocol !== undefined) {
+    return [
+      {
+        kind: 'unsubscribed',
+        topic: null,
+        group: asked,
+        text: `Group ${asked} reads no topics, so it has no offsets and no lag.`,
+        evidence: [
+          `Its protocol is ${facts.otherProtocol}, with which its members only coordinate their own work.`,
+        ],
+        command: ['why'],
+        isNote: true,
+      },
+    ]
+  }
   if (facts.mayLackGroups) return findNoCoordinator([asked], facts)
   if (facts.gaps?.some(({ name }) => name === asked)) return []
   const describeAll = (connections: readonly Parameters<typeof describeClient>[0][]) =>

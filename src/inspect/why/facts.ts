@@ -26,6 +26,8 @@ export interface Facts {
   readonly now: number
   /** The name of a topic or a group, or null for everything. */
   readonly asked: string | null
+  /** Set if that is a group which reads no topics, such as one of Kafka Connect's workers. */
+  readonly otherProtocol?: string
   /** An existing name that is similar to the one that was asked for. */
   readonly similar: string | null
   /** Empty if none can be reached. Then only `listeners` is known. */

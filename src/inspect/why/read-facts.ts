@@ -140,9 +140,11 @@ async function readAll(
     !hasTimeline && hasUnconfirmed && rulesOutTransactions(cluster, overview),
   ])
   gaps.addLateTimelines(found?.silent.filter((id) => cluster.outages.isResponsive(id)) ?? [])
+  const other = listings.find((listing) => listing.groupId === asked && !readsTopics(listing))
   return {
     now: Math.min(clock.now(), lookedAt + lookupsMsMax),
     asked,
+    ...(other !== undefined && { otherProtocol: other.protocolType }),
     similar:
       asked === null || isTopic || isGroup
         ? null
@@ -285,7 +287,7 @@ async function askByName(cluster: Cluster, name: string, gaps: Gaps): Promise<Gr
   const [topics, groups] = await Promise.all([
     // A group may have a name that a broker would reject for a topic.
     describeTopics(cluster, topicNameFault(name) === null ? [name] : []),
-    describeAnyGroups(cluster, [name]),
+    describeAnyGroups(cluster, [name], { allowsAnyProtocol: true }),
   ])
   const group = groups.get(name)!
   if (group.ok && (group.value.state !== 'Dead' || (await hasOffsets(cluster, name)))) {

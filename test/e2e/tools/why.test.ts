@@ -2,7 +2,12 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import kafkajs, { type Consumer, type Kafka, type Producer } from 'kafkajs'
-import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest'
+import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
+import { requestAtCoordinators } from '../../../src/client/admin/at-coordinators.ts'
+import { parseBootstrap } from '../../../src/client/bootstrap.ts'
+import { Cluster } from '../../../src/client/cluster.ts'
+import { orThrow, resultOf } from '../../../src/client/result.ts'
+import { joinGroup } from '../../../src/protocol/apis/join-group.ts'
 import { newSession, type Session } from '../session.ts'
 
 type Answer = {
@@ -103,6 +108,32 @@ describe('one broker', () => {
     const { command } = await firstCause('orders', 'unreachable')
     expect(command).toBe('jackdaw resume 1')
     expect(await session.sh(command)).toMatchObject({ code: 0 })
+  })
+
+  test('a group that reads no topics, as those of Kafka Connect', async () => {
+    const cluster = new Cluster({ bootstrap: parseBootstrap(kafkaBrokers[0]!) })
+    onTestFinished(() => cluster.close())
+    const joined = await requestAtCoordinators(
+      cluster,
+      { callName: 'join' },
+      ['workers'],
+      async (at) => {
+        const join = (memberId: string) =>
+          at.connection.call(joinGroup, {
+            groupId: 'workers',
+            memberId,
+            sessionTimeoutMs: 120_000,
+            protocolType: 'connect',
+            protocols: [{ name: 'default', metadata: Buffer.alloc(0) }],
+          })
+        const { errorCode } = await join((await join('')).memberId)
+        return new Map([['workers', resultOf(errorCode, null, () => null)]])
+      },
+    )
+    orThrow(joined.get('workers')!)
+    const { stdout } = await session.sh('jackdaw why workers')
+    expect(stdout).toContain('Group workers reads no topics')
+    expect(stdout).not.toContain('No topic or group')
   })
 
   test('a misspelt name', async () => {
