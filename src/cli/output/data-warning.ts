@@ -1,7 +1,7 @@
 import { terminalText } from '../../base/terminal-text.ts'
 import type { Machine } from '../run/machine.ts'
 import { printProblem } from './messages.ts'
-import { eraseLine } from './status-line.ts'
+import { canEraseLine, eraseLine } from './status-line.ts'
 
 /**
  * Warns that data may be lost, misread or incomplete. The warning always goes to stderr: a terminal
@@ -9,11 +9,11 @@ import { eraseLine } from './status-line.ts'
  * hint.
  */
 export function warnAboutData(
-  machine: Pick<Machine, 'stderr'>,
+  machine: Pick<Machine, 'stderr' | 'env'>,
   command: string,
   ...[message, ...hints]: readonly [message: string, ...hints: string[]]
 ): void {
   // On a terminal, the warning replaces the progress line, which would otherwise run into it.
-  if (machine.stderr.isTerminal) machine.stderr.write(eraseLine())
+  if (canEraseLine(machine)) machine.stderr.write(eraseLine())
   printProblem(machine, command, terminalText(message), ...hints.map(terminalText))
 }

@@ -86,7 +86,7 @@ export function findKafkaError(error: unknown): KafkaError | null {
 
 /** Names what is missing on stderr, and returns the exit code. */
 export function reportMissing(
-  machine: Pick<Machine, 'stderr'>,
+  machine: Pick<Machine, 'stderr' | 'env'>,
   command: string,
   missing: readonly Missing[],
 ): number {

@@ -5,17 +5,22 @@ import { own } from './terminal-guard.ts'
 
 export const eraseLine = (): string => own('\r\x1b[K')
 
-/** A line on stderr that the next one replaces. It's only shown on a terminal. */
+export const canEraseLine = ({ stderr, env }: Pick<Machine, 'stderr' | 'env'>): boolean =>
+  stderr.isTerminal && env.TERM !== 'dumb'
+
+/** A line on stderr that the next one replaces. It's only shown on a terminal that can erase it. */
 export class StatusLine {
   readonly #stderr: Machine['stderr']
+  readonly #isShown: boolean
   #text: string | null = null
 
-  constructor({ stderr }: Pick<Machine, 'stderr'>) {
-    this.#stderr = stderr
+  constructor(machine: Pick<Machine, 'stderr' | 'env'>) {
+    this.#stderr = machine.stderr
+    this.#isShown = canEraseLine(machine)
   }
 
   show(text: string): void {
-    if (!this.#stderr.isTerminal || text === this.#text) return
+    if (!this.#isShown || text === this.#text) return
     this.#text = text
     // A line that wraps can't be erased.
     const width = Math.max(this.#stderr.columns() - 1, 0)

@@ -1,4 +1,6 @@
 import { expect, test } from 'vitest'
+import { warnAboutData } from '../../../src/cli/output/data-warning.ts'
+import { StatusLine } from '../../../src/cli/output/status-line.ts'
 import { warnOfConnections } from '../../../src/cli/output/warnings.ts'
 import { KafkaError } from '../../../src/protocol/errors.ts'
 import { HungUp } from '../../../src/wire/hung-up.ts'
@@ -33,4 +35,15 @@ test('a script gets Kafka’s warning', () => {
     port: 9092,
   })
   expect(machine.err()).toContain(`WARN ${message} (org.apache.kafka.clients.NetworkClient)`)
+})
+
+test.each([
+  ['xterm', true],
+  ['dumb', false],
+])('with TERM=%s, warnings and progress erase the line: %s', (TERM, erases) => {
+  const machine = { ...scriptedMachine({ terminal: true }), env: { TERM } }
+  new StatusLine(machine).show('working')
+  warnAboutData(machine, 'jackdaw produce', 'careful')
+  expect(machine.err()).toContain('jackdaw produce: careful\n')
+  expect(machine.err().includes('\x1b')).toBe(erases)
 })
