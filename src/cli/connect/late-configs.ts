@@ -19,25 +19,34 @@ export function explainLate(set: Configs, others: Configs): string[] {
     Number(set.get(name)) >= 0 && Number(set.get(name)) < limit
   const segmentBytes = Number(read('segment.bytes'))
   const rollMs = Math.min(Number(read('segment.ms')), Number(read('max.compaction.lag.ms')))
-  const explainRetention = (name: string, text: string) =>
-    policy.includes('delete') ? text : `${name} has no effect, because cleanup.policy lacks delete.`
+  const explainRetention = (name: string, limit: number, text: string) =>
+    policy.includes('delete')
+      ? isBelow(name, limit) && text
+      : isBelow(name, Number.POSITIVE_INFINITY) &&
+        `${name} has no effect, because cleanup.policy lacks delete.`
   const lagMs = Number(read('min.compaction.lag.ms'))
   const young = lagMs > 0 ? `records younger than ${durationText(lagMs)}, and ` : ''
   const age = rollMs >= 0 ? `${durationText(rollMs)} old` : 'older than segment.ms'
+  // A record that is older than max.compaction.lag.ms is compacted whatever the ratio.
+  const ratio = Number(read('min.cleanable.dirty.ratio'))
+  const dirty =
+    ratio > 0 && !(Number(read('max.compaction.lag.ms')) <= hourMs)
+      ? ` It also waits until ${Math.round(ratio * 100)}% of the log is uncompacted (min.cleanable.dirty.ratio).`
+      : ''
   return [
-    isBelow('retention.ms', hourMs) &&
-      explainRetention(
-        'retention.ms',
-        'Records outlast retention.ms, because a broker only deletes a segment once its newest record has expired, and checks every 5m by default.',
-      ),
-    isBelow('retention.bytes', segmentBytes) &&
-      explainRetention(
-        'retention.bytes',
-        `A partition can outgrow retention.bytes, because a broker only deletes whole segments (segment.bytes is ${bytesText(segmentBytes)}), and checks every 5m by default.`,
-      ),
+    explainRetention(
+      'retention.ms',
+      hourMs,
+      'Records outlast retention.ms, because a broker only deletes a segment once its newest record has expired (segment.ms limits its span), and checks every 5m by default.',
+    ),
+    explainRetention(
+      'retention.bytes',
+      segmentBytes,
+      `A partition can outgrow retention.bytes, because a broker only deletes whole segments (segment.bytes is ${bytesText(segmentBytes)}), and checks every 5m by default.`,
+    ),
     set.has('cleanup.policy') &&
       policy.includes('compact') &&
-      `Compaction runs every 15s by default, but skips ${young}the newest segment until a write finds it full or ${age}${rollMs > hourMs ? ' (max.compaction.lag.ms lowers that)' : ''}.`,
+      `Compaction runs every 15s by default, but skips ${young}the newest segment until a write finds it full or ${age}${rollMs > hourMs ? ' (max.compaction.lag.ms lowers that)' : ''}.${dirty}`,
   ].filter((note) => note !== false)
 }
 
@@ -53,7 +62,7 @@ export function createLateExplainer(
   { set, removed }: { readonly set: Configs; readonly removed: readonly string[] },
 ): (topic: string) => Promise<string[]> {
   const mayBeLate = new Map([
-    ['cleanup.policy', 'delete'],
+    ['cleanup.policy', 'compact'],
     ['segment.bytes', 'Infinity'],
   ])
   let isWorthAsking = explainLate(set, mayBeLate).length > 0
