@@ -206,6 +206,8 @@ const groupVerbs: { readonly [verb: string]: Verb } = {
       '--all-topics':
         'All partitions in which the group has committed offsets. This is the default',
       '--all-groups': 'Reset all consumer groups',
+      '--to-datetime':
+        'Reset to the first record at or after this time, such as 2026-11-25 09:00 or yesterday. Without a zone, it’s local time',
       '--execute': 'Apply the reset',
       '--dry-run': 'Only preview the reset. This is the default',
       '--wait': 'Wait for the group’s members to leave first',

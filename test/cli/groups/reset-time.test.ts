@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest'
+import { beforeEach, describe, expect, test, vi } from 'vitest'
 import { resetTime } from '../../../src/cli/groups/reset/time.ts'
 import { parse } from '../../../src/cli/options/parse.ts'
 import { withSyntax } from '../../../src/cli/run/audience.ts'
@@ -7,18 +7,40 @@ import { scriptedMachine } from '../machine.ts'
 
 const now = Date.UTC(2026, 0, 1)
 
-function timeOf(line: string, terminal: boolean): number {
+function timeOf(line: string, terminal: boolean, verb?: string): number {
   const options = parse(line.split(' '), consumerGroupsDeclaration.options)
-  const machine = withSyntax(scriptedMachine({ terminal }), options)
+  const machine = withSyntax({ ...scriptedMachine({ terminal }), ...(verb && { verb }) }, options)
   return resetTime(options, { ...machine, clock: { ...machine.clock, now: () => now } })
 }
 
 const kafkas = '--to-datetime 2020-11-01T09:00:00.000'
 const server = '--bootstrap-server localhost:9092'
 
-test('a time in Kafka’s format is UTC in a script, and local time at a terminal', () => {
-  expect(timeOf(kafkas, false)).toBe(Date.UTC(2020, 10, 1, 9))
-  expect(timeOf(kafkas, true)).toBe(new Date(2020, 10, 1, 9).getTime())
+describe.each([true, false])('in Tokyo, with a terminal: %s', (terminal) => {
+  beforeEach(() => {
+    vi.stubEnv('TZ', 'Asia/Tokyo')
+    return () => void vi.unstubAllEnvs()
+  })
+
+  test.each([
+    ['', '09:00'],
+    ['+0530', '03:30'],
+    ['-0330', '12:30'],
+    ['+05:30', '03:30'],
+    ['+05', '04:00'],
+  ])('Kafka’s format with the zone "%s" is %s UTC', (zone, time) => {
+    for (const line of [kafkas + zone, `${kafkas}${zone} ${server}`])
+      expect(timeOf(line, terminal)).toBe(Date.parse(`2020-11-01T${time}Z`))
+  })
+
+  test('another form is local, and so is Kafka’s in groups reset', () => {
+    expect(timeOf('--to-datetime 2020-11-01T09:00', terminal)).toBe(Date.UTC(2020, 10, 1))
+    expect(timeOf(kafkas, terminal, 'groups')).toBe(Date.UTC(2020, 10, 1))
+  })
+
+  test('digits that spell a date are refused', () => {
+    expect(() => timeOf('--to-datetime 20270104090000', terminal)).toThrow('looks like a date')
+  })
 })
 
 test.each([

@@ -1,16 +1,17 @@
 /** Parses `--to-datetime` and `--by-duration`. */
+import { parseMoment } from '../../../base/moment.ts'
 import { runtimeError } from '../../../compat/exceptions.ts'
 import { parseDateTime, parseDuration } from '../../../compat/java/time.ts'
 import type { Options } from '../../options/options.ts'
-import { isForPerson, isKafkaScript } from '../../run/audience.ts'
+import { isForPerson, isKafkaScript, isOwnCommand } from '../../run/audience.ts'
 import type { Machine } from '../../run/machine.ts'
 import { applies } from '../../run/terminal-rules.ts'
 import { durationMs } from '../../time/duration.ts'
 import { momentOf, reportMoment } from '../../time/moment.ts'
 
 /**
- * Milliseconds since the epoch. For scripts, a time in Kafka's format without a zone is in UTC, as
- * for Kafka's tool. For a person, it is in the time zone of this machine.
+ * Milliseconds since the epoch. In Kafka's tools, a time in Kafka's format without a zone is in UTC,
+ * whoever reads the output. Any other time, and any in `groups reset`, is local.
  */
 export function resetTime(options: Options, machine: Machine): number {
   const option = options.has('to-datetime') ? 'to-datetime' : 'by-duration'
@@ -25,9 +26,15 @@ export function resetTime(options: Options, machine: Machine): number {
     reportMoment(machine, option, text, time)
     return time
   }
-  if (isForPerson(machine) || hasInvalidZone) return readOwnForm()
+  // It also ignores whatever follows the time, which a person has probably mistyped.
+  const isOwnForm =
+    isForPerson(machine) && (option === 'by-duration' || parseMoment(text, now) === null)
+  if (isOwnCommand(machine) || isOwnForm || hasInvalidZone) return readOwnForm()
   try {
-    return option === 'to-datetime' ? parseDateTime(text) : now - parseDuration(text)
+    if (option === 'by-duration') return now - parseDuration(text)
+    const time = parseKafkaTime(text)
+    if (isForPerson(machine)) reportMoment(machine, option, text, time)
+    return time
   } catch (cause) {
     if (!isKafkaScript(machine)) return readOwnForm()
     try {
@@ -37,6 +44,14 @@ export function resetTime(options: Options, machine: Machine): number {
     }
     throw option === 'to-datetime' ? runtimeError(cause) : cause
   }
+}
+
+/** Unlike Kafka's parser, this keeps the minutes of a zone such as `+0530`. */
+function parseKafkaTime(text: string): number {
+  const time = parseDateTime(text)
+  const [, clock, sign, hours, minutes] = /^(.+\.\s*\d+\s*)([+-])(\d\d):?([0-5]\d)/.exec(text) ?? []
+  if (clock === undefined) return time
+  return parseDateTime(clock) - Number(`${sign}1`) * (+hours! * 60 + +minutes!) * 60_000
 }
 
 /** Reads the clock once, so that all groups are reset to the same time. */

@@ -220,7 +220,7 @@ export const consumerGroupsDeclaration = {
     {
       name: 'to-datetime',
       description:
-        'Reset to the first record at or after this time, such as 2026-11-25T09:00:00.000, 2026-11-25 09:00 or yesterday.',
+        'Reset to the first record at or after this time, such as 2026-11-25T09:00:00.000 (UTC), 2026-11-25 09:00 (local) or yesterday.',
       actions: ['reset-offsets'],
       argument: { type: 'String', name: 'datetime' },
     },
