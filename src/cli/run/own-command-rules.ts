@@ -21,6 +21,8 @@ export const ownCommandRules = {
   readCommitted: '`consume` leaves out aborted records, unless the output format marks them',
   findAborted: '`consume` reports the aborted records in its output',
   readNewPartitions: '`consume` notices a new partition within five seconds, and reads all of it',
+  readLag:
+    '`consume` starts at the oldest record where its group’s commit was deleted, or is missing in a topic with other commits',
   keepFailedRecord: "`consume` doesn't commit a record that it couldn't print",
   abandonCommit: "`consume` doesn't wait for an unreachable broker to commit after a signal",
   limitFirstContact:

@@ -13,6 +13,11 @@ export type ConsumerSettings = {
   /** The assignor of the coordinator, with the protocol `consumer`. */
   groupRemoteAssignor: string | null
   autoOffsetReset: OffsetReset
+  /**
+   * With `latest`, records that count as the group's lag are still read: those after a position that
+   * was deleted, and those of a partition without a commit in a topic that has one.
+   */
+  readsLag: boolean
   enableAutoCommit: boolean
   autoCommitIntervalMs: number
   isolationLevel: IsolationLevel
@@ -58,6 +63,7 @@ export function consumerSettings(
     assignors: ['range', 'cooperative-sticky'],
     groupRemoteAssignor: null,
     autoOffsetReset: 'latest',
+    readsLag: false,
     enableAutoCommit: true,
     autoCommitIntervalMs: 5000,
     isolationLevel: 'read_uncommitted',

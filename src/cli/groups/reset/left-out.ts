@@ -30,8 +30,8 @@ export function warnAboutLeftOut(leftOut: LeftOut, { options, machine }: Run, to
     // The short form has added that option itself.
     const instead = isOwnCommand(machine) ? '' : ` instead of --${all}`
     const hint = `To reset ${them}, run this again${whose} with "${scope.join(' ')}"${instead}.`
-    // Without a commit, there is nothing to shift from.
-    const hints = options.has('shift-by') ? [] : [hint]
+    // Without a commit, there is nothing to shift from, and the current offset would be the end.
+    const hints = options.has('shift-by') || options.has('to-current') ? [] : [hint]
     warnAboutData(machine, command, describeLeftOut(group, partitions), ...hints)
   }
   if (affected.length > groupsMax) {

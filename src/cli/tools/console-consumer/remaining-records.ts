@@ -124,11 +124,17 @@ async function compareWithLog(
   const logEnds = await lookUp('latest', 'read_uncommitted')
   const isAnswered = !logEnds.includes(null)
   const ends = readsCommitted && isAnswered ? await lookUp('latest') : logEnds
-  const needsStarts =
-    settings.autoOffsetReset !== 'latest' && positions.some(({ offset }) => offset === null)
-  const starts = needsStarts ? await lookUp('earliest') : ends
+  const begun = new Set(positions.flatMap(({ topic, offset }) => (offset === null ? [] : topic)))
+  const readsAll = ({ topic, offset }: Position) =>
+    offset === null &&
+    (settings.autoOffsetReset !== 'latest' || (settings.readsLag && begun.has(topic)))
+  const starts = positions.some(readsAll) ? await lookUp('earliest') : ends
   for (const [index, at] of positions.entries()) {
-    const [start, end, logEnd] = [at.offset ?? starts[index], ends[index], logEnds[index]]
+    const [start, end, logEnd] = [
+      at.offset ?? (readsAll(at) ? starts : ends)[index],
+      ends[index],
+      logEnds[index],
+    ]
     if (start == null || end == null || logEnd == null) {
       leftovers.unread.push(
         `the end of ${describePartition(at)}: ${errors.get(keyOf(at))!.message}`,
