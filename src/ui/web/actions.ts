@@ -26,9 +26,13 @@ export interface Notice {
 /** They stay until they are dismissed, because one may hold a password that is only shown once. */
 export const notices = signal<readonly Notice[]>([])
 
-export function notify(notice: Notice): Notice {
+function notify(notice: Notice): Notice {
   notices.value = [...notices.peek(), notice]
   return notice
+}
+
+export function report({ text, hasProblems }: Outcome): void {
+  notify({ text, tone: hasProblems ? 'failed' : 'done' })
 }
 
 export function dismiss(notice: Notice | null): void {
@@ -70,12 +74,11 @@ export function useAction() {
     setError(null)
     try {
       const outcome = await action()
-      const { text, hasProblems, staysOpen, next } = outcome
+      const { hasProblems, staysOpen, next } = outcome
       const isShown = running.notice === null
       const goesOn = next !== undefined && !running.isLeft && startedAt === addressOf(path.peek())
       if (goesOn) go(next)
-      else if (!isShown || (hasProblems && !staysOpen))
-        notify({ text, tone: hasProblems ? 'failed' : 'done' })
+      else if (!isShown || (hasProblems && !staysOpen)) report(outcome)
       return isShown ? outcome : null
     } catch (cause) {
       if (running.notice === null) setError(explainFailure(cause))

@@ -1,7 +1,7 @@
 /** A dialog over the page. Escape closes it; the browser keeps the focus inside. */
 import type { ComponentChildren } from 'preact'
-import { useEffect, useId, useRef } from 'preact/hooks'
-import { notify, type Outcome, useAction } from '../actions.ts'
+import { useEffect, useId, useRef, useState } from 'preact/hooks'
+import { type Outcome, report, useAction } from '../actions.ts'
 import { addressOf, path } from '../address.ts'
 import { plain } from '../plain.ts'
 import { target } from '../server.ts'
@@ -26,13 +26,23 @@ export interface DialogOptions {
   readonly onClose: () => void
 }
 
+const vanishedText = 'nothing was changed, because what the dialog showed was deleted or replaced.'
+
 export function Dialog(options: DialogOptions) {
   const { title, children, action, canAct = true, isDone = false, onAction } = options
   const id = useId()
   const element = useRef<HTMLDialogElement>(null)
   const { isRunning, error, run, leave } = useAction()
-  const own = useRef({ options, isClosed: false, hasActed: false }).current
-  own.options = options
+  const [result, setResult] = useState<Outcome | null>(null)
+  /** What the user needs to know if the dialog disappears. A running action says so itself. */
+  const lastWords: Outcome | null =
+    onAction === undefined || isRunning
+      ? null
+      : error !== null
+        ? { text: `${title}: ${error}`, hasProblems: true }
+        : (result ?? { text: `${title}: ${vanishedText}`, hasProblems: true })
+  const own = useRef({ options, lastWords, isClosed: false }).current
+  Object.assign(own, { options, lastWords })
   function close(): void {
     if (own.isClosed) return
     own.isClosed = true
@@ -48,9 +58,7 @@ export function Dialog(options: DialogOptions) {
       if (own.isClosed) return
       own.isClosed = true
       own.options.onClose()
-      if (onAction === undefined || own.hasActed || openedAt !== addressOf(path.peek())) return
-      const text = `${own.options.title}: nothing was changed, because what the dialog showed was deleted or replaced meanwhile.`
-      notify({ text, tone: 'failed' })
+      if (own.lastWords !== null && openedAt === addressOf(path.peek())) report(own.lastWords)
     }
   }, [])
   async function act(): Promise<void> {
@@ -58,9 +66,9 @@ export function Dialog(options: DialogOptions) {
       options.onChoose?.()
       return close()
     }
-    own.hasActed = true
     const outcome = await run(title, onAction)
-    if (outcome !== null && !outcome.staysOpen) close()
+    if (outcome?.staysOpen) setResult(outcome)
+    else if (outcome !== null) close()
   }
   return (
     <dialog
