@@ -2,7 +2,7 @@ import { inParallel } from '../../base/in-parallel.ts'
 import { describeMissingName } from '../../base/missing-name.ts'
 import { noSuchTopic } from '../../client/admin/topics.ts'
 import type { Cluster } from '../../client/cluster.ts'
-import { isDeleted, TopicDeleted } from '../../client/deleted-topic.ts'
+import { isDeleted, TopicDeleted, type TopicIdentity } from '../../client/deleted-topic.ts'
 import { knowTopics } from '../../client/know-topics.ts'
 import type { TopicMetadata } from '../../client/metadata-cache.ts'
 import { KafkaError } from '../../protocol/errors.ts'
@@ -53,12 +53,9 @@ export async function findShownTopics(
   await inParallel(topics, (shown) => findShownTopic(cluster, shown))
 }
 
-/** The topics of these partitions, whose metadata has just been requested for a preview. */
-export const listShownTopics = (
-  { cache }: Cluster,
-  partitions: readonly { readonly topic: string }[],
-): ShownTopic[] =>
-  [...new Set(partitions.map(({ topic }) => topic))].flatMap((topic) => {
+/** The IDs of topics whose metadata has just been requested for a preview or a question. */
+export const listShownTopics = ({ cache }: Cluster, names: readonly string[]): TopicIdentity[] =>
+  [...new Set(names)].flatMap((topic) => {
     const topicId = cache.idOf(topic)
     return topicId === null ? [] : { topic, topicId }
   })

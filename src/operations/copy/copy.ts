@@ -12,6 +12,7 @@ import { describeTopics, type TopicDescription } from '../../client/admin/descri
 import { orThrow } from '../../client/result.ts'
 import type { LocalCluster } from '../../cluster/local-cluster.ts'
 import type { Clock } from '../../host/clock.ts'
+import { findShownTopics } from '../../inspect/messages/existing-topic.ts'
 import { clusterResource } from '../../protocol/acls.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import type { SettingChange } from '../cluster-settings.ts'
@@ -92,7 +93,7 @@ export async function copyCluster(sides: Sides, request: CopyRequest): Promise<b
       const topics = overview.topics.map((topic) => linkTopic(sides, topic, topic.target.existing!))
       return (await reportBalance(job, overview, topics, true)) || dryRun === true
     }
-    if (dryRun || !(isUnattended || (await confirmPlan(job)))) return true
+    if (dryRun || !(isUnattended || (await confirmPlan(job, overview)))) return true
     return executePlan(job, overview)
   })
 }
@@ -216,7 +217,7 @@ function showPlan({ sides, isSample, reporter }: Job, overview: Overview): void 
   if (isSample) for (const line of settings.leftOut) reporter.warn(`skipped ${line}`)
 }
 
-async function confirmPlan({ sides, reporter }: Job): Promise<boolean> {
+async function confirmPlan({ sides, reporter }: Job, { topics }: Overview): Promise<boolean> {
   const isConfirmed = await reporter.confirm(`Change ${sides.target.name}?`)
   if (isConfirmed === null) {
     throw new UserError(
@@ -224,8 +225,21 @@ async function confirmPlan({ sides, reporter }: Job): Promise<boolean> {
         'Add --yes to run without a terminal.',
     )
   }
-  if (!isConfirmed) reporter.info(toResult('nothing was copied'))
-  return isConfirmed
+  if (!isConfirmed) {
+    reporter.info(toResult('nothing was copied'))
+    return false
+  }
+  const identify = (topic: TopicDescription | null) =>
+    topic?.topicId ? { topic: topic.name, topicId: topic.topicId } : []
+  await findShownTopics(
+    sides.source.cluster,
+    topics.flatMap(({ origin }) => identify(origin)),
+  )
+  await findShownTopics(
+    sides.target.cluster,
+    topics.flatMap(({ target }) => identify(target.existing)),
+  )
+  return true
 }
 
 async function executePlan(job: Job, overview: Overview): Promise<boolean> {

@@ -47,8 +47,9 @@ export async function chooseGivenUp(
   if (!isKnown) throw new KafkaError('UNSUPPORTED_VERSION', missing.join(' '))
   const all = joined(givenUp)
   const ranges = wanted === undefined ? all : common(all, joined(wanted))
-  if (ranges.length > 0) await cluster.metadata([...new Set(ranges.map(({ topic }) => topic))])
-  return { group, ranges, topics: listShownTopics(cluster, ranges), missing }
+  const names = [...new Set(ranges.map(({ topic }) => topic))]
+  if (names.length > 0) await cluster.metadata(names)
+  return { group, ranges, topics: listShownTopics(cluster, names), missing }
 }
 
 /** What is left of a choice. */

@@ -73,7 +73,10 @@ export async function previewReset(cluster: Cluster, request: ResetRequest): Pro
   const { description, shares, committed } = await readPositions(cluster, group)
   const refusal = refusalOf(description)
   const wanted = await listPartitions(cluster, request, committed)
-  const topics = listShownTopics(cluster, wanted)
+  const topics = listShownTopics(
+    cluster,
+    wanted.map(({ topic }) => topic),
+  )
   const problems = explainLeftOut(cluster, request, wanted)
   const led = wanted.filter((at) => {
     const hasLeader = cluster.leaderOf(at.topic, at.partition) !== null

@@ -68,7 +68,11 @@ async function confirmAge(
   if (ageMs <= recentMs) return true
   warnAboutData(machine, `jackdaw ${command}`, `the checkpoint is ${durationText(ageMs)} old`)
   if (yes || !applies('confirmChange', machine)) return true
-  return confirm(machine, 'Discard everything that was written since?')
+  if (!(await confirm(machine, 'Discard everything that was written since?'))) return false
+  if (findCheckpointTime({ host, home }) === takenAt) return true
+  throw new ClusterError(
+    'that checkpoint was replaced or deleted meanwhile, so nothing was changed',
+  )
 }
 
 function ensureRuns({ host, home }: Pick<Context, 'host' | 'home'>): void {

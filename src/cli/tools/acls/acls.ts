@@ -225,9 +225,12 @@ async function removeForPerson(
     isAsked,
   }: Pick<Run<AclsOption>, 'cluster' | 'machine' | 'form'> & { isAsked: boolean },
 ): Promise<void> {
+  let confirmed = filters
   if (isAsked) {
     const described = await Promise.all(filters.map((each) => describeAcls(cluster, each)))
     const found = described.flat()
+    // As a filter, an ACL matches only itself, so those that are added meanwhile stay.
+    confirmed = found
     const none = 'No matching ACLs.\n'
     await show(shownAcls(found, none), { form: 'table', machine: towards(machine) })
     if (found.length === 0) return
@@ -239,7 +242,7 @@ async function removeForPerson(
       throw new ToolError('nothing was removed')
     }
   }
-  const removed = await deleteAcls(cluster, filters)
+  const removed = await deleteAcls(cluster, confirmed)
   if (form === 'json') return show(shownAcls(removed, ''), { form, machine })
   machine.stderr.write(`Removed ${plural(removed.length, 'ACL')}.\n`)
 }

@@ -8,6 +8,8 @@ import { keyOf } from '../../../client/topic-partition.ts'
 import { javaText } from '../../../compat/exceptions.ts'
 import { ToolError } from '../../../compat/tool-error.ts'
 import { formatCommand } from '../../../inspect/connect-options.ts'
+import { readOffsets } from '../../../inspect/lag/offsets.ts'
+import { findShownTopic } from '../../../inspect/messages/existing-topic.ts'
 import type { KafkaError } from '../../../protocol/errors.ts'
 import { parseNamedFile, unreadableFile } from '../../connect/settings/file.ts'
 import type { Target } from '../../connect/target.ts'
@@ -65,14 +67,17 @@ async function selectWholeTopic({
   const described = (await describeTopics(cluster, [topic])).get(topic)!
   if (!described.ok && described.error.error === 'UNKNOWN_TOPIC_OR_PARTITION')
     throw new ToolError(await noSuchTopic(cluster, topic))
-  const { partitions } = orThrow(described)
-  if (!options.has('yes')) {
-    if (!applies('confirmChange', machine))
-      throw new ToolError(`add --yes to delete all records of ${topic}`)
-    if (!(await confirm(machine, `Delete all records of ${topic}?`)))
-      throw new ToolError('nothing was deleted')
-  }
-  return partitions.map(({ partition }) => ({ topic, partition, beforeOffset: -1n }))
+  const { partitions, topicId } = orThrow(described)
+  const all = partitions.map(({ partition }) => ({ topic, partition }))
+  if (options.has('yes')) return all.map((at) => ({ ...at, beforeOffset: -1n }))
+  if (!applies('confirmChange', machine))
+    throw new ToolError(`add --yes to delete all records of ${topic}`)
+  // Records that arrive while the question is open stay.
+  const ends = await readOffsets({ cluster }, all, 'latest')
+  if (!(await confirm(machine, `Delete all records of ${topic}?`)))
+    throw new ToolError('nothing was deleted')
+  await findShownTopic(cluster, { topic, topicId: topicId ?? undefined })
+  return all.map((at) => ({ ...at, beforeOffset: ends.get(keyOf(at)) ?? 0n }))
 }
 
 type Results = ReadonlyMap<DeleteBefore, Result<{ lowWatermark: bigint }>>

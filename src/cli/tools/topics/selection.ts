@@ -2,6 +2,7 @@ import { listNamedOrAll } from '../../../client/admin/topics.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import { illegalArgument } from '../../../compat/exceptions.ts'
 import { ToolError } from '../../../compat/tool-error.ts'
+import { findShownTopics, listShownTopics } from '../../../inspect/messages/existing-topic.ts'
 import { explainUnlisted, listCandidates } from '../../connect/topic-candidates.ts'
 import type { Options } from '../../options/options.ts'
 import { explainNoMatch, topicPattern } from '../../options/topic-pattern.ts'
@@ -48,6 +49,12 @@ const words = {
   delete: { question: 'Delete', nothing: 'nothing was deleted' },
 } as const
 
+interface Chosen {
+  readonly names: string[]
+  /** The IDs that the topics had when a person was asked about them. Empty without a question. */
+  readonly topicIds: ReadonlyMap<string, string>
+}
+
 /**
  * The topics that a command alters or deletes. A person is asked if only a pattern matches them, or
  * if a coordinator would lose its state.
@@ -55,11 +62,12 @@ const words = {
 export async function chooseTopicsToChange(
   action: keyof typeof words,
   run: Run<TopicsOption>,
-): Promise<string[]> {
-  const { options, machine, presentation } = run
+): Promise<Chosen> {
+  const { options, cluster, machine, presentation } = run
   const text = options.text('topic') ?? ''
   const { topics: found, hasMatches } = await selectTopics(action, text, run)
-  if (found.length === 0) return found
+  const unasked = { names: found, topicIds: new Map() }
+  if (found.length === 0) return unasked
   const them = found.length === 1 ? 'it' : 'them'
   const matches = `"${text}" matches ${listed(found)}`
   const isDoubtful = hasMatches && applies('confirmPattern', machine) && !options.has('yes')
@@ -71,10 +79,12 @@ export async function chooseTopicsToChange(
   for (const loss of losses) presentation.warn(loss)
   const asksAboutLoss =
     losses.length > 0 && !options.has('yes') && applies('confirmInternalTopic', machine)
-  if (!asksAboutPattern && !asksAboutLoss) return found
+  if (!asksAboutPattern && !asksAboutLoss) return unasked
   const { question, nothing } = words[action]
-  if (await confirm(machine, `${question} ${them}?`)) return found
-  throw new ToolError(nothing)
+  const shown = listShownTopics(cluster, found)
+  if (!(await confirm(machine, `${question} ${them}?`))) throw new ToolError(nothing)
+  await findShownTopics(cluster, shown)
+  return { names: found, topicIds: new Map(shown.map(({ topic, topicId }) => [topic, topicId])) }
 }
 
 async function selectTopics(
