@@ -1,0 +1,434 @@
+/** The cluster changes between a dialog's preview and its confirmation. */
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import type { Browser, Page } from 'playwright-core'
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
+import { startRejecting } from '../../support/archived-records.ts'
+import { hasBrowser, missingBrowser, startBrowser } from '../../support/browser.ts'
+import { until } from '../../support/until.ts'
+import { interpose, startWebUi, type WebUi } from '../../support/web-ui.ts'
+import { newSession, type Session } from '../session.ts'
+
+const authorizer = 'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer'
+
+let session: Session
+let browser: Browser
+let ui: WebUi
+let page: Page
+
+async function run(line: string): Promise<string> {
+  const said = await session.sh(line)
+  expect(said, `${line}: ${said.stderr}`).toMatchObject({ code: 0 })
+  return said.stdout
+}
+
+const fill = (topic: string, count: number, more = '') =>
+  run(`seq ${count} | jackdaw produce ${topic} --input plain ${more}`)
+const recreate = async (topic: string, count: number) => {
+  await run(`jackdaw topics delete ${topic}`)
+  await fill(topic, count)
+}
+const countRecords = async (topic: string) =>
+  Number(await run(`jackdaw consume ${topic} --to end --output plain | wc -l`))
+const exists = async (topic: string) => (await run('topics --list')).split('\n').includes(topic)
+const commit = (group: string, topic: string, offset: number) =>
+  run(
+    `consumer-groups --reset-offsets --group ${group} --topic ${topic} --to-offset ${offset} --execute`,
+  )
+const readLag = async (group: string) =>
+  (
+    await session.sh(
+      `consumer-groups --describe --group ${group} | awk '$1=="${group}" { print $6 }'`,
+    )
+  ).stdout
+
+const button = (name: string | RegExp) => ui.button(name)
+const dialog = () => page.getByRole('dialog')
+const click = (name: string | RegExp) => () => dialog().getByRole('button', { name }).click()
+const shows = (text: string | RegExp) => page.getByText(text).first().waitFor()
+
+async function openDeletion(topic: string, choice?: string): Promise<void> {
+  await ui.open(`/topics/${topic}`)
+  await button('Delete …').click()
+  if (choice !== undefined) await dialog().getByRole('combobox').selectOption(choice)
+}
+
+describe.skipIf(!hasBrowser)(`confirmations in the web UI${missingBrowser}`, () => {
+  beforeAll(async () => {
+    session = newSession()
+    await run(`jackdaw start --override ${authorizer} --override allow.everyone.if.no.acl.found=true \
+      --override num.partitions=1`)
+    browser = await startBrowser()
+    ui = await startWebUi(session, browser)
+    page = ui.page
+  })
+  afterAll(async () => {
+    await ui?.end()
+    await browser?.close()
+    await session?.end()
+  })
+
+  describe('a topic is recreated', () => {
+    test.each([
+      { call: 'removeTopic', choice: 'topic', action: 'Delete topic' },
+      { call: 'removeRecords', choice: 'records', action: /Delete.* 10 records/ },
+    ])('$call spares the namesake, and the user sees why', async ({ call, choice, action }) => {
+      await fill(call, 10)
+      await openDeletion(call, choice)
+      await interpose(page, call, { confirm: click(action), change: () => recreate(call, 30) })
+      expect(await countRecords(call)).toBe(30)
+      await shows(`Topic ${call} was deleted and created again meanwhile, so nothing was changed`)
+    })
+
+    test('the namesake gets no partitions', async () => {
+      await fill('grown', 1)
+      await ui.open('/topics/grown/partitions')
+      await button('Add partitions …').click()
+      const confirm = click('Add 1 partition')
+      await interpose(page, 'addPartitions', { confirm, change: () => recreate('grown', 1) })
+      expect(await run('topics --describe --topic grown')).toContain('PartitionCount: 1')
+    })
+
+    test('the namesake keeps its retention', async () => {
+      await fill('kept', 1)
+      await ui.open('/topics/kept/settings')
+      await button('Change retention.ms').click()
+      await dialog().getByRole('textbox').fill('1000')
+      const change = () => recreate('kept', 1)
+      await interpose(page, 'changeSetting', { confirm: click('Change'), change })
+      expect(await run('topics --describe --topic kept')).not.toContain('retention.ms')
+    })
+
+    test('a reset commits nothing in the namesake, although the offsets are the same', async () => {
+      await fill('moved', 10)
+      await commit('mover', 'moved', 2)
+      await ui.open('/groups/mover')
+      await button('Reset offsets …').click()
+      await dialog().getByLabel('Reset to').selectOption('latest')
+      await dialog().getByRole('gridcell', { name: '10', exact: true }).waitFor()
+      const change = () => recreate('moved', 30).then(() => commit('mover', 'moved', 2))
+      await interpose(page, 'reset', { confirm: click('Reset'), change })
+      expect(await readLag('mover')).toBe('28\n')
+    })
+
+    test('a dialog ends with its topic, and does not come back with the namesake', async () => {
+      await fill('gone', 10)
+      await openDeletion('gone', 'records')
+      await run('jackdaw topics delete gone')
+      await shows('Topic not found.')
+      await fill('gone', 30)
+      await page.getByRole('gridcell', { name: '30', exact: true }).first().waitFor()
+      expect(await dialog().count()).toBe(0)
+      await shows('Delete from gone: nothing was changed')
+    })
+  })
+
+  test('a busy topic is emptied up to the preview, reset and deleted', async () => {
+    await fill('busy', 10)
+    await commit('behind', 'busy', 0)
+    await openDeletion('busy', 'records')
+    const change = () => fill('busy', 5)
+    await interpose(page, 'removeRecords', { confirm: click(/Delete.* 10 records/), change })
+    expect(await countRecords('busy')).toBe(5)
+
+    await ui.open('/groups/behind')
+    await button('Reset offsets …').click()
+    await dialog().getByLabel('Reset to').selectOption('latest')
+    await dialog().getByRole('gridcell', { name: '15', exact: true }).waitFor()
+    await interpose(page, 'reset', { confirm: click('Reset'), change })
+    expect(await readLag('behind')).toBe('5\n')
+
+    await openDeletion('busy')
+    await interpose(page, 'removeTopic', { confirm: click('Delete topic'), change })
+    expect(await exists('busy')).toBe(false)
+    await page.waitForURL('**/topics')
+  })
+
+  test('a script with the token deletes a topic by its name alone', async () => {
+    await fill('scripted', 3)
+    const preview = await ui.post('previewRecords', { topic: 'scripted', olderThan: null })
+    const { topic, partitions } = JSON.parse(preview).value
+    expect(await ui.post('removeRecords', { topic, partitions })).toBe('')
+    expect(await countRecords('scripted')).toBe(0)
+    expect(await ui.post('removeTopic', { topic })).toBe('')
+    expect(await exists('scripted')).toBe(false)
+  })
+
+  test('a group that has been used since the question is not deleted', async () => {
+    await fill('used', 10)
+    await commit('user', 'used', 2)
+    await ui.open('/groups/user')
+    await button('Delete …').click()
+    const change = () => commit('user', 'used', 7)
+    await interpose(page, 'removeGroup', { confirm: click('Delete group'), change })
+    expect(await readLag('user')).toBe('3\n')
+    await shows('has committed other offsets meanwhile')
+  })
+
+  test("adding a user doesn't replace the password of one that was added meanwhile", async () => {
+    await ui.open('/access')
+    await button('Add a user …').click()
+    await dialog().getByLabel('Name').fill('racer')
+    const change = () => run('jackdaw user add racer --password first-password')
+    await interpose(page, 'addUser', { confirm: click('Add user'), change })
+    expect(await run('cat home/security/users.json')).toContain('first-password')
+  })
+
+  describe('archived records', () => {
+    async function archive(name: string, count: number, options = {}) {
+      const group = await startRejecting(session, name)
+      onTestFinished(group.close)
+      await group.reject(count, options)
+      await ui.open(`/groups/${name}`)
+      return group
+    }
+
+    test('"Forget all" leaves those that were archived after the question', async () => {
+      const group = await archive('forgetful', 8)
+      await button('Forget all …').click()
+      await shows('Forget 8 records')
+      await interpose(page, 'forgetGivenUp', {
+        confirm: click('Forget'),
+        change: () => group.reject(25),
+      })
+      expect(await group.countArchived()).toBe(25)
+    })
+
+    test('"Send all" sends only those that it has counted', async () => {
+      const group = await archive('sending', 3)
+      await run('jackdaw topics create letters')
+      await button('Send all to a topic …').click()
+      await shows('Send 3 records')
+      await page.getByLabel('Target topic').fill('letters')
+      await interpose(page, 'sendGivenUp', {
+        confirm: click('Send'),
+        change: () => group.reject(20),
+      })
+      expect([await countRecords('letters'), await group.countArchived()]).toEqual([3, 20])
+    })
+
+    test('"all" covers more ranges and rows than the page holds', async () => {
+      const group = await archive('plenty', 1100, { isSparse: true })
+      await button('Forget all …').click()
+      await shows('Forget 1,100 records')
+      await click('Forget')()
+      await dialog().waitFor({ state: 'detached' })
+      expect(await group.countArchived()).toBe(0)
+    })
+
+    test('ticked rows are sent once, although the request is repeated', async () => {
+      const group = await archive('ticked', 4)
+      await run('jackdaw topics create picked')
+      await page.getByLabel('Select offset 1').check()
+      await page.getByLabel('Select offset 2').check()
+      await button('Send 2 to a topic …').click()
+      await page.getByLabel('Target topic').fill('picked')
+      const request = page.waitForRequest('**/sendGivenUp')
+      await click('Send')()
+      await shows('Sent 2 records to picked.')
+      // "Send the rest" sends this same request.
+      await ui.post('sendGivenUp', (await request).postDataJSON())
+      expect([await countRecords('picked'), await group.countArchived()]).toEqual([2, 2])
+    })
+  })
+
+  describe('a request that is still running', () => {
+    async function hold(api: string): Promise<() => Promise<unknown>> {
+      await run(`jackdaw fail ${api} --hold`)
+      const release = () => session.sh('jackdaw fail --end')
+      onTestFinished(async () => void (await release()))
+      return release
+    }
+
+    test('its dialog offers no Cancel, and a notice reports it without navigating', async () => {
+      await fill('slow', 1)
+      await openDeletion('slow')
+      const release = await hold('DeleteTopics')
+      await click('Delete topic')()
+      await dialog().getByText("can't be cancelled").waitFor()
+      expect(await button('Cancel').count()).toBe(0)
+      await button('Close').click()
+      await page
+        .getByRole('link', { name: /^Groups/ })
+        .first()
+        .click()
+      await shows('Delete from slow: the request was sent, and is still running.')
+      await release()
+      await shows('Deleted topic slow.')
+      expect(await exists('slow')).toBe(false)
+      expect(new URL(page.url()).pathname).toBe('/groups')
+    })
+
+    test('a refusal that arrives after Escape is shown', async () => {
+      await ui.open('/topics')
+      await button('Create a topic').click()
+      await dialog().getByLabel('Name').fill('contested')
+      await interpose(page, 'createTopic', {
+        confirm: click('Create'),
+        async change() {
+          await page.keyboard.press('Escape')
+          await run('jackdaw topics create contested -p 7')
+        },
+      })
+      await page.getByRole('alert').getByText('already exists').waitFor()
+      expect(await run('topics --describe --topic contested')).toContain('PartitionCount: 7')
+    })
+
+    test('a user leaves the dialog while the cluster hangs', async () => {
+      await fill('hanging', 1)
+      await openDeletion('hanging')
+      await hold('DeleteTopics')
+      await click('Delete topic')()
+      await page.keyboard.press('Escape')
+      await dialog().waitFor({ state: 'detached' })
+      await page.getByRole('link', { name: 'Schemas' }).first().click()
+      await page.getByRole('heading', { name: 'Schemas' }).waitFor()
+    })
+  })
+
+  test('Cancel before the click sends nothing, and an error keeps the input', async () => {
+    await fill('spared', 1)
+    await openDeletion('spared')
+    await button('Cancel').click()
+    await page
+      .getByRole('link', { name: /^Topics/ })
+      .first()
+      .click()
+    await button('Create a topic').click()
+    await dialog().getByLabel('Name').fill('spared')
+    await click('Create')()
+    await dialog().getByText('already exists').waitFor()
+    expect(await dialog().getByLabel('Name').inputValue()).toBe('spared')
+    expect(await countRecords('spared')).toBe(1)
+  })
+
+  describe('previews', () => {
+    test("a reset of more partitions than rows states its total, which is the group's lag", async () => {
+      await run('jackdaw topics create wide -p 24')
+      await run('seq 48 | sed "s/.*/&:x/" | jackdaw produce wide -K:')
+      await commit('broad', 'wide', 1000)
+      await ui.open('/groups/broad')
+      await button('Reset offsets …').click()
+      await dialog().getByText('In 24 partitions, broad would replay 48 records.').waitFor()
+      const change = () => fill('wide', 2)
+      await interpose(page, 'reset', { confirm: click('Reset'), change })
+      const lags = (await readLag('broad')).trim().split('\n').map(Number)
+      expect(lags.reduce((sum, lag) => sum + lag)).toBe(50)
+    })
+
+    test('a compacted topic is refused in the preview', async () => {
+      await run('jackdaw topics create table --config cleanup.policy=compact')
+      await run('jackdaw produce table 1 -k a')
+      await openDeletion('table', 'records')
+      await dialog().getByText('is compacted').waitFor()
+      expect(await button('Delete records').isDisabled()).toBe(true)
+    })
+
+    test('"Older than" says where deletion stops', async () => {
+      await fill('aged', 1)
+      await openDeletion('aged', 'old')
+      await dialog().getByText('deletion stops at the first newer record').waitFor()
+    })
+
+    test('an empty number is not sent', async () => {
+      await ui.open('/topics')
+      await button('Create a topic').click()
+      await dialog().getByLabel('Partitions').fill('')
+      expect(await dialog().locator('input:invalid').count()).toBe(1)
+    })
+
+    test('an ACL names an existing user with a colon, and warns about a host name', async () => {
+      await run('jackdaw user add team:ci')
+      await ui.open('/access')
+      await page.getByRole('gridcell', { name: 'team:ci' }).waitFor()
+      await button('Add ACLs …').click()
+      await dialog().getByLabel('User').fill('team:ci')
+      await dialog()
+        .getByLabel(/^Topic/)
+        .fill('guarded')
+      await dialog().getByLabel('Only from this IP address').fill('localhost')
+      await dialog().getByText("host names aren't resolved").waitFor()
+      await click('Add 3 ACLs')()
+      await session.until('acls --list', (text) => text.includes('principal=User:team:ci'))
+      const added = await session.sh(
+        'jackdaw acls --add --deny-principal User:a --deny-host localhost --topic guarded',
+      )
+      expect(added.stderr).toContain("host names aren't resolved")
+    })
+  })
+
+  describe('subjects', () => {
+    const schemaOf = (...fields: string[]) =>
+      JSON.stringify({
+        type: 'record',
+        name: 'R',
+        fields: fields.map((name) => ({ name, type: 'int', default: 0 })),
+      })
+    const register = (subject: string, ...fields: string[]) => {
+      writeFileSync(join(session.folder, 'r.avsc'), schemaOf(...fields))
+      return run(`jackdaw schemas register r.avsc --subject ${subject}`)
+    }
+    const listVersions = async (subject: string) =>
+      JSON.parse(await ui.post('summaries', { subjects: [subject] })).value[0]?.versions
+
+    test('a deletion is refused if versions were added, until the user confirms those', async () => {
+      await register('growing', 'a')
+      await ui.open('/schemas/growing')
+      await button('Delete …').click()
+      await shows('soft-deletes 1 version')
+      const change = () => register('growing', 'a', 'b')
+      await interpose(page, 'deleteSubject', { confirm: click('Delete'), change })
+      expect(await listVersions('growing')).toEqual([1, 2])
+      await shows('soft-deletes 2 versions')
+      await click('Delete')()
+      await until(async () => expect(await listVersions('growing')).toBeUndefined())
+    })
+
+    test('a version is not registered after one that it was never checked against', async () => {
+      await register('racing', 'a')
+      await ui.open('/schemas/racing/new')
+      await page.getByText('identical to version 1').waitFor()
+      await page.getByLabel('New schema version').fill(schemaOf('a', 'mine'))
+      await button('Register …').click()
+      const change = () => register('racing', 'a', 'theirs')
+      await interpose(page, 'registerSchema', { confirm: click('Register'), change })
+      expect(await listVersions('racing')).toEqual([1, 2])
+    })
+
+    test('the verdict on a new version follows the compatibility level', async () => {
+      await register('loose', 'a')
+      await ui.open('/schemas/loose/new')
+      await page.getByText('identical to version 1').waitFor()
+      await page.getByLabel('New schema version').fill('"string"')
+      await page.locator('.verdicts .bad').first().waitFor()
+      await button('Change compatibility …').click()
+      await dialog().getByRole('combobox').selectOption('NONE')
+      await click('Change')()
+      await button('Register …').click()
+      await click('Register')()
+      await until(async () => expect(await listVersions('loose')).toEqual([1, 2]))
+    })
+  })
+
+  test('an error in one view leaves the navigation usable', async () => {
+    await page.route('**/users', (route) => route.fulfill({ body: '{"value":7}\n' }), { times: 1 })
+    await ui.open('/access')
+    await shows('This view has failed.')
+    await page.getByRole('link', { name: /^Topics/ }).click()
+    await button('Create a topic').waitFor()
+  })
+
+  test('the page works in a browser that blocks local storage', async () => {
+    await fill('stored', 1)
+    const blocked = await startWebUi(session, browser)
+    onTestFinished(blocked.end)
+    await blocked.page.addInitScript(`Object.defineProperty(window, 'localStorage', {
+      get() { throw new DOMException('denied', 'SecurityError') },
+    })`)
+    await blocked.open('/topics/stored?token=a-token-for-tests')
+    await blocked.page.getByRole('gridcell', { name: 'no key' }).waitFor()
+    await blocked.button(/^Theme/).click()
+    await blocked.button('Theme: light').waitFor()
+    expect(blocked.faults).toEqual([])
+  })
+})
