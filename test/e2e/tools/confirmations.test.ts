@@ -109,7 +109,7 @@ describe.skipIf(!hasTerminals)('prompts (needs `script` of util-linux)', () => {
       await confirmAfter(`NODE_OPTIONS='--require ./later.cjs' jackdaw ${command}`, () =>
         run('jackdaw checkpoint').then(() => fill(`after-${command}`, 1)),
       )
-      expect(await run('topics --list')).toContain(`after-${command}`)
+      expect(await countRecords(`after-${command}`)).toBe(1)
     },
   )
 
