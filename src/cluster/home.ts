@@ -8,6 +8,7 @@
  *   <root>/logs/broker-1.log       its log messages; the older ones are in broker-1.log.1
  *   <root>/history/1.jsonl         the timeline of the groups that it coordinated
  *   <root>/history/2.addition      what is left of adding broker 2, until that has finished
+ *   <root>/history/1.protection    the overrides that protected it at its last start, without secrets
  *   <root>/security/               certificates and passwords, which only the owner can read
  *   <root>/checkpoints/1/          what `jackdaw rollback` brings back
  *   <root>/applied.json            which topics `jackdaw apply` made
@@ -134,6 +135,9 @@ export const missingVotersPath = (home: Home): string =>
 export const additionPath = (home: Home, id: number): string =>
   join(home.root, 'history', `${id}.addition`)
 
+export const protectionPath = (home: Home, id: number): string =>
+  join(home.root, 'history', `${id}.protection`)
+
 export const securityPath = (home: Pick<Home, 'root'>, name: string): string =>
   join(home.root, 'security', name)
 /** The certificate that clients have to trust. */
@@ -183,6 +187,7 @@ export function listHomeFiles(home: Home, ids: readonly number[]): string[] {
       findPath(home, id),
     ),
     ...listHistoryFiles(historyPath(home, id)),
+    protectionPath(home, id),
     ...[overridesPath, pauseMarkerPath, discardMarkerPath].map((findPath) =>
       findPath(statusFilePath(home, id)),
     ),

@@ -60,6 +60,7 @@ import {
   recordOverrides,
   recordPath,
 } from './settings/overrides.ts'
+import { checkProtection, noteProtection } from './settings/protection.ts'
 import type { BrokerFailure, FailedHome } from './start-failure.ts'
 import { readPlan } from './unfinished-home.ts'
 import { assertUsablePath, isUsablePath } from './usable-path.ts'
@@ -84,6 +85,8 @@ export interface Start extends Omit<Preparation, 'all'> {
   readonly isForeground?: boolean | undefined
   /** Whether to go on without the voters that don't run, if the others are no majority. */
   readonly forcesQuorum?: boolean | undefined
+  /** Without this or `attached`, a start refuses to drop protection that an override gave. */
+  readonly onUnprotected?: ((message: string) => void) | undefined
   /** The start fails if this rejects. */
   readonly interrupted?: Promise<never> | undefined
   /**
@@ -202,6 +205,15 @@ export function startLocked(host: ClusterHost, home: Home, start: Start): Promis
         home,
         { ...start, all, plan, overrides: chosen.get(starting[0] ?? -1) ?? overrides },
         isUnknown ? leaveToBrokers : undefined,
+      )
+      const ended = ids.filter(
+        (id) => (runningProcess(host, home, id)?.state ?? 'stopping') === 'stopping',
+      )
+      checkProtection(
+        host,
+        home,
+        new Map(ended.map((id) => [id, overridesOf(id)])),
+        start.onUnprotected ?? (attached && ((text) => onWarning(text, text))),
       )
       if (starting.length > 0) {
         onStarting?.(
@@ -495,6 +507,8 @@ async function startBroker(
     ? { home: home.root, owner: describeThisProcess() }
     : undefined
   recordOverrides(host, home, id, overrides, temporary && { temporary })
+  // A temporary cluster keeps its overrides.
+  const undoNote = (temporary ?? kept) ? null : noteProtection(host, home, id, overrides)
   let child: DetachedProcess
   if (restart) {
     const supervisor = supervisorCommand(host, home, id, link !== null)
@@ -521,6 +535,7 @@ async function startBroker(
     // An invalid override must not fail every later start of a temporary broker.
     const hasEnded = !abandoned.aborted && runningProcess(host, home, id) === null
     if (kept && hasEnded && host.disk.stat(home.run)) recordOverrides(host, home, id, kept)
+    if (hasEnded && host.disk.stat(home.run)) undoNote?.()
     throw error
   })
   if (temporary ?? kept) keepPorts(host, home, broker)

@@ -72,8 +72,9 @@ export async function start(
   }
   // In a sandbox, this explains a running cluster better than a lock that is denied.
   await settledStatusOf(host, home)
+  const onUnprotected = (message: string) => machine.stderr.write(`jackdaw: ${message}\n`)
   const { brokerProcesses, isNewCluster } = await withStartLock(host, home, () =>
-    startAndAnnounce(context, { ...options, needed }, named),
+    startAndAnnounce(context, { ...options, needed, onUnprotected }, named),
   )
   if (!isNewCluster) await settleCluster(context)
   if (topics !== null && brokers === undefined)
@@ -97,7 +98,9 @@ export async function settleCluster(context: Context): Promise<void> {
 export async function startAndAnnounce(
   context: Context,
   options: StartOptions &
-    Pick<Start, 'inherited' | 'onLaunched'> & { readonly needed?: number | undefined },
+    Pick<Start, 'inherited' | 'onLaunched' | 'onUnprotected'> & {
+      readonly needed?: number | undefined
+    },
   named: readonly string[],
 ): Promise<{ brokerProcesses: BrokerProcess[]; isNewCluster: boolean }> {
   const {
@@ -133,6 +136,7 @@ export async function startAndAnnounce(
     forcesQuorum: options.forceQuorum,
     isForeground: options.foreground,
     onLaunched: options.onLaunched,
+    onUnprotected: options.onUnprotected,
     onChanged: warn,
     onWarning: warn,
   })

@@ -1,5 +1,6 @@
 import { plural } from '../../../base/format.ts'
 import { createAcls, deleteAcls, describeAcls } from '../../../client/admin/acls.ts'
+import { findHome } from '../../../cluster/home.ts'
 import { exceptionText, javaError, ofRequest, textOf } from '../../../compat/exceptions.ts'
 import { ToolError, usageError } from '../../../compat/tool-error.ts'
 import { formatCommand, isLocalCluster } from '../../../inspect/connect-options.ts'
@@ -74,13 +75,14 @@ const wildcardWarning = [
 
 const authorizer = 'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer'
 
-function describeAuthorizer({ options }: Call<AclsOption>): string {
+function describeAuthorizer({ options, machine }: Call<AclsOption>): string {
   const target = readTargetOptions(options)
   if (!isLocalCluster(target)) return `To enforce ACLs, restart the brokers with ${authorizer}`
-  const [stop, start] = [['stop'], ['start', '--override', authorizer]].map((words) =>
-    formatCommand(words, target),
-  )
-  return `To enforce ACLs, run:\n  ${stop} && ${start}`
+  return [
+    `To enforce ACLs, add this line to every broker-N.properties, and run "${formatCommand(['restart'], target)}":`,
+    `  ${authorizer}`,
+    `The files are in ${findHome(target.home, machine.env).root}`,
+  ].join('\n')
 }
 
 function describeUpgrade({ options }: Call<AclsOption>): string {

@@ -159,8 +159,9 @@ const authorizer = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer'
 const NoAuthorizer = () => (
   <div class="possible">
     <p>The cluster has no authorizer, so all clients have full access.</p>
-    <Example lead="To enforce ACLs, run:">
-      {`jackdaw stop && jackdaw start --override authorizer.class.name=${authorizer}`}
+    <Example lead="To enforce ACLs, add this line to every broker-N.properties in the cluster directory:">
+      {`authorizer.class.name=${authorizer}`}
     </Example>
+    <Example lead="Then run:">jackdaw restart</Example>
   </div>
 )
