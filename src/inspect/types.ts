@@ -215,6 +215,8 @@ export interface GroupPartitionView {
   /** The member that holds the partition. */
   readonly memberId: string | null
   readonly clientId: string | null
+  /** Tells that member from others with its client ID. Absent without a member. */
+  readonly memberName?: string
   /** Only in a share group, where several members may read a partition. */
   readonly shared?: {
     readonly memberCount: number

@@ -81,6 +81,8 @@ export interface Update {
   readonly written?: readonly (number | null)[]
   /** Absent if they are as before. Null if there are too many to draw. */
   readonly places?: readonly Place[] | null
+  /** For a focus with a topic and groups: that topic's groups. Absent if they are as before. */
+  readonly topicGroups?: { readonly topic: string; readonly groups: readonly GroupView[] } | null
   /** The topic and the group of the focus. Absent if they are as before. */
   readonly topic?: TopicDetail | null
   readonly group?: GroupDetail | null

@@ -112,6 +112,7 @@ export function sampleViews({ brokers = 3, topics, groups = [] }: Sample): Watch
       const topic = topics.find((each) => each.name === name)
       return topic === undefined ? null : { name, partitions: partitionsOf(topic.partitions) }
     },
+    listGroupsOf: (topic) => groupViews.filter(({ topics }) => topics.includes(topic)),
     group(id) {
       const index = groups.indexOf(id)
       if (index < 0) return null

@@ -25,12 +25,17 @@ export class GroupFindings {
   }
 
   async #diagnose(): Promise<void> {
-    const { where, clock, redraw } = this.#console
+    const { where, clock, redraw, watch } = this.#console
     const { explain } = await import('../../inspect/why/explain.ts')
     // The head of the screen already reports a cluster that doesn't respond.
     const answer = await explain(this.#cluster, this.#group, where).catch(() => null)
     if (this.#isClosed) return
-    const { faults = [], causes = [], notes = [] } = answer === null ? {} : selectForGroup(answer)
+    const topics = watch.view.groups.find(({ id }) => id === this.#group)?.topics ?? []
+    const {
+      faults = [],
+      causes = [],
+      notes = [],
+    } = answer === null ? {} : selectForGroup(answer, { id: this.#group, topics })
     this.texts = [...faults, ...causes, ...notes].map(({ text }) => text)
     redraw()
     this.#cancel = clock.schedule(choosePauseMs(answer), () => void this.#diagnose())

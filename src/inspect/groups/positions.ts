@@ -55,8 +55,8 @@ export type ProgressOptions = {
   readonly timeoutMs?: number | undefined
   /** Limits each list of each broker. */
   readonly rangesMax?: number | undefined
-  /** Fetch offset ranges for this group only. */
-  readonly rangesOf?: string | null | undefined
+  /** Fetch offset ranges for these groups only. */
+  readonly rangesOf?: ReadonlySet<string> | undefined
 }
 
 export async function readShareProgress(
@@ -67,7 +67,7 @@ export async function readShareProgress(
   if (groupIds.length === 0) return new Map()
   const requests = groupIds.map((groupId) => ({
     groupId,
-    rangesMax: rangesOf === undefined || rangesOf === groupId ? rangesMax : 0,
+    rangesMax: rangesOf === undefined || rangesOf.has(groupId) ? rangesMax : 0,
   }))
   const [stored, answers] = await Promise.all([
     shareGroupOffsets(cluster, groupIds, { timeoutMs, keepsFailed: true }),

@@ -68,7 +68,9 @@ export function timelineOf(events: readonly HistoryEvent[]): TimelineEvent[] {
  * Names members by their client ids. If several have the same one, the end of the member id is
  * added.
  */
-export function nameMembers(events: readonly HistoryEvent[]): Naming['nameOf'] {
+export function nameMembers(
+  events: readonly Pick<HistoryEvent, 'memberId' | 'clientId' | 'groupInstanceId'>[],
+): Naming['nameOf'] {
   const members = new Map<string, string>()
   for (const { memberId, clientId, groupInstanceId } of events) {
     if (memberId !== null) members.set(memberId, groupInstanceId ?? clientId ?? memberId)

@@ -180,7 +180,9 @@ export class Reader {
 }
 
 /** The time until all of them have drained. Null if one of them won't. */
-export function findLongestMs(outlooks: readonly (Outlook | null)[]): number | null {
+export function findLongestMs(
+  outlooks: readonly (Pick<Outlook, 'drainedInMs'> | null)[],
+): number | null {
   let longestMs = 0
   for (const outlook of outlooks) {
     if (outlook?.drainedInMs == null) return null

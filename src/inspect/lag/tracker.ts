@@ -142,14 +142,7 @@ export class GroupTracker {
       return Object.assign({ isEndangered: isEndangered(row, pace) }, row, pace)
     })
     // A group that couldn't be read has no rows, but it may have partitions.
-    const unseen = group.error === null ? [] : [null]
-    const lag = sumUnread(rows, { isPartial: group.error !== null })
-    const counted = lag.isLowerBound ? rows.filter((row) => !isStartUnknown(row)) : rows
-    const bound = lag.isUpperBound && rows.some(isUpperBound) ? { isUpperBound: true } : {}
-    const timeLagMs = maxFigure([...unseen, ...counted.map((row) => row.timeLagMs)])
-    const isAgeUncertain =
-      !timeLagMs.isLowerBound &&
-      rows.every((row) => isStartUnknown(row) || row.timeLagMs !== timeLagMs.value)
+    const { lag, timeLagMs } = sumRows(rows, { isPartial: group.error !== null })
     const isMeasured = !lag.isLowerBound && rows.length > 0
     const outlook = isMeasured ? sumOutlooks(ofReaders) : null
     const sumRates = (rate: 'produced' | 'consumed') =>
@@ -163,10 +156,26 @@ export class GroupTracker {
       ...(hasBursts && isMeasured ? averageBursts(pace, written) : pace),
       rows: rows.sort(compareByLag),
       lag,
-      timeLagMs: isAgeUncertain ? { ...timeLagMs, ...bound } : timeLagMs,
+      timeLagMs,
       watchedMs,
     }
   }
+}
+
+/** The lag and the time lag of these partitions together. */
+export function sumRows(
+  rows: readonly LagRow[],
+  { isPartial }: { isPartial: boolean },
+): Pick<GroupLag, 'lag' | 'timeLagMs'> {
+  const unseen = isPartial ? [null] : []
+  const lag = sumUnread(rows, { isPartial })
+  const counted = lag.isLowerBound ? rows.filter((row) => !isStartUnknown(row)) : rows
+  const bound = lag.isUpperBound && rows.some(isUpperBound) ? { isUpperBound: true } : {}
+  const timeLagMs = maxFigure([...unseen, ...counted.map((row) => row.timeLagMs)])
+  const isAgeUncertain =
+    !timeLagMs.isLowerBound &&
+    rows.every((row) => isStartUnknown(row) || row.timeLagMs !== timeLagMs.value)
+  return { lag, timeLagMs: isAgeUncertain ? { ...timeLagMs, ...bound } : timeLagMs }
 }
 
 /** `isPartial` says that there may be more partitions than these. */

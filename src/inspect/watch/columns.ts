@@ -390,8 +390,8 @@ export const groupPartitionColumns: readonly Column<GroupPartitionView>[] = [
     tone: trendTone,
     rank: 3,
   }),
-  text('CONSUMER', ({ clientId }) => clientId ?? 'none', {
-    help: 'The client.id of the consumer that the partition is assigned to.',
+  text('CONSUMER', ({ memberName, clientId }) => memberName ?? clientId ?? 'none', {
+    help: 'The consumer that has the partition: its instance ID or client.id, and the end of its member ID if others share that.',
     tone: ({ clientId, lag }) => (clientId === null ? (lag === 0n ? 'dim' : 'warning') : 'plain'),
     rank: 2,
   }),

@@ -7,13 +7,15 @@ import { type GroupListing, isShareGroup } from '../../client/admin/list-groups.
 import { keyOf } from '../../client/topic-partition.ts'
 import type { KafkaError } from '../../protocol/errors.ts'
 import { churnOf, churnWindowMs, eventsBetween, type MemberEvent } from '../groups/churn.ts'
+import { nameMembers } from '../groups/timeline.ts'
 import { countHeld, hasLostRecords, isUpperBound } from '../lag/compute.ts'
 import { listGaps, listWarnings } from '../lag/notes.ts'
 import type { PastOfGroup } from '../lag/past.ts'
+import { findLongestMs } from '../lag/reader.ts'
 import { skipReverted } from '../lag/reverted.ts'
 import type { SampledGroup } from '../lag/sampler.ts'
 import { summarizeLag } from '../lag/summary.ts'
-import { type GroupLag, GroupTracker, type RatedRow } from '../lag/tracker.ts'
+import { type GroupLag, GroupTracker, type RatedRow, sumRows, sumUnread } from '../lag/tracker.ts'
 import type { GroupDetail, GroupPartitionView, GroupView } from '../types.ts'
 import { Level } from './series.ts'
 import { isSame } from './topic-samples.ts'
@@ -30,6 +32,8 @@ export class GroupSamples {
   readonly #tracker = new GroupTracker()
   #measured: GroupLag | null = null
   readonly #lags = new Level()
+  /** The lag in each topic, once the group has had several. */
+  readonly #topicLags = new Map<string, Level>()
   #topics: readonly string[] = []
   #notes: readonly string[] = []
   #view: GroupView | null = null
@@ -79,9 +83,21 @@ export class GroupSamples {
     )
     const notes = [...listGaps(measured), ...listWarnings(measured.rows)]
     if (notes.join() !== this.#notes.join()) this.#notes = notes
+    this.#addTopicLags(at, measured.rows)
     if (measured.error !== null) return
     const topics = [...new Set(measured.rows.map(({ topic }) => topic))].sort()
     if (topics.join() !== this.#topics.join()) this.#topics = topics
+  }
+
+  #addTopicLags(at: number, rows: readonly RatedRow[]): void {
+    if (this.#topics.length < 2) return this.#topicLags.clear()
+    const byTopic = groupBy(rows, ({ topic }) => topic)
+    for (const topic of this.#topics) {
+      const own = byTopic.get(topic)
+      const { value, isLowerBound } = sumUnread(own ?? [], { isPartial: own === undefined })
+      if (!this.#topicLags.has(topic)) this.#topicLags.set(topic, new Level())
+      this.#topicLags.get(topic)!.set(at, isLowerBound ? null : Number(value))
+    }
   }
 
   /** Records that the group's coordinator can't be asked. */
@@ -145,11 +161,40 @@ export class GroupSamples {
     return this.#view
   }
 
+  /** The view with the figures of one of the group's topics. */
+  viewIn(topic: string): GroupView {
+    const whole = this.view()
+    if (this.#topics.length < 2 || this.#measured?.error !== null) return whole
+    const rows = this.rows.filter((row) => row.topic === topic)
+    const part = { ...this.#measured, rows, ...sumRows(rows, { isPartial: false }) }
+    // A member's trend covers all its topics, so this one is what the partitions agree on.
+    const lagging = rows.filter(({ trend }) => trend !== 'drained')
+    const [trend = 'drained', ...others] = new Set(lagging.map((row) => row.trend))
+    return {
+      ...whole,
+      isLagUpperBound: false,
+      isTimeLagUpperBound: false,
+      ...summarizeLag(part),
+      isHeld: rows.some((row) => countHeld(row) > 0n),
+      notes: [...listGaps(part), ...listWarnings(rows)],
+      trend: others.length === 0 ? trend : null,
+      drainedInMs: findLongestMs(lagging),
+      lags: this.#topicLags.get(topic)?.steps ?? [],
+    }
+  }
+
   detail(): GroupDetail {
     const members = this.description?.members ?? []
     const holders = groupBy(
       members.flatMap((member) => member.assignment.map((each) => ({ key: keyOf(each), member }))),
       ({ key }) => key,
+    )
+    const nameOf = nameMembers(
+      members.map(({ memberId, clientId, instanceId }) => ({
+        memberId,
+        clientId,
+        groupInstanceId: instanceId,
+      })),
     )
     const { deliveries, watchedMs = 0 } = this.#measured ?? {}
     const delivered = new Map(deliveries?.partitions.map((each) => [keyOf(each), each]))
@@ -187,6 +232,7 @@ export class GroupSamples {
           drainedInMs,
           memberId: holder?.memberId ?? null,
           clientId: holder?.clientId ?? null,
+          ...(holder && { memberName: nameOf(holder.memberId) }),
           ...(this.isShareGroup && {
             shared: {
               memberCount: holders.get(key)?.length ?? 0,

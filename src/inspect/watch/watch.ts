@@ -25,6 +25,7 @@ import type {
   ClusterView,
   Focus,
   GroupDetail,
+  GroupView,
   LocalBroker,
   LocalBrokers,
   TopicDetail,
@@ -59,6 +60,19 @@ const pastPartitionsMax = 500
 /** For the share group in focus: how many ranges of records each broker lists. */
 const deliveryRangesMax = 200
 
+/** What any of the screens shows. */
+function mergeFocus(all: readonly Focus[]) {
+  const detailedTopics = new Set(all.flatMap(({ topic }) => topic ?? []))
+  const detailedGroups = new Set(all.flatMap(({ group }) => group ?? []))
+  return {
+    isEverything: all.some(({ isEverything }) => isEverything),
+    detailedTopics,
+    detailedGroups,
+    topics: new Set([...detailedTopics, ...all.flatMap(({ topics = [] }) => topics)]),
+    groups: new Set([...detailedGroups, ...all.flatMap(({ groups = [] }) => groups)]),
+  }
+}
+
 export class Watch {
   readonly #cluster: Cluster
   readonly #clock: Clock
@@ -70,8 +84,8 @@ export class Watch {
   readonly #sizes = new Map<number, ReadonlyMap<string, ReadonlyMap<number, bigint>>>()
   /** The unusable log directories of each broker. */
   readonly #disks = new Map<number, readonly DiskEvidence[]>()
-  /** The end offset of each replica of the topic in focus, by broker and partition. */
-  readonly #replicaEnds = new Map<number, ReadonlyMap<number, bigint>>()
+  /** The end offset of each replica of the topics in focus, by topic, broker and partition. */
+  readonly #replicaEnds = new Map<string, Map<number, ReadonlyMap<number, bigint>>>()
   /** Why a broker's last listing of its groups failed, or null if it succeeded. */
   readonly #listingErrors = new Map<number, KafkaError | null>()
   readonly #listeners = new Set<() => void>()
@@ -93,7 +107,7 @@ export class Watch {
   #replicating: Promise<void> | null = null
   /** The brokers that haven't answered the last request for sizes. */
   readonly #sizing = new Set<number>()
-  #focus: Focus = {}
+  #focus = mergeFocus([])
   #nextTopic = 0
   #nextGroup = 0
   #failure: KafkaError | null = null
@@ -156,13 +170,21 @@ export class Watch {
     return () => void this.#listeners.delete(listener)
   }
 
-  /** Sets the topics and groups on the screen. New ones are measured immediately. */
-  focus(focus: Focus): void {
-    const { topic, group } = this.#focus
-    this.#focus = focus
-    this.#brokers.isPatient = focus.isEverything === true
-    if (focus.topic !== topic) this.#replicaEnds.clear()
-    if (focus.topic !== topic || focus.group !== group) this.#measureNow()
+  /** Sets the topics and groups on each screen. New details are measured immediately. */
+  focus(...screens: readonly Focus[]): void {
+    const before = this.#focus
+    this.#focus = mergeFocus(screens)
+    const { isEverything, detailedTopics, detailedGroups } = this.#focus
+    this.#brokers.isPatient = isEverything
+    for (const name of this.#replicaEnds.keys())
+      if (!detailedTopics.has(name)) this.#replicaEnds.delete(name)
+    const hasNew = (now: ReadonlySet<string>, known: ReadonlySet<string>) =>
+      [...now].some((name) => !known.has(name))
+    if (
+      hasNew(detailedTopics, before.detailedTopics) ||
+      hasNew(detailedGroups, before.detailedGroups)
+    )
+      this.#measureNow()
   }
 
   /** Measures immediately, for example after the console has changed something. */
@@ -179,18 +201,25 @@ export class Watch {
     this.#wake()
   }
 
-  /** Null if the topic does not exist. Only complete for the topic in focus. */
+  /** Null if the topic does not exist. Only complete for a topic in focus. */
   topic(name: string): TopicDetail | null {
     const samples = this.#topics.get(name)
     if (samples === undefined) return null
-    const partitions = samples.partitionViews(this.#replicaEnds)
+    const partitions = samples.partitionViews(this.#replicaEnds.get(name) ?? new Map())
     if (!this.#judgment?.outage) return { name, partitions }
     return { name, partitions: partitions.map((view) => ({ ...view, isUnconfirmed: true })) }
   }
 
-  /** Null if the group does not exist. Only complete for the group in focus. */
+  /** Null if the group does not exist. Only complete for a group in focus. */
   group(id: string): GroupDetail | null {
     return this.#groups.get(id)?.detail() ?? null
+  }
+
+  /** The groups that consume a topic, with their figures in that topic alone. */
+  listGroupsOf(topic: string): GroupView[] {
+    return this.#view.groups
+      .filter(({ topics }) => topics.includes(topic))
+      .flatMap(({ id }) => this.#groups.get(id)?.viewIn(topic) ?? [])
   }
 
   close(): void {
@@ -383,7 +412,6 @@ export class Watch {
   #dueGroups(): ReadonlySet<string> {
     const all = [...this.#groups.keys()]
     const due = new Set(this.#focus.isEverything ? all : this.#focus.groups)
-    if (this.#focus.group != null) due.add(this.#focus.group)
     for (let i = 0; i < Math.min(groupsPerRound, all.length); i++) {
       due.add(all[this.#nextGroup++ % all.length]!)
     }
@@ -397,27 +425,26 @@ export class Watch {
     const fresh = [...due].filter(({ starts }) => starts.length === 0)
     const startsDue = isSlowDue ? due : new Set(fresh)
     if (isSlowDue) this.#due.starts = now + slowMs
-    const detailed = this.#focus.topic ?? null
+    const { detailedTopics } = this.#focus
     const at = this.#clock.now()
     await this.#brokers.each(ids, async (connection, id) => {
       const ends = await readOffsetsOn(connection, ledBy(due, id), latest)
       for (const [name, offsets] of ends) {
-        this.#topics.get(name)?.setEnds(at, offsets, { isDetailed: name === detailed })
+        this.#topics.get(name)?.setEnds(at, offsets, { isDetailed: detailedTopics.has(name) })
       }
       const starts = await readOffsetsOn(connection, ledBy(startsDue, id), earliest)
       for (const [name, offsets] of starts) this.#topics.get(name)?.setStarts(offsets)
     })
     for (const topic of due) topic.finish(at)
-    if (detailed !== null) await this.#readReplicas(ids, detailed)
+    for (const name of detailedTopics) await this.#readReplicas(ids, name)
   }
 
   /** The topics on the screen, and the next part of the others. */
   #dueTopics(): ReadonlySet<TopicSamples> {
     const all = [...this.#topics.values()]
-    const { topics = [], topic = null, isEverything } = this.#focus
+    const { topics, isEverything } = this.#focus
     if (isEverything) return new Set(all)
-    const shown = topic === null ? topics : [...topics, topic]
-    const due = new Set(shown.flatMap((name) => this.#topics.get(name) ?? []))
+    const due = new Set([...topics].flatMap((name) => this.#topics.get(name) ?? []))
     let partitions = 0
     for (let i = 0; i < all.length && partitions < partitionsPerRound; i++) {
       const next = all[this.#nextTopic++ % all.length]!
@@ -429,6 +456,8 @@ export class Watch {
 
   async #readReplicas(ids: readonly number[], name: string): Promise<void> {
     const partitions = this.#topics.get(name)?.metadata.partitions ?? []
+    const byBroker = this.#replicaEnds.get(name) ?? new Map()
+    this.#replicaEnds.set(name, byBroker)
     await this.#brokers.each(ids, async (connection, id) => {
       const own = partitions.filter(({ replicas }) => replicas.includes(id))
       const wanted = new Map([[name, own.map(({ partition }) => partition)]])
@@ -436,7 +465,7 @@ export class Watch {
       const found = (ends.get(name) ?? []).map(
         ({ partition, offset }) => [partition, offset] as const,
       )
-      this.#replicaEnds.set(id, new Map(found))
+      byBroker.set(id, new Map(found))
     })
   }
 
@@ -449,8 +478,7 @@ export class Watch {
       if (outage !== null) samples.fail(this.#clock.now(), outage)
       else if (due.has(id)) ids.push(id)
     }
-    const { group: detailed, groups = [], isEverything = false } = this.#focus
-    const shown = new Set([detailed, ...groups])
+    const { detailedGroups, groups: shown, isEverything } = this.#focus
     const emptyGroups = new Set(ids.filter((id) => this.#groups.get(id)!.listing.state === 'Empty'))
     const { at, groups: sampled } = await this.#sampler.sample(ids, {
       findOutage,
@@ -458,7 +486,7 @@ export class Watch {
       types: new Map(ids.map((id) => [id, this.#groups.get(id)!.listing.type])),
       isShown: (id) => isEverything || shown.has(id),
       rangesMax: deliveryRangesMax,
-      rangesOf: detailed ?? null,
+      rangesOf: detailedGroups,
     })
     for (const group of sampled) this.#groups.get(group.group)?.add(at, group)
     this.#groupPasses++

@@ -1,3 +1,4 @@
+import type { GroupView } from '../types.ts'
 import { type Answer, omitWaitCount, type ShownFinding } from './cause.ts'
 
 /** The lines between a finding's sentence and its command, without indentation. */
@@ -17,16 +18,22 @@ const omitCounts = (finding: ShownFinding): ShownFinding => ({
   evidence: finding.evidence.map(omitWaitCount),
 })
 
-/** What a group's page shows of `jackdaw why GROUP`: every cause, and the notes on the group. */
-export const selectForGroup = ({
-  faults,
-  causes,
-  notes,
-}: Answer): Pick<Answer, 'faults' | 'causes' | 'notes'> => ({
-  faults,
-  causes: causes.map(omitCounts),
-  notes: notes.filter(({ group }) => group !== null).map(omitCounts),
-})
+/**
+ * What a group's page shows of `jackdaw why GROUP`: the causes that concern it, and the notes on it.
+ * The answer also covers a topic of the same name, and that topic's groups.
+ */
+export function selectForGroup(
+  { faults, causes, notes }: Answer,
+  { id, topics }: Pick<GroupView, 'id' | 'topics'>,
+): Pick<Answer, 'faults' | 'causes' | 'notes'> {
+  const concernsGroup = ({ group, topic }: ShownFinding) =>
+    group === null ? topic !== id || topics.includes(id) : group === id
+  return {
+    faults: faults.filter(concernsGroup),
+    causes: causes.filter(concernsGroup).map(omitCounts),
+    notes: notes.filter(({ group }) => group === id).map(omitCounts),
+  }
+}
 
 /** How long a group's page waits before it asks again. A remote cluster is asked less often. */
 export const choosePauseMs = (answer: Answer | null | undefined): number =>

@@ -132,6 +132,8 @@ export function clusterCalls(options: ClusterCallsOptions) {
  * each page gets one update, and asks again a second later.
  */
 const heldMax = 3
+/** What such a page shows is still measured for so long. */
+const returnMs = 5000
 
 interface Viewer {
   focus: Focus
@@ -143,6 +145,7 @@ interface Viewer {
 class Viewers {
   readonly #options: ClusterCallsOptions
   readonly #viewers = new Map<string, Viewer>()
+  readonly #returning = new Map<string, { readonly focus: Focus; readonly until: number }>()
 
   constructor(options: ClusterCallsOptions) {
     this.#options = options
@@ -152,12 +155,12 @@ class Viewers {
     const viewer = this.#viewers.get(id)
     if (viewer === undefined) return
     viewer.focus = focus
-    this.#refocus(focus)
+    this.#refocus()
     viewer.wake()
   }
 
   async follow({ viewer: id, focus }: WatchInput, { signal, send }: Reply<Update>): Promise<void> {
-    const { watch, permission, findTarget } = this.#options
+    const { cluster, watch, permission, findTarget } = this.#options
     const updates = new Updates(watch)
     let wake: () => void = () => {}
     let isDue = true
@@ -169,7 +172,7 @@ class Viewers {
       },
     }
     this.#viewers.set(id, viewer)
-    this.#refocus(focus)
+    this.#refocus()
     const ends = [watch.onChange(viewer.wake), permission.onChange(viewer.wake)]
     signal.addEventListener('abort', viewer.wake)
     while (!signal.aborted) {
@@ -187,21 +190,17 @@ class Viewers {
     for (const end of ends) end()
     // The page may have reconnected in the meantime.
     if (this.#viewers.get(id) === viewer) this.#viewers.delete(id)
-    this.#refocus(null)
+    const until = cluster.settings.host.clock.monotonic() + returnMs
+    if (!signal.aborted) this.#returning.set(id, { focus: viewer.focus, until })
+    this.#refocus()
   }
 
-  /** Measures everything that any page shows. For details, only the last page counts. */
-  #refocus(last: Focus | null): void {
-    const all = [...this.#viewers.values()].map(({ focus }) => focus)
-    const { topic = null, group = null } = last ?? all.at(-1) ?? {}
-    const names = (list: readonly (string | null | undefined)[]) => [
-      ...new Set(list.filter((each) => each != null)),
-    ]
-    this.#options.watch.focus({
-      topic,
-      group,
-      topics: names(all.flatMap((each) => [each.topic, ...(each.topics ?? [])])),
-      groups: names(all.flatMap((each) => [each.group, ...(each.groups ?? [])])),
-    })
+  /** Measures everything that any page shows. */
+  #refocus(): void {
+    const now = this.#options.cluster.settings.host.clock.monotonic()
+    for (const [id, { until }] of this.#returning)
+      if (until < now || this.#viewers.has(id)) this.#returning.delete(id)
+    const pages = [...this.#viewers.values(), ...this.#returning.values()]
+    this.#options.watch.focus(...pages.map(({ focus }) => focus))
   }
 }

@@ -17,6 +17,7 @@ export interface Watched {
   readonly view: ClusterView
   topic(name: string): TopicDetail | null
   group(id: string): GroupDetail | null
+  listGroupsOf(topic: string): readonly GroupView[]
 }
 
 /** With more partitions than this, the page only draws how many each broker leads. */
@@ -58,6 +59,11 @@ export class Updates {
       ...this.#ifNew('places', () => this.#places()),
       ...this.#ifNew('topic', () => (topic === null ? null : this.#watched.topic(topic))),
       ...this.#ifNew('group', () => (group === null ? null : this.#watched.group(group))),
+      ...this.#ifNew('topicGroups', () =>
+        topic === null || shown.groups === undefined
+          ? null
+          : { topic, groups: this.#watched.listGroupsOf(topic) },
+      ),
     }
   }
 

@@ -11,10 +11,13 @@ export const access = signal<Access>('read-only')
 export const mayChange = computed(() => access.value === 'full')
 export const topics = signal<readonly TopicView[]>([])
 export const groups = signal<readonly GroupView[]>([])
+/** The list leaves out the groups that tools create for themselves. */
+export const hasGroupPage = (id: string): boolean => groups.value.some((group) => group.id === id)
 /** Records per second in the last minutes. */
 export const written = signal<readonly (number | null)[]>([])
 export const places = signal<readonly Place[] | null>([])
 export const topicDetail = signal<TopicDetail | null>(null)
+export const topicGroups = signal<Update['topicGroups']>(null)
 export const groupDetail = signal<GroupDetail | null>(null)
 
 /** Why nothing arrives. Null while all is well. */
@@ -105,6 +108,7 @@ function take(update: Update, all: All): All {
   if (update.written !== undefined) written.value = update.written
   if (update.places !== undefined) places.value = update.places
   if (update.topic !== undefined) topicDetail.value = update.topic
+  if (update.topicGroups !== undefined) topicGroups.value = update.topicGroups
   if (update.group !== undefined) groupDetail.value = update.group
   cluster.value = update.cluster
   return found

@@ -24,7 +24,11 @@ test('the topics of the page follow those of the server', () => {
     sampleViews({
       topics: Object.entries(topics).map(([name, partitions]) => ({ name, partitions })),
     }).view
-  const watched = { view: viewOf({ orders: 1, old: 1 }), topic: () => null, group: () => null }
+  const watched = {
+    ...sampleViews({ topics: [] }),
+    view: viewOf({ orders: 1, old: 1 }),
+    topic: () => null,
+  }
   const updates = new Updates(watched)
   const next = (topics: Map<string, TopicView>) =>
     changed(topics, updates.next({}, 'full').topics, ({ name }) => name)

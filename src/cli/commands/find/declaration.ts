@@ -25,7 +25,7 @@ export const findCommand = defineCommand({
     { flags: '-k, --key <key>', description: 'Only records with exactly this key' },
     {
       flags: '--all-partitions',
-      description: 'Look for the key in every partition, not just the one where Java puts it',
+      description: 'Look for the key in every partition, not just the one that it hashes to',
       needs: ['--key'],
     },
     {

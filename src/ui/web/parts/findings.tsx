@@ -2,6 +2,7 @@
 import type { Answer } from '../../../inspect/why/cause.ts'
 import { addressOf } from '../address.ts'
 import { plain } from '../plain.ts'
+import { hasGroupPage } from '../state.ts'
 
 type FindingsOptions = Pick<Answer, 'faults' | 'causes' | 'notes'> & { readonly hasLinks?: boolean }
 
@@ -20,7 +21,7 @@ export function Findings({ faults, causes, notes, hasLinks = false }: FindingsOp
       {[...causes, ...notes].map(({ text, evidence, candidates, command, topic, group }, index) => {
         const isNote = index >= causes.length
         const link =
-          group !== null ? (
+          group !== null && hasGroupPage(group) ? (
             <a href={addressOf(['groups', group])}>Show the group</a>
           ) : (
             topic !== null && <a href={addressOf(['topics', topic])}>Show the topic</a>

@@ -172,7 +172,11 @@ export function GroupPage() {
 /** The findings of `jackdaw why`, or a description of the lag if there are none. */
 function Reasons({ group, detail }: { group: GroupView; detail: GroupDetail | null }) {
   const { value } = useRepeatedAnswer('why', { asked: group.id }, choosePauseMs)
-  const { faults = [], causes = [], notes = [] } = value === undefined ? {} : selectForGroup(value)
+  const {
+    faults = [],
+    causes = [],
+    notes = [],
+  } = value === undefined ? {} : selectForGroup(value, group)
   if (faults.length + causes.length + notes.length > 0)
     return <Findings faults={faults} causes={causes} notes={notes} />
   if (detail === null) return null

@@ -1,14 +1,18 @@
 /** The configurations of a topic, a broker or a group, with Kafka's explanation of each. */
 import { useSignal } from '@preact/signals'
-import { useEffect } from 'preact/hooks'
+import { useRef } from 'preact/hooks'
 import { bytesText, plural, timeText } from '../../../base/format.ts'
 import { noEffectText } from '../../../base/no-effect.ts'
 import type { SettingsInput, SettingView } from '../../api.ts'
+import { useRepeatedAnswer } from '../answer.ts'
 import { Dialog } from '../parts/dialog.tsx'
 import { Field } from '../parts/parts.tsx'
 import { plain } from '../plain.ts'
-import { call, messageOf } from '../server.ts'
+import { call } from '../server.ts'
 import { mayChange } from '../state.ts'
+
+/** Other clients change configs too. */
+const reloadMs = 3000
 
 const common = [
   'cleanup.policy',
@@ -63,19 +67,16 @@ export function ShowSettings({ of, title }: { of: SettingsInput; title: string }
 
 export function Settings({ of, topicId }: { of: SettingsInput; topicId?: string }) {
   const topic = 'topic' in of ? of.topic : null
-  const settings = useSignal<readonly SettingView[]>([])
-  const error = useSignal<string | null>(null)
+  const { value, error, askAgain } = useRepeatedAnswer('settings', of, () => reloadMs)
+  // A reload that fails leaves the last configs, and an open dialog, in place.
+  const settings = useRef<readonly SettingView[] | null>(null)
+  settings.current = value ?? settings.current
   const filter = useSignal('')
   const changing = useSignal<SettingView | null>(null)
-  const load = () =>
-    call('settings', of).then(
-      (found) => (settings.value = found),
-      (cause) => (error.value = messageOf(cause)),
-    )
-  useEffect(() => void load(), [topic])
-  if (error.value !== null) return <p class="error">{error.value}</p>
+  const problem = error !== null && <p class="error">{error}</p>
+  if (settings.current === null && problem) return problem
   const text = filter.value.toLowerCase()
-  const found = settings.value
+  const found = (settings.current ?? [])
     .filter(({ name, documentation }) =>
       `${name} ${documentation ?? ''}`.toLowerCase().includes(text),
     )
@@ -103,6 +104,7 @@ export function Settings({ of, topicId }: { of: SettingsInput; topicId?: string 
   )
   return (
     <div class="scrolls">
+      {problem}
       <div class="tools">
         <input
           type="search"
@@ -126,7 +128,7 @@ export function Settings({ of, topicId }: { of: SettingsInput; topicId?: string 
           topicId={topicId}
           setting={changing.value}
           onClose={() => (changing.value = null)}
-          onChanged={load}
+          onChanged={askAgain}
         />
       )}
     </div>

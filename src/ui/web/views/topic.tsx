@@ -9,7 +9,7 @@ import { Empty, Header, Tabs } from '../parts/parts.tsx'
 import { Plot } from '../parts/plot.tsx'
 import { SortedTable } from '../parts/table.tsx'
 import { plain } from '../plain.ts'
-import { cluster, focus, groups, mayChange, topicDetail, topics } from '../state.ts'
+import { cluster, focus, mayChange, topicDetail, topicGroups, topics } from '../state.ts'
 import { GroupTable, NoGroup } from './groups.tsx'
 import { Messages } from './messages.tsx'
 import { Produce } from './produce.tsx'
@@ -34,7 +34,7 @@ export function TopicPage() {
   /** Another number reads the records again. */
   const round = useSignal(0)
   useEffect(() => {
-    if (tab !== 'groups') focus.value = { topic: name }
+    focus.value = { topic: name, ...(tab === 'groups' && { groups: [] }) }
   }, [name, tab])
   const listed = topics.value.find((each) => each.name === name)
   // A live search outlasts its topic, so that it misses no record of the next one.
@@ -94,10 +94,10 @@ export function TopicPage() {
       {tab === 'settings' && (
         <Settings key={topic.topicId} of={{ topic: name }} topicId={topic.topicId} />
       )}
-      {tab === 'groups' && (
+      {tab === 'groups' && topicGroups.value?.topic === name && (
         <GroupTable
           topic={name}
-          groups={groups.value.filter((group) => group.topics.includes(name))}
+          groups={topicGroups.value.groups}
           empty={<NoGroup title="No groups consume this topic." topic={name} />}
         />
       )}
