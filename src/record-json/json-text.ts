@@ -44,16 +44,23 @@ export function withoutBlanks(json: string): string {
   return respaced(json, (sign) => sign)
 }
 
+/** Whether two texts only differ in blanks and in how their strings are escaped. */
+export function isSameJson(a: string, b: string): boolean {
+  const respell = (token: string) => (token.includes('\\') ? JSON.stringify(JSON.parse(token)) : token)
+  return respaced(a, respell) === respaced(b, respell)
+}
+
 /** Puts the value on one line, with a blank after each comma and colon. */
 export function spaced(json: string): string {
   return respaced(json, (sign) => (sign === ',' || sign === ':' ? `${sign} ` : sign))
 }
 
-function respaced(json: string, written: (character: string) => string): string {
+/** `written` gets each string, and each other character that isn't blank. */
+function respaced(json: string, written: (token: string) => string): string {
   const parts: string[] = []
   for (let at = afterBlanks(json, 0); at < json.length; at = afterBlanks(json, at)) {
     const end = json[at] === '"' ? stringEnd(json, at) : at + 1
-    parts.push(end === at + 1 ? written(json[at]!) : json.slice(at, end))
+    parts.push(written(json.slice(at, end)))
     at = end
   }
   return parts.join('')

@@ -15,7 +15,7 @@ import { nearest } from '../base/nearest.ts'
 import type { Header } from '../protocol/batch/headers.ts'
 import { AdvisedError, adviseOnDownload, valuesAdvice } from './advised-error.ts'
 import { containerText } from './json-container.ts'
-import { elementsOf, membersOf, withoutBlanks } from './json-text.ts'
+import { elementsOf, isSameJson, membersOf, withoutBlanks } from './json-text.ts'
 
 /** The fields that a producer can set. The broker sets offset, leader epoch and timestamp type. */
 export type WrittenRecord = {
@@ -38,7 +38,8 @@ const fields = new Set([
   'key',
   'value',
   'headers',
-  // The exact text of embedded JSON that had line breaks, or whitespace around it.
+  // The exact text of embedded JSON that had line breaks or whitespace around it, and of a key
+  // that jq would spell in another way.
   'keyText',
   'valueText',
 ])
@@ -130,7 +131,7 @@ function readExactPart(record: ReadonlyMap<string, string>, name: string): Uint8
   const bytes = readPartJson(exact, `${name}Text`)
   const json = bytes && containerText(bytes)
   if (json === null) throw new Error(`"${name}Text" must be the text of a JSON object or array`)
-  return withoutBlanks(json) === withoutBlanks(text) ? bytes : readPartJson(text, name)
+  return isSameJson(json, text) ? bytes : readPartJson(text, name)
 }
 
 const notRecord = () =>

@@ -80,7 +80,8 @@ function expectJson({ key, value, headers, timestamp }: Written, index: number, 
   let texts = ''
   const show = (part: Buffer | null, name?: string) => {
     const json = embeds ? findEmbeddable(part) : null
-    if (json !== null && isExact(json)) return json
+    const isRespelled = name === 'key' && /[\\\x7f]|^(?:[^"]|"[^"]*")*?[ \t]/.test(json ?? '')
+    if (json !== null && isExact(json) && !isRespelled) return json
     if (json === null || name === undefined) return quote(part)
     texts += `,"${name}Text":${quote(part)}`
     return /[\n\r]/.test(json) ? json.replace(/("(?:[^"\\]|\\.)*")|\s/gs, '$1') : json

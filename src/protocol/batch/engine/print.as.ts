@@ -66,6 +66,8 @@ let cached: i64 = 0
 let cachedSize: i32 = 0
 /** Whether embedding the last key or value has dropped whitespace. */
 let isInexact: bool = false
+/** Whether it was printed as JSON, rather than as a string or base64. */
+let isEmbedded: bool = false
 /** The last number that `readSize` has read. */
 let size: i32 = 0
 
@@ -123,7 +125,7 @@ export function printRecords(
           break
         case Step.jsonKey:
           out = writePart(out, key, keySize, embedsJson, true)
-          isKeyInexact = isInexact
+          isKeyInexact = isInexact || (isEmbedded && hasOtherSpellings(key, key + keySize))
           break
         case Step.jsonValue:
           out = writePart(out, value, valueSize, embedsJson, true)
@@ -278,6 +280,7 @@ function writeJsonHeaders(start: usize, from: usize, count: i32, embedsJson: boo
 /** Writes null, embedded JSON, a string or base64. `mayCompact`: embedding may drop whitespace. */
 function writePart(out: usize, from: usize, bytes: i32, embedsJson: bool, mayCompact: bool): usize {
   isInexact = false
+  isEmbedded = false
   if (bytes < 0) {
     store<u32>(out, nullWord)
     return out + 4
@@ -288,6 +291,7 @@ function writePart(out: usize, from: usize, bytes: i32, embedsJson: bool, mayCom
     const losesBlanks = hasBreak || isBlank(load<u8>(from)) || isBlank(load<u8>(end - 1))
     if (mayCompact || !losesBlanks) {
       isInexact = losesBlanks
+      isEmbedded = true
       return hasBreak ? writeWithoutBlanks(out, from, end) : copy(out, from, bytes)
     }
   }
@@ -302,6 +306,20 @@ function isEmbeddable(from: usize, end: usize, stack: usize): bool {
   if (start === end || (first !== openBrace && first !== openBracket)) return false
   const jsonEnd = skipValue(start, end, stack, end - start)
   return jsonEnd !== 0 && skipBlanks(jsonEnd, end) === end && !isBase64Object(start, jsonEnd)
+}
+
+/**
+ * Whether a tool such as jq would spell this JSON in another way, which makes it another key: it
+ * has a blank between its tokens, an escape, or a DEL, which jq escapes.
+ */
+function hasOtherSpellings(from: usize, end: usize): bool {
+  let isInString = false
+  for (let at = from; at < end; at++) {
+    const byte = load<u8>(at)
+    if (byte === backslash || byte === 0x7f || (!isInString && isBlank(byte))) return true
+    if (byte === quote) isInString = !isInString
+  }
+  return false
 }
 
 function writeWithoutBlanks(start: usize, from: usize, end: usize): usize {

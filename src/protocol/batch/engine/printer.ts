@@ -25,7 +25,10 @@ const steps = [
   'jsonValue',
   /** The elements of an array. */
   'jsonHeaders',
-  /** If embedding has dropped whitespace: the text, and the exact JSON as a string. */
+  /**
+   * The text, and the exact JSON as a string, if embedding has dropped whitespace. For a key, also
+   * if jq would change its spelling.
+   */
   'keyText',
   'valueText',
   /** In decimal, and −1 for null. */
