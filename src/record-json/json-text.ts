@@ -46,7 +46,8 @@ export function withoutBlanks(json: string): string {
 
 /** Whether two texts only differ in blanks and in how their strings are escaped. */
 export function isSameJson(a: string, b: string): boolean {
-  const respell = (token: string) => (token.includes('\\') ? JSON.stringify(JSON.parse(token)) : token)
+  const respell = (token: string) =>
+    token.includes('\\') ? JSON.stringify(JSON.parse(token)) : token
   return respaced(a, respell) === respaced(b, respell)
 }
 

@@ -22,6 +22,7 @@ import type {
   TopicDetail,
   TopicView,
 } from '../inspect/types.ts'
+import type { ProducedMessage } from '../operations/messages/produce.ts'
 
 /** `locked`: the cluster is not the local one, and nobody has allowed changes yet. */
 export type Access = 'full' | 'locked' | 'read-only'
@@ -219,6 +220,8 @@ export interface SchemaName {
 
 /** Key and value are as they were written, so that they can be written again. */
 export interface FullRecord extends MessageView {
+  /** Where the connection's partitioner puts the key now. Null if the key doesn't decide that. */
+  readonly keyPartition: number | null
   /** With a line for each member. Null for a part that is not JSON and has no schema. */
   readonly layouts: { readonly key: string | null; readonly value: string | null }
   readonly schemas: { readonly key: SchemaName | null; readonly value: SchemaName | null }
@@ -263,22 +266,16 @@ export interface PartFault {
   readonly text: string
 }
 
-export type Produced =
-  | { readonly partition: number; readonly offset: bigint | null }
-  | { readonly faults: readonly PartFault[] }
+export type Produced = ProducedMessage | { readonly faults: readonly PartFault[] }
 
 export interface ProduceInput {
   readonly topic: string
+  /** The topic that the form has shown. */
+  readonly topicId?: string | undefined
   readonly partition: number | null
   readonly key: Written | null
   readonly value: Written | null
   readonly headers: readonly { readonly key: string; readonly value: Written | null }[]
-  /** The record that is copied, with its key as it's stored. */
-  readonly original?: {
-    readonly topic: string
-    readonly partition: number
-    readonly key: Written | null
-  }
 }
 
 /** A subject of the schema registry: a name, under which each change of a schema is a version. */

@@ -64,7 +64,11 @@ export interface CallTypes {
   record: Read<api.RecordPlace & api.FormatChoice, api.FullRecord>
   topicSchemas: Read<{ readonly topic: string }, api.TopicSchemas>
   produce: Change<api.ProduceInput, api.Produced>
-  previewSendBack: Read<ShownTopic & { readonly records: Positions }, ResendResult>
+  /** With `isToItself`, the records go to their own topic instead of their origins. */
+  previewSendBack: Read<
+    ShownTopic & { readonly records: Positions; readonly isToItself?: boolean },
+    ResendResult
+  >
   resend: Change<ResendRequest, ResendResult>
 
   timeline: Read<OfGroup, Timeline>

@@ -81,6 +81,13 @@ export function findOwnRegistry(target: TargetOptions, machine: Machine): Regist
   return running ? { url: running.url } : null
 }
 
+/** Whether the addressed cluster's own registry runs, and has ever stored a schema. */
+export function hasOwnSchemas(target: TargetOptions, machine: Machine): boolean {
+  const home = findAddressed(target, machine)?.home
+  if (home === undefined || runningRegistry(host, home) === null) return false
+  return hasStoredTopic(host, home, schemaTopicName)
+}
+
 /** For brokers on this machine. */
 export async function chooseLocalRegistry(
   target: TargetOptions,

@@ -3,8 +3,11 @@
 import { bytesText, formatRecordsMax, plural } from '../../base/format.ts'
 import { momentForms, momentText, parseMoment } from '../../base/moment.ts'
 import { createTopics } from '../../client/admin/topics.ts'
+import type { Cluster } from '../../client/cluster.ts'
+import { findKeyPartition } from '../../client/producer/key-partition.ts'
 import { orThrow } from '../../client/result.ts'
 import { refused } from '../../compat/tool-error.ts'
+import { getCachedTopic } from '../../inspect/messages/existing-topic.ts'
 import { readMessage } from '../../inspect/messages/records-at.ts'
 import type { MessageView, PartView } from '../../inspect/messages/types.ts'
 import { stopsAtNewerText } from '../../inspect/removal-text.ts'
@@ -17,6 +20,7 @@ import {
   removeRecords,
 } from '../../operations/removal.ts'
 import type { Header } from '../../protocol/batch/headers.ts'
+import type { Side } from '../../registry/client/frames.ts'
 import type { Console, FormOptions } from './view.ts'
 
 export function createTopicForm({ cluster }: Console): FormOptions {
@@ -102,13 +106,18 @@ function countOf(text: string, label: string): number {
 
 type WrittenTo = {
   readonly topic: string
+  /** The topic that the screen shows. */
+  readonly topicId?: string | undefined
   /**
    * The record that is written again. Fields that the user does not change keep its exact bytes.
    */
   readonly like?: MessageView
 }
 
-export function produceForm({ cluster }: Console, { topic, like }: WrittenTo): FormOptions {
+export function produceForm(
+  { cluster, findSubjects }: Console,
+  { topic, topicId, like }: WrittenTo,
+): FormOptions {
   const texts = {
     key: textOf(like?.key) ?? '',
     value: textOf(like?.value) ?? '',
@@ -117,6 +126,9 @@ export function produceForm({ cluster }: Console, { topic, like }: WrittenTo): F
   const headersHint = like?.headers.length
     ? `${like.headers.length} from the original record`
     : null
+  const kept = like === undefined ? '' : String(like.partition)
+  let subjects: Promise<readonly Side[]> | undefined
+  let original: Promise<string[]> | undefined
   return {
     title: `Produce a record to ${topic}`,
     fields: [
@@ -128,23 +140,61 @@ export function produceForm({ cluster }: Console, { topic, like }: WrittenTo): F
         text: texts.headers,
         hint: headersHint ?? 'name=value, name=value',
       },
+      {
+        name: 'partition',
+        label: 'Partition',
+        text: kept,
+        hint: 'chosen by key',
+        follow: ({ key }) => (key === texts.key ? kept : ''),
+      },
     ],
-    async submit({ key = '', value = '', headers = '' }) {
+    async preview(fields) {
+      const isCopied = like !== undefined && fields.key === texts.key && fields.partition === kept
+      if (isCopied) original ??= describePlacement(cluster, like)
+      const placement = isCopied ? await original! : []
+      subjects ??= findSubjects?.(topic)
+      // The registry may be slow, and an unchanged part keeps its bytes.
+      const typed = (['key', 'value'] as const).filter((side) => fields[side] !== texts[side])
+      const encoded = typed.length === 0 ? [] : ((await subjects) ?? [])
+      const hints = typed.flatMap((side) =>
+        encoded.includes(side)
+          ? `The registry has the subject ${topic}-${side}, but this form writes plain text. To encode the ${side}, use "jackdaw produce" with ${side === 'key' ? '--key-schema' : '--schema'} latest.`
+          : [],
+      )
+      return [...placement, ...hints]
+    },
+    async submit({ key = '', value = '', headers = '', partition: number = '' }) {
+      if (!/^\d{0,9}$/.test(number.trim()))
+        throw refused(`Partition must be a number, not "${number}"`)
       const old = like === undefined ? null : await readMessage(cluster, like)
       if (like !== undefined && old === null) {
         throw refused('The record no longer exists.')
       }
-      const { partition, offset } = await produceMessage(cluster, {
+      const { partition, offset, problem } = await produceMessage(cluster, {
         topic,
-        original:
-          like && old ? { topic: like.topic, partition: like.partition, key: old.key } : undefined,
+        topicId,
+        partition: number.trim() === '' ? null : Number(number),
         key: old !== null && key === texts.key ? old.key : key === '' ? null : Buffer.from(key),
         value: old !== null && value === texts.value ? old.value : Buffer.from(value),
         headers: old !== null && headers === texts.headers ? old.headers : headersOf(headers),
       })
-      return `Produced to partition ${partition}${offset === null ? '' : `, offset ${offset}`}.`
+      return (
+        problem ??
+        `Produced to partition ${partition}${offset === null ? '' : `, offset ${offset}`}.`
+      )
     },
   }
+}
+
+async function describePlacement(cluster: Cluster, like: MessageView): Promise<string[]> {
+  const key = (await readMessage(cluster, like))?.key
+  const { length } = getCachedTopic(cluster, like.topic).partitions
+  const chosen = key ? findKeyPartition(cluster.settings.partitioning, length, key) : null
+  return chosen === null || chosen === like.partition
+    ? []
+    : [
+        `The original is in partition ${like.partition}, but the partitioner would choose ${chosen} for its key.`,
+      ]
 }
 
 const valueHint = 'text or JSON'

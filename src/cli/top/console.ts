@@ -31,6 +31,7 @@ export interface ConsoleOptions {
   readonly watch: Watched
   readonly cluster: Cluster
   readonly where?: ConnectOptions
+  readonly findSubjects?: Console['findSubjects']
   readonly decoder: RecordDecoder
   readonly local: LocalBrokers | null
   readonly clock: Clock
@@ -60,6 +61,7 @@ const messageMs = 8000
 export class TopConsole implements Console {
   readonly watch: Watched
   readonly where: ConnectOptions
+  readonly findSubjects: Console['findSubjects']
   readonly cluster: Cluster
   readonly decoder: RecordDecoder
   readonly local: LocalBrokers | null
@@ -82,6 +84,7 @@ export class TopConsole implements Console {
   constructor(options: ConsoleOptions) {
     const { watch, cluster, where = {}, decoder, local, clock, isUnicode, redraw, quit } = options
     this.where = where
+    this.findSubjects = options.findSubjects
     this.watch = watch
     this.cluster = cluster
     this.decoder = decoder

@@ -12,7 +12,8 @@ const previewRows = 8
 export class Form {
   readonly #options: FormOptions
   readonly #redraw: () => void
-  readonly #inputs: readonly { readonly field: Field; readonly input: LineInput }[]
+  /** `followed` is the text that the form has given a field, and null once the user has changed it. */
+  readonly #inputs: readonly { readonly field: Field; input: LineInput; followed: string | null }[]
   #active = 0
   #error: string | null = null
   #preview: readonly string[] = []
@@ -22,7 +23,11 @@ export class Form {
   constructor(options: FormOptions, redraw: () => void) {
     this.#options = options
     this.#redraw = redraw
-    this.#inputs = options.fields.map((field) => ({ field, input: new LineInput(field.text) }))
+    this.#inputs = options.fields.map((field) => ({
+      field,
+      input: new LineInput(field.text),
+      followed: field.text ?? '',
+    }))
     this.#updatePreview()
   }
 
@@ -57,6 +62,13 @@ export class Form {
 
   #handleChange(): void {
     this.#error = null
+    for (const entry of this.#inputs) {
+      if (entry.input.text !== entry.followed) entry.followed = null
+      const text = entry.followed === null ? undefined : entry.field.follow?.(this.#texts)
+      if (text === undefined || text === entry.followed) continue
+      entry.input = new LineInput(text)
+      entry.followed = text
+    }
     this.#updatePreview()
   }
 

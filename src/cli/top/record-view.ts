@@ -115,8 +115,8 @@ export class RecordView implements View {
     } else if (key === 'r') {
       void this.#showPassages()
     } else if (key === 'w') {
-      const { topic } = this.#message
-      this.#console.showForm(produceForm(this.#console, { topic, like: this.#message }))
+      const { topic, topicId } = this.#message
+      this.#console.showForm(produceForm(this.#console, { topic, topicId, like: this.#message }))
     } else return this.#pages.press(key)
     return true
   }

@@ -300,7 +300,9 @@ export class RecordsView implements View {
     else if (key === 't') {
       this.#console.showForm(goToForm(this.#console, (time) => this.#begin({ time })))
     } else if (key === 'w') {
-      this.#console.showForm(produceForm(this.#console, { topic: this.#of.topic }))
+      this.#console.showForm(
+        produceForm(this.#console, { topic: this.#of.topic, topicId: this.#topicId }),
+      )
     } else if ((key === 'enter' || key === 'right' || key === 'l') && selected !== undefined) {
       this.#open()
     } else return false

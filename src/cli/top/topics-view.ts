@@ -65,7 +65,10 @@ export class TopicsView extends ListView<TopicView> {
     } else if (key === 'd') this.#askToDelete(topic)
     else if (key === 'e') this.console.showForm(emptyForm(this.console, topic))
     else if (key === 'a') this.console.showForm(addPartitionsForm(this.console, topic))
-    else if (key === 'w') this.console.showForm(produceForm(this.console, { topic: topic.name }))
+    else if (key === 'w')
+      this.console.showForm(
+        produceForm(this.console, { topic: topic.name, topicId: topic.topicId }),
+      )
     else return false
     return true
   }

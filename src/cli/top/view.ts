@@ -6,6 +6,7 @@ import type { Focus, LocalBrokers } from '../../inspect/types.ts'
 import type { Column, Tone } from '../../inspect/watch/columns.ts'
 import type { Watch } from '../../inspect/watch/watch.ts'
 import type { RecordDecoder } from '../../record-json/record-view.ts'
+import type { Side } from '../../registry/client/frames.ts'
 import type { Area, Grid } from './grid.ts'
 
 export interface KeyHelp {
@@ -68,6 +69,8 @@ export interface Console {
   readonly where: ConnectOptions
   /** Finds the schemas of records. */
   readonly decoder: RecordDecoder
+  /** The sides for which the registry has a subject. */
+  readonly findSubjects?: ((topic: string) => Promise<readonly Side[]>) | undefined
   readonly local: LocalBrokers | null
   readonly clock: Clock
   readonly isUnicode: boolean
@@ -93,6 +96,8 @@ export interface Field {
   readonly text?: string
   /** Shown while the field is empty. */
   readonly hint?: string
+  /** Until the user edits the field, its text follows the others. */
+  follow?(texts: FieldTexts): string
 }
 
 export type FieldTexts = { readonly [name: string]: string }

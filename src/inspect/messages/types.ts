@@ -2,6 +2,7 @@
  * Records as a console shows them, and the requests for them. `wire.ts` can convert all of these
  * types to JSON. A bigint is a 64-bit integer of Kafka.
  */
+import type { ShownTopic } from './existing-topic.ts'
 
 /** A key, a value, or the value of a header. */
 export interface PartView {
@@ -185,6 +186,8 @@ export interface ResendRequest {
    * Kafka Streams put the original topic of a dead letter.
    */
   readonly to?: { readonly topic: string } | { readonly header: string }
+  /** The targets that a form has shown. Nothing is sent if one has been recreated since. */
+  readonly targets?: readonly ShownTopic[]
   /** Whether to keep the timestamps of the records. Retention may then delete them immediately. */
   readonly keepsTime?: boolean
   /** Only find out to which topics the records would go. */
@@ -199,8 +202,10 @@ export interface ResendProgress {
 }
 
 export interface ResendResult extends ResendProgress {
-  /** A sentence for each topic that got no records. */
+  /** A sentence for each topic that got no records, and if a tombstone may have left a value. */
   readonly problems: readonly string[]
+  /** Set by a dry run if records stay in another partition than the partitioner would choose. */
+  readonly placement?: string
   /** The number of chosen records that no longer exist. */
   readonly missing: number
   /** The error that ended the copy early. Null if there was none, or if it was stopped. */

@@ -3,7 +3,7 @@
 import { listOffsets } from '../../client/admin/offsets.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { orThrow } from '../../client/result.ts'
-import { findExistingTopic } from '../../inspect/messages/existing-topic.ts'
+import { findExistingTopic, findShownTopics } from '../../inspect/messages/existing-topic.ts'
 import { notSearched } from '../../inspect/messages/not-searched.ts'
 import { readRecords } from '../../inspect/messages/records-at.ts'
 import { type Match, messageOf } from '../../inspect/messages/scan.ts'
@@ -36,9 +36,16 @@ export async function resendMessages(
   { onProgress, signal }: ResendOptions = {},
 ): Promise<ResendResult> {
   const { topic, topicId, records = [], to, keepsTime = false, isDryRun = false } = request
+  await findShownTopics(cluster, request.targets)
   if (to !== undefined && 'topic' in to) await ensureWritable(cluster, to)
   const matching = request.matching && (await boundAtEnd(cluster, topic, request.matching))
-  const sender = new RecordSender(cluster, { topicOf: targetOf(request), keepsTime, isDryRun })
+  const sender = new RecordSender(cluster, {
+    source: topic,
+    topicOf: targetOf(request),
+    isSingle: records.length === 1 && matching === undefined,
+    keepsTime,
+    isDryRun,
+  })
   const chosen = new Map(records.map((place) => [idOf(place), place]))
   const chosenCount = chosen.size
   /** The next offset to search in each partition. */
@@ -99,6 +106,7 @@ export async function resendMessages(
   return {
     ...sender.progress,
     problems: [...sender.problems, ...problems],
+    ...(sender.placement !== null && { placement: sender.placement }),
     missing,
     error: (sender.error ?? readError)?.message ?? null,
     uncertain: sender.uncertain,

@@ -1,5 +1,7 @@
-/** Writes matching records to other topics without changes. */
+/** Writes matching records again without changes. In their own topic, they keep their partitions. */
+import { capitalize, plural } from '../../base/format.ts'
 import type { Cluster } from '../../client/cluster.ts'
+import { findKeyPartition } from '../../client/producer/key-partition.ts'
 import type { DeliveryFailure } from '../../client/producer/settings.ts'
 import { Producer, type ProducerTopic } from '../../client/producer.ts'
 import { producerOptions } from '../../client/write-records.ts'
@@ -8,6 +10,7 @@ import type { Positions, ResendProgress } from '../../inspect/messages/types.ts'
 import { spanWidth } from '../../protocol/batch/spans.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import { ensureWritable } from './produce.ts'
+import { routeTombstone, type TombstoneRoute } from './tombstone.ts'
 
 /** The number of records that the producer gets at once. */
 const recordsMax = 4096
@@ -15,6 +18,10 @@ const recordsMax = 4096
 const unsentBytesMax = 16 * 1024 * 1024
 
 type SenderOptions = {
+  /** The topic that the records come from. */
+  readonly source: string
+  /** Whether there is only one record. If it's a tombstone, its key is looked up. */
+  readonly isSingle: boolean
   /** The target of a record. Null if the record does not name a topic. */
   readonly topicOf: (match: Match) => string | null
   readonly keepsTime: boolean
@@ -37,13 +44,18 @@ export class RecordSender {
   uncertain = 0
   error: KafkaError | null = null
   #withoutTarget = 0
+  /** The records of a dry run that stay in another partition than their key's, with an example. */
+  #unmoved: { count: number; readonly kept: number; readonly chosen: number } | null = null
+  #route: TombstoneRoute | null = null
+  #lastPartition: number | null = null
 
   constructor(cluster: Cluster, options: SenderOptions) {
     this.#cluster = cluster
     this.#options = options
     this.#producer = new Producer(cluster, {
       ...producerOptions,
-      onDelivered: ({ topic, ranges }) => {
+      onDelivered: ({ topic, partition, ranges }) => {
+        this.#lastPartition = partition
         for (const { first, count } of ranges) {
           for (let number = first; number < first + count; number++) this.#unsettled.delete(number)
           this.#add(topic, count)
@@ -58,6 +70,15 @@ export class RecordSender {
     return { sent, withoutTarget: this.#withoutTarget }
   }
 
+  get placement(): string | null {
+    if (this.#unmoved === null) return null
+    const { count, kept, chosen } = this.#unmoved
+    const example = `stays in partition ${kept}, although the partitioner would choose ${chosen} for its key.`
+    return this.#options.isSingle
+      ? `It ${example}`
+      : `Each keeps its partition, which for ${plural(count, 'record')} isn't the partitioner's choice. The first ${example}`
+  }
+
   /** Resolves when more records can be sent. */
   async send(matches: readonly Match[]): Promise<void> {
     for (let from = 0; from < matches.length; ) {
@@ -70,8 +91,11 @@ export class RecordSender {
   }
 
   /** Resolves when each record was written or has failed. */
-  close(): Promise<void> {
-    return this.#producer.close()
+  async close(): Promise<void> {
+    await this.#producer.close()
+    if (this.#route === null || this.#lastPartition === null) return
+    const { problem } = await this.#route.report(this.#lastPartition)
+    if (problem !== null) this.problems.push(`${capitalize(problem)}.`)
   }
 
   /**
@@ -98,12 +122,41 @@ export class RecordSender {
       this.#withoutTarget += matches.length
       return
     }
-    if (this.#options.isDryRun) return this.#add(name!, matches.length)
+    const isKept = name === this.#options.source
+    if (this.#options.isDryRun) {
+      if (isKept) this.#noteUnmoved(matches, topic.partitionCount)
+      return this.#add(name!, matches.length)
+    }
+    const partitions = isKept
+      ? Int32Array.from(matches, ({ partition }) => partition)
+      : await this.#routeSingle(matches[0]!, name!)
     const first = this.#producer.recordCount
     for (const [index, { partition, offset }] of matches.entries()) {
       this.#unsettled.set(first + index, { partition, offset })
     }
-    topic.appendSpans(this.#cluster.settings.host.clock.now(), this.#slices(matches))
+    topic.appendSpans(this.#cluster.settings.host.clock.now(), this.#slices(matches), partitions)
+  }
+
+  #noteUnmoved(matches: readonly Match[], partitionCount: number): void {
+    const { partitioning } = this.#cluster.settings
+    for (const { partition: kept, bytes, keyStart, keyEnd } of matches) {
+      const chosen = findKeyPartition(partitioning, partitionCount, bytes, keyStart, keyEnd) ?? kept
+      if (chosen === kept) continue
+      this.#unmoved ??= { count: 0, kept, chosen }
+      this.#unmoved.count++
+    }
+  }
+
+  /** Null leaves the choice to the partitioner. */
+  async #routeSingle(match: Match, topic: string): Promise<Int32Array | null> {
+    const { bytes, keyStart, keyEnd, valueStart } = match
+    if (!this.#options.isSingle || keyStart < 0 || valueStart >= 0) return null
+    const target = await ensureWritable(this.#cluster, { topic })
+    const key = bytes.subarray(keyStart, keyEnd)
+    this.#route = await routeTombstone(this.#cluster, { ...target, key })
+    // The lookup may have taken seconds.
+    if (this.#route !== null) await ensureWritable(this.#cluster, target)
+    return Int32Array.of(this.#route?.partition ?? -1)
   }
 
   async #openTopic(name: string): Promise<ProducerTopic | null> {

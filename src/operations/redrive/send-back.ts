@@ -2,19 +2,18 @@
 
 import { plural } from '../../base/format.ts'
 import type { Cluster } from '../../client/cluster.ts'
-import type { Positions, ResendResult } from '../../inspect/messages/types.ts'
+import { findShownTopics } from '../../inspect/messages/existing-topic.ts'
+import type { Positions, ResendRequest, ResendResult } from '../../inspect/messages/types.ts'
 import { defaultMaxAttempts as maxAttempts, redrive } from './redrive.ts'
 import { describeMissingHeaders, describeRefusal, listWarnings } from './summary.ts'
 
 export async function sendBack(
   cluster: Cluster,
-  {
-    topic,
-    topicId,
-    records,
-  }: { readonly topic: string; readonly topicId?: string | undefined; readonly records: Positions },
+  chosen: Pick<ResendRequest, 'topic' | 'topicId' | 'targets'> & { readonly records: Positions },
   { signal, isDryRun = false }: { signal?: AbortSignal; isDryRun?: boolean } = {},
 ): Promise<ResendResult> {
+  const { topic, topicId, records, targets } = chosen
+  await findShownTopics(cluster, targets)
   const request = { topic, topicId, records, maxAttempts, isDryRun, isTransactional: true }
   const { summary, error, isPermanent } = await redrive(cluster, request, { signal })
   const { sentEarlier, skipped, withoutHeaders, total } = summary
@@ -35,6 +34,6 @@ export async function sendBack(
     error,
     uncertain: summary.uncertain,
     // The journal keeps a second attempt from repeating the first.
-    left: isComplete || isPermanent ? null : { topic, topicId, records },
+    left: isComplete || isPermanent ? null : chosen,
   }
 }

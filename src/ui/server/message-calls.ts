@@ -3,9 +3,11 @@
 import { isFormatName } from '../../base/format-names.ts'
 import { isDate } from '../../base/is-date.ts'
 import type { Cluster } from '../../client/cluster.ts'
+import { findKeyPartition } from '../../client/producer/key-partition.ts'
 import { AbortedRecords, markOutcome } from '../../inspect/messages/aborted.ts'
 import { isFollowing } from '../../inspect/messages/coverage.ts'
 import { parseFailure } from '../../inspect/messages/dead-letter-formats.ts'
+import { getCachedTopic } from '../../inspect/messages/existing-topic.ts'
 import { followName } from '../../inspect/messages/follow-name.ts'
 import { matchBytesMax, matchOf } from '../../inspect/messages/match.ts'
 import { decodedView, messageView } from '../../inspect/messages/message-view.ts'
@@ -83,16 +85,19 @@ export function messageCalls(cluster: Cluster, decoder: RecordDecoder, findRegis
     resend: {
       isChange: true,
       run: async (request, { signal }) => {
-        const { topic, topicId, records, ...copyOptions } = request
+        const { topic, topicId, records, targets = [], ...copyOptions } = request
         if (records === undefined || Object.keys(copyOptions).length > 0) {
           return resendMessages(cluster, request, { signal })
         }
         const { sendBack } = await import('../../operations/redrive/send-back.ts')
-        return sendBack(cluster, { topic, topicId, records }, { signal })
+        return sendBack(cluster, { topic, topicId, records, targets }, { signal })
       },
     },
     previewSendBack: {
-      run: async (request, { signal }) => {
+      run: async ({ isToItself, topic, topicId, records }, { signal }) => {
+        const request = { topic, topicId, records }
+        if (isToItself)
+          return resendMessages(cluster, { ...request, to: { topic }, isDryRun: true }, { signal })
         const { sendBack } = await import('../../operations/redrive/send-back.ts')
         return sendBack(cluster, request, { signal, isDryRun: true })
       },
@@ -106,7 +111,7 @@ async function produce(
   input: ProduceInput,
   findRegistry: FindRegistry,
 ): Promise<Produced> {
-  const { topic, partition } = input
+  const { topic, topicId, partition } = input
   const parts = { key: bytesOf(input.key), value: bytesOf(input.value) }
   let headers: readonly Header[] = input.headers.map(({ key, value }) => ({
     key,
@@ -122,8 +127,7 @@ async function produce(
     else [parts[side], headers] = [encoded.bytes, encoded.headers]
   }
   if (faults.length > 0) return { faults }
-  const original = input.original && { ...input.original, key: bytesOf(input.original.key) }
-  return produceMessage(cluster, { topic, partition, ...parts, headers, original })
+  return produceMessage(cluster, { topic, topicId, partition, ...parts, headers })
 }
 
 /** A browser can't name a schema file, because it must not read the server's files. */
@@ -271,8 +275,12 @@ async function readFullRecord(
     ? await new AbortedRecords(cluster).findOutcome(place, place.offset)
     : 'committed'
   const { key, value } = decodedView(message, decoded, recordBytesMax)
+  const { partitions } = getCachedTopic(cluster, place.topic)
   return {
     ...markOutcome(messageView(message, recordBytesMax), outcome),
+    keyPartition:
+      message.key &&
+      findKeyPartition(cluster.settings.partitioning, partitions.length, message.key),
     origin: parseFailure(message.headers)?.origin ?? null,
     layouts: { key: layoutOf(key), value: layoutOf(value) },
     schemas: { key: decoded.keySchema ?? null, value: decoded.schema ?? null },

@@ -59,7 +59,7 @@ test('a record that is sent again keeps the fields that the user has not changed
   const old = await play(scripted.clock, readMessage(cluster, place))
   const form = produceForm({ cluster } as Console, { topic: 't', like: messageView(old!) })
   const texts = Object.fromEntries(form.fields.map(({ name, text = '' }) => [name, text]))
-  expect(texts).toEqual({ key: 'k', value: '', headers: 'baggage=a=1,b=2' })
+  expect(texts).toEqual({ key: 'k', value: '', headers: 'baggage=a=1,b=2', partition: '0' })
   await play(scripted.clock, form.submit({ ...texts, key: 'other' }))
   const [, written] = partition!.batches.flatMap((batch) => [...records(batch)])
   expect(Buffer.from(written!.key!).toString()).toBe('other')
@@ -68,6 +68,21 @@ test('a record that is sent again keeps the fields that the user has not changed
     'baggage a=1,b=2',
   ])
   cluster.close()
+})
+
+test.each([
+  { why: 'the value is edited', keys: ['tab', 'x'], partition: '5' },
+  { why: 'the key is edited', keys: ['x'], partition: '' },
+  { why: 'that edit is undone', keys: ['x', 'backspace'], partition: '5' },
+  { why: 'the user has typed it', keys: ['up', 'backspace', '7', 'down', 'x'], partition: '7' },
+])("a copy's partition is '$partition' if $why", async ({ keys, partition }) => {
+  const record = { topic: 't', partition: 5, offset: 0n, timestamp: 0n, leaderEpoch: 0 }
+  const parts = { key: Buffer.from('u4'), value: Buffer.from('v'), headers: [] }
+  const like = messageView({ ...record, ...parts, isAppendTime: false })
+  const { fields } = produceForm({} as Console, { topic: 't', like })
+  const { form } = begin({ fields, submit: async (texts) => texts.partition! })
+  for (const key of keys) await form.press(key)
+  expect(await form.press('enter')).toBe(partition)
 })
 
 test('the form for deleting records shows how it has read the time', async () => {

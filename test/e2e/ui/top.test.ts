@@ -69,11 +69,32 @@ describe.skipIf(!hasTerminals)('jackdaw top (needs `script` of util-linux)', () 
     await top.until(/Value/)
     top.type('w')
     await top.until('Produce a record to hashed')
+    await top.until(/Partition +5/)
+    await top.until(/The original is in partition 5, but the partitioner would choose 6/)
     top.type('\r')
     await top.until('Produced to partition 5,')
     top.type('\u0003')
     await top.finished
     await session.sh('jackdaw topics delete hashed')
+  })
+
+  test('the form that produces a record names the schema, and refuses a recreated topic', async () => {
+    writeFileSync(join(session.folder, 'k.avsc'), '"string"')
+    await session.sh('jackdaw produce typed v -k ann --key-schema k.avsc')
+    const top = begin()
+    await top.until(/^typed/m)
+    top.type('/typed\r')
+    top.type('w')
+    await top.until('Produce a record to typed')
+    top.type('bob')
+    await top.until('The registry has the subject typed-key')
+    await session.sh('jackdaw topics delete typed && jackdaw topics create typed')
+    top.type('\r')
+    await top.until('deleted and created again')
+    top.type('\u0003')
+    await top.finished
+    expect((await session.sh('get-offsets --topic typed')).stdout).toBe('typed:0:0\n')
+    await session.sh('jackdaw topics delete typed')
   })
 
   test('a user creates a topic, writes a record, and lets a group read it again', async () => {

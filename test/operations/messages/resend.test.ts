@@ -1,5 +1,7 @@
 import { expect, test } from 'vitest'
+import { librdkafkaDefault } from '../../../src/cli/connect/settings/librdkafka-partitioners.ts'
 import { Cluster } from '../../../src/client/cluster.ts'
+import type { Partitioning } from '../../../src/client/producer/key-partition.ts'
 import { readMessage } from '../../../src/inspect/messages/records-at.ts'
 import type { ResendRequest } from '../../../src/inspect/messages/types.ts'
 import { originalTopic } from '../../../src/operations/messages/original-topic.ts'
@@ -160,26 +162,45 @@ test('a record is produced with headers, and a tombstone without a value', async
   expect(scripted.topics.has('oders')).toBe(false)
 })
 
-// Of 12 partitions, the key u4 has 6 in Java, 5 in librdkafka and 0 in Sarama.
+// Of 12 partitions, the key u4 has 6 in Java and 5 in librdkafka.
+async function beginWithUsers(partitioning: Partitioning = {}) {
+  const scripted = await ScriptedCluster.start(1)
+  const users = scripted.addTopic('users', new Array(12).fill(1))
+  const copies = scripted.addTopic('copies', new Array(12).fill(1))
+  append(users[3]!, [{ key: bytes('u4'), value: bytes('v') }])
+  const cluster = new Cluster({ ...scripted.options(), partitioning })
+  const resend = (topic: string, request: Partial<ResendRequest> = {}) => {
+    const records = [{ partition: 3, offset: 0n }]
+    return play(
+      scripted.clock,
+      resendMessages(cluster, { topic: 'users', records, to: { topic }, ...request }),
+    )
+  }
+  return { scripted, cluster, users, copies, resend }
+}
+
 test.each([
-  { why: "librdkafka's hash explains its place", from: 5, to: 5 },
-  { why: "Sarama's hash explains its place", from: 0, to: 0 },
-  { why: 'it is a tombstone', from: 3, changes: { value: null }, to: 3 },
-  { why: 'no hash explains its place', from: 3, to: 6 },
-  { why: 'the user names a partition', from: 5, changes: { partition: 1 }, to: 1 },
-  { why: 'its key has changed', from: 5, original: { key: bytes('u5') }, to: 6 },
-  { why: 'its topic has changed', from: 5, original: { topic: 'other' }, to: 6 },
-  { why: 'its partition is gone', from: 12, changes: { value: null }, to: 6 },
-])('a copy from partition $from goes to $to if $why', async ({ from, to, changes, original }) => {
-  const { scripted, cluster } = await begin()
-  scripted.addTopic('users', new Array(12).fill(1))
-  const record = { topic: 'users', key: bytes('u4') }
-  const copy = { ...record, value: bytes('v'), ...changes }
-  const writing = produceMessage(cluster, {
-    ...copy,
-    original: { ...record, partition: from, ...original },
-  })
-  expect((await play(scripted.clock, writing)).partition).toBe(to)
+  { hash: "Java's hash", partitioning: {}, partition: 6 },
+  {
+    hash: "the connection's partitioner",
+    partitioning: { partitioner: librdkafkaDefault },
+    partition: 5,
+  },
+])('a record without a partition is placed by $hash', async ({ partitioning, partition }) => {
+  const { scripted, cluster, copies, resend } = await beginWithUsers(partitioning)
+  const writing = produceMessage(cluster, { topic: 'copies', key: bytes('u4'), value: bytes('w') })
+  expect((await play(scripted.clock, writing)).partition).toBe(partition)
+  await resend('copies')
+  expect(copies[partition]!.values).toEqual(['w', 'v'])
+})
+
+test('a record that is resent to its own topic keeps its partition, as the dry run says', async () => {
+  const { users, resend } = await beginWithUsers()
+  expect((await resend('users', { isDryRun: true })).placement).toBe(
+    'It stays in partition 3, although the partitioner would choose 6 for its key.',
+  )
+  await resend('users')
+  expect(users[3]!.values).toEqual(['v'])
 })
 
 test('a record is read with all its bytes, or is null if it was deleted', async () => {

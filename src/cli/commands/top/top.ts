@@ -172,6 +172,10 @@ function showConsole({ machine, cluster, where, decoder, watch, local }: Shown):
     }
     const console = new TopConsole({
       ...{ watch, cluster, where, decoder, local, clock, redraw },
+      async findSubjects(topic) {
+        const { SubjectLookup } = await import('../../connect/subjects.ts')
+        return new SubjectLookup(topic, ['key', 'value'], where, machine).sides
+      },
       isUnicode: isUnicode(env),
       quit: () => end(() => resolve(0)),
     })

@@ -6,7 +6,6 @@ import { listOffsets } from '../../../client/admin/offsets.ts'
 import { findKeyPartition } from '../../../client/producer/key-partition.ts'
 import type { ProducerSettings } from '../../../client/producer/settings.ts'
 import { type Slices, spanWidth } from '../../../protocol/batch/spans.ts'
-import { librdkafkaDefault } from '../../connect/settings/librdkafka-partitioners.ts'
 import type { FirstWait } from './first-wait.ts'
 
 const shownKeyBytes = 40
@@ -15,16 +14,12 @@ type Target = {
   readonly topic: string
   /** Whether the topic is known to have no records yet. */
   readonly isEmpty: boolean
-  /** Whether the one record is the tombstone of `--no-value`. */
-  readonly isTombstone: boolean
   readonly settings: ProducerSettings
   readonly warn: (message: string, hint: string) => void
 }
 
 /** Prints the warning once. */
 export class KeyLayoutWarning {
-  /** Set if the tombstone may have missed its key's records. */
-  tombstoneNote: string | null = null
   readonly #target: Target
   #isWarned = false
 
@@ -34,7 +29,6 @@ export class KeyLayoutWarning {
 
   /** `partitions` are those that the input names. */
   note(slices: Slices, partitions: Int32Array | null, partitionCount: number): void {
-    if (this.#target.isTombstone) this.#noteTombstone(slices, partitionCount)
     if (partitions === null) return
     const { source, spans, count } = slices
     const { topic, isEmpty, settings, warn } = this.#target
@@ -58,16 +52,6 @@ export class KeyLayoutWarning {
         `A key in two partitions breaks ordering and compaction. Add --partition -1 only if the topic's producers ${condition}.`,
       )
     }
-  }
-
-  #noteTombstone({ source, spans, count }: Slices, partitionCount: number): void {
-    const { partitioner, ignoreKeys, roundRobin } = this.#target.settings
-    if (count === 0 || spans[0]! < 0 || partitioner || ignoreKeys || roundRobin) return
-    const key = source.subarray(spans[0], spans[1])
-    const own = partitionForKey(key, partitionCount)
-    const other = librdkafkaDefault(key, partitionCount) ?? own
-    if (other === own) return
-    this.tombstoneNote = `The tombstone went to partition ${own}. If kcat or another librdkafka client wrote this key, it's in partition ${other}, so repeat the command with --partition ${other}.`
   }
 }
 

@@ -4,6 +4,7 @@ import { producerConfigsOf } from '../../connect/producer-options.ts'
 import { withSettingsOf } from '../../connect/server.ts'
 import { readProperties } from '../../connect/settings/file.ts'
 import { librdkafkaDefault } from '../../connect/settings/librdkafka-partitioners.ts'
+import { shows } from '../../output/display.ts'
 import { jsonLine } from '../../output/json.ts'
 import { announce } from '../../output/messages.ts'
 import type { Run } from '../../run/admin-tool.ts'
@@ -42,6 +43,22 @@ export async function describeKey(run: Run<TopicsOption>, key: string): Promise<
     })
   if (form === 'json') return machine.stdout.write(jsonLine(placements))
   for (const line of placements.flatMap(describePlacement)) announce(run, line, `${line}\n`)
+  if (shows('remarks', machine)) await noteKeySchemas(run, placements)
+}
+
+async function noteKeySchemas(
+  { machine, target, presentation }: Run<TopicsOption>,
+  placements: readonly KeyPlacement[],
+): Promise<void> {
+  const { describeSubject, SubjectLookup } = await import('../../connect/subjects.ts')
+  const topics = placements.flatMap(({ topic, partitionCount }) =>
+    partitionCount > 1 ? topic : [],
+  )
+  const found = await Promise.all(
+    topics.map((topic) => new SubjectLookup(topic, ['key'], target.options, machine).finish()),
+  )
+  for (const [index, topic] of topics.entries())
+    if (found[index]!.length > 0) presentation.warn(...describeSubject(topic, 'key'))
 }
 
 const namePartition = (partition: number | null): string =>

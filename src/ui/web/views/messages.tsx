@@ -3,7 +3,11 @@ import { type Signal, useSignal } from '@preact/signals'
 import { useEffect, useLayoutEffect, useMemo, useRef } from 'preact/hooks'
 import { countText, plural, rateText } from '../../../base/format.ts'
 import { isDate } from '../../../base/is-date.ts'
-import { describeKeyPartition, isComplete } from '../../../inspect/messages/coverage.ts'
+import {
+  describeKeyPartition,
+  isComplete,
+  isFollowing as isLive,
+} from '../../../inspect/messages/coverage.ts'
 import { fieldName } from '../../../inspect/messages/field-name.ts'
 import type { Match } from '../../../inspect/messages/match.ts'
 import { notSearched, topicChangeTexts } from '../../../inspect/messages/not-searched.ts'
@@ -202,6 +206,8 @@ function Records({ topic, partitions }: MessagesOptions) {
     }
     return () => search.stop()
   }, [])
+  // A live list gets the records by itself. An open dialog and the record's panel stay.
+  const reload = () => isLive(asked) || search.start(asked)
   const open = query.value.get('open')
   const rows = search.rows.value
   // Reading the state draws this again while records arrive that are not shown.
@@ -274,6 +280,7 @@ function Records({ topic, partitions }: MessagesOptions) {
             topicId={search.topicId}
             place={open}
             onClose={() => changeQuery({ open: null })}
+            onProduced={reload}
           />
         )}
       </div>
@@ -298,6 +305,7 @@ function Records({ topic, partitions }: MessagesOptions) {
           }}
           onSent={() => {
             selected.value = new Map()
+            reload()
           }}
         />
       )}

@@ -23,6 +23,7 @@ export function RecordPanel({
   place,
   choice = {},
   onClose,
+  onProduced,
 }: {
   topic: string
   topicId: string | undefined
@@ -30,6 +31,7 @@ export function RecordPanel({
   place: string
   choice?: FormatChoice
   onClose: () => void
+  onProduced?: (() => void) | undefined
 }) {
   const [record, setRecord] = useState<FullRecord | null>(null)
   const [error, setError] = useState<string | null>(null)
@@ -81,7 +83,9 @@ export function RecordPanel({
       {record !== null && isProducing.value && (
         <Produce
           topic={topic}
+          topicId={topicId}
           from={record}
+          onProduced={onProduced}
           onClose={() => {
             isProducing.value = false
           }}

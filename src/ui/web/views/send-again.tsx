@@ -3,13 +3,13 @@ import { useState } from 'preact/hooks'
 import { countText, joinWords, plural } from '../../../base/format.ts'
 import type { Positions, ResendRequest, ResendResult } from '../../../inspect/messages/types.ts'
 import { addressOf } from '../address.ts'
-import { useAnswer } from '../answer.ts'
+import { usePreview } from '../answer.ts'
 import { Dialog } from '../parts/dialog.tsx'
 import { Field } from '../parts/parts.tsx'
 import { plain } from '../plain.ts'
 import { call } from '../server.ts'
 import { groups } from '../state.ts'
-import { TopicNames } from './produce.tsx'
+import { TopicNames, useShownTopics } from './produce.tsx'
 
 export function SendAgain({
   topic,
@@ -30,6 +30,18 @@ export function SendAgain({
   /** More than one if the first attempt has left some records. */
   const [results, setResults] = useState<readonly ResendResult[]>([])
   const last = results.at(-1)
+  // Of the targets that a user can name, only the records' own topic has more to show than a count.
+  const isPreviewed = last === undefined && (target === '' || target === topic)
+  const { value, error } = usePreview(
+    'previewSendBack',
+    isPreviewed ? { ...chosen, isToItself: target !== '' } : null,
+  )
+  const sent =
+    target === '' ? (value?.sent ?? []) : [{ topic: target, count: chosen.records.length }]
+  const targets = useShownTopics(
+    sent.map(({ topic }) => topic),
+    chosen,
+  )
   return (
     <Dialog
       title={`Resend ${plural(chosen.records.length, 'record')}`}
@@ -38,15 +50,15 @@ export function SendAgain({
       onClose={onClose}
       onAction={async () => {
         const to = target === '' ? {} : { to: { topic: target } }
-        const request: ResendRequest = last?.left ?? { ...chosen, ...to }
+        const request: ResendRequest = last?.left ?? { ...chosen, ...to, targets }
         const result = await call('resend', request)
         setResults([...results, result])
         onSent()
-        const sent = result.sent.map(
+        const counts = result.sent.map(
           ({ topic, count }) => `${plural(count, 'record')} sent to ${topic}.`,
         )
         const faults = listFaults(result)
-        const text = [...sent, ...faults].join(' ') || 'No records were sent.'
+        const text = [...counts, ...faults].join(' ') || 'No records were sent.'
         return { text, hasProblems: faults.length > 0, staysOpen: true }
       }}
     >
@@ -64,7 +76,7 @@ export function SendAgain({
         />
         <TopicNames />
       </Field>
-      {last === undefined && <Preview {...chosen} target={target} />}
+      {last === undefined && <Preview sent={sent} result={value} error={error} />}
       {results.map((result, index) => (
         <Outcome key={index} result={result} />
       ))}
@@ -76,19 +88,15 @@ const groupsShownMax = 10
 
 /** Where the records would go, and who would get them there. */
 function Preview({
-  topic,
-  topicId,
-  records,
-  target,
+  sent,
+  result,
+  error,
 }: {
-  topic: string
-  topicId: string | undefined
-  records: Positions
-  target: string
+  sent: ResendResult['sent']
+  result: ResendResult | null
+  error: string | null
 }) {
-  const { value, error } = useAnswer('previewSendBack', { topic, topicId, records })
-  const sent = target === '' ? (value?.sent ?? []) : [{ topic: target, count: records.length }]
-  const problems = target === '' ? [value?.problems ?? [], value?.error ?? error ?? []].flat() : []
+  const problems = [result?.problems ?? [], result?.error ?? error ?? []].flat()
   return (
     <section aria-label="Preview">
       {sent.map(({ topic, count }) => (
@@ -96,6 +104,7 @@ function Preview({
           {plural(count, 'record')} will go to {plain(topic)}. {plain(describeReaders(topic))}
         </p>
       ))}
+      {result?.placement !== undefined && <p>{result.placement}</p>}
       {problems.map((problem) => (
         <p key={problem} class="quiet">
           Preview: {plain(problem)}

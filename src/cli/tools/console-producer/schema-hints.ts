@@ -1,0 +1,66 @@
+/** Says so if a key or value is given as text, although its topic has a schema for it. */
+import type { FormatName } from '../../../base/format-names.ts'
+import type { Side } from '../../../registry/client/frames.ts'
+import { shows } from '../../output/display.ts'
+import { isOwnCommand } from '../../run/audience.ts'
+import type { Job } from './open.ts'
+import { readerOptions } from './plan.ts'
+
+type Warn = (problem: string, advice: string) => void
+
+export class SchemaHints {
+  readonly #job: Job
+  /** At a terminal, the registry is asked while the records are sent. */
+  #asking: ReturnType<typeof ask> | null = null
+  #isShown = false
+
+  constructor(job: Job) {
+    this.#job = job
+    const sides = listTextSides(job)
+    if (sides.length > 0 && shows('remarks', job.invocation.machine)) this.#asking = ask(job, sides)
+  }
+
+  /** Someone who types records should know before the end. */
+  showEarly(warn: Warn): void {
+    void this.#asking?.then(async ({ lookup, describe }) =>
+      this.#print(await lookup.sides, describe, warn),
+    )
+  }
+
+  /** A script only gets a hint if the key of its tombstone has turned out to have no value. */
+  async show({ isKeyAbsent }: { isKeyAbsent: boolean }): Promise<void> {
+    if (isKeyAbsent && listTextSides(this.#job).includes('key'))
+      this.#asking ??= ask(this.#job, ['key'])
+    if (this.#asking === null) return
+    const { lookup, describe } = await this.#asking
+    this.#print(await lookup.finish(), describe, this.#job.invocation.presentation.warn)
+  }
+
+  #print(sides: readonly Side[], describe: (side: Side) => Parameters<Warn>, warn: Warn): void {
+    if (this.#isShown) return
+    this.#isShown = true
+    for (const side of sides) warn(...describe(side))
+  }
+}
+
+async function ask({ plan: { topic }, invocation }: Job, sides: readonly Side[]) {
+  const { describeSubject, SubjectLookup } = await import('../../connect/subjects.ts')
+  const lookup = new SubjectLookup(topic, sides, invocation.target.options, invocation.machine)
+  return { lookup, describe: (side: Side) => describeSubject(topic, side) }
+}
+
+/** The sides that a person has typed or passed as arguments, and that nothing encodes. */
+function listTextSides({ plan, hasSchema, invocation: { options, machine } }: Job): Side[] {
+  const { origin, key, keyFormat, valueFormat } = plan.input
+  if (readerOptions.some((name) => options.has(name))) return []
+  const isTyped = plan.isTyped && isOwnCommand(machine) && !options.has('input')
+  const isGiven = isTyped || origin === 'argument'
+  // Either schema option also encodes the other side, and hexadecimal may be encoded already.
+  const isText = (format: FormatName | undefined) =>
+    format === undefined ? !hasSchema : format !== 'hex'
+  const has = {
+    key: (key.kind === 'fixed' || (isGiven && key.kind !== 'none')) && isText(keyFormat),
+    value: isGiven && !options.has('no-value') && isText(valueFormat),
+  }
+  return (['key', 'value'] as const).filter((side) => has[side])
+}
