@@ -16,6 +16,7 @@ import {
 import { KafkaError } from '../../protocol/errors.ts'
 import type { Target, Update, WatchInput } from '../api.ts'
 import type { CallTable, Permission } from './console.ts'
+import { holdStream } from './held-streams.ts'
 import { Updates } from './updates.ts'
 import type { Reply } from './web-server.ts'
 
@@ -33,7 +34,10 @@ export function clusterCalls(options: ClusterCallsOptions) {
   const viewers = new Viewers(options)
   const resource = (name: string) => ({ type: 'topic', name }) as const
   return {
-    watch: { run: (input, reply) => viewers.follow(input, reply) },
+    watch: {
+      run: (input, reply) =>
+        holdStream('watch', (isCrowded) => viewers.follow(input, reply, isCrowded)),
+    },
     focus: { run: async (input) => viewers.focus(input) },
     broker: {
       isChange: true,
@@ -127,12 +131,7 @@ export function clusterCalls(options: ClusterCallsOptions) {
   } satisfies Partial<CallTable>
 }
 
-/**
- * A browser has six connections to a server for all its windows. With more open pages than this,
- * each page gets one update, and asks again a second later.
- */
-const heldMax = 3
-/** What such a page shows is still measured for so long. */
+/** What a page shows is still measured for so long after its stream had to give way. */
 const returnMs = 5000
 
 interface Viewer {
@@ -159,7 +158,11 @@ class Viewers {
     viewer.wake()
   }
 
-  async follow({ viewer: id, focus }: WatchInput, { signal, send }: Reply<Update>): Promise<void> {
+  async follow(
+    { viewer: id, focus }: WatchInput,
+    { signal, send }: Reply<Update>,
+    isCrowded: () => boolean,
+  ): Promise<void> {
     const { cluster, watch, permission, findTarget } = this.#options
     const updates = new Updates(watch)
     let wake: () => void = () => {}
@@ -179,7 +182,7 @@ class Viewers {
       if (isDue && (watch.isReady || watch.view.problems.length > 0)) {
         isDue = false
         await send({ ...updates.next(viewer.focus, permission.access), target: findTarget() })
-        if (this.#viewers.size > heldMax) break
+        if (isCrowded()) break
       } else {
         await new Promise<void>((resolve) => {
           wake = resolve

@@ -40,6 +40,7 @@ import type {
 } from '../api.ts'
 import { toWire } from '../wire.ts'
 import type { CallTable } from './console.ts'
+import { holdStream } from './held-streams.ts'
 import type { FindRegistry } from './schema-calls.ts'
 import type { Reply } from './web-server.ts'
 
@@ -58,7 +59,11 @@ export function messageCalls(cluster: Cluster, decoder: RecordDecoder, findRegis
       : withFormats(decoder, { key: findFormat(keyFormat), value: findFormat(valueFormat) })
   return {
     messages: {
-      run: (input, reply) => search(cluster, input, { ...reply, decoder: chooseDecoder(input) }),
+      run: (input, reply) =>
+        (isFollowing(input) ? follow : search)(cluster, input, {
+          ...reply,
+          decoder: chooseDecoder(input),
+        }),
     },
     recordLines: {
       async run(input, reply) {
@@ -134,6 +139,38 @@ async function produce(
 function findFormat(name: string | undefined) {
   if (name === undefined || isFormatName(name)) return name && partFormats[name]
   throw new KafkaError('INVALID_REQUEST', `there is no format "${name}"`)
+}
+
+/** How long a live search keeps its connection if other requests need one. */
+const turnMs = 500
+
+/** Searches until the page leaves or has had its turn. It then continues at its last bookmark. */
+function follow(
+  cluster: Cluster,
+  input: RowsInput,
+  reply: Reply<MessageUpdate> & { readonly decoder: RecordDecoder },
+): Promise<MessageUpdate> {
+  return holdStream('live', async (isCrowded) => {
+    const turn = new AbortController()
+    reply.signal.addEventListener('abort', () => turn.abort())
+    let hasBookmark = false
+    const send = (update: MessageUpdate) => {
+      hasBookmark ||= update.bookmark !== undefined
+      return reply.send(update)
+    }
+    const { clock } = cluster.settings.host
+    const check = (): void => {
+      if (hasBookmark && isCrowded()) turn.abort()
+      else cancel = clock.schedule(turnMs, check)
+    }
+    let cancel = clock.schedule(turnMs, check)
+    try {
+      await search(cluster, input, { ...reply, send, signal: turn.signal })
+      return { found: [] }
+    } finally {
+      cancel()
+    }
+  })
 }
 
 /** Searches records. While the page is busy, collects new matches and sends them together. */

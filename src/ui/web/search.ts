@@ -171,7 +171,8 @@ export class Search {
       const error = failure === undefined || signal.aborted ? null : messageOf(failure)
       const isFinal = !this.#isLive || (this.#bookmark === null && isRefusal(failure))
       if (isFinal && !signal.aborted) return this.#show({ phase: 'ended', error })
-      this.#show({ error, isFollowing: false })
+      // The server ends a live search without an error if it needs the connection for a moment.
+      this.#show({ error, isFollowing: failure === undefined })
       // This timer stands still in a page that the browser keeps for its Back button.
       await sleep(signal.aborted ? returnMs : retryMs)
       await untilVisible()

@@ -170,10 +170,11 @@ describe.skipIf(!hasBrowser)(`a tab and its cluster${missingBrowser}`, () => {
   })
 
   test("a bookmarked profile's tab carries on after its cluster was unreachable", async () => {
-    await run(`jackdaw clusters add flaky ${addresses.other}`)
+    await run(`jackdaw clusters add flaky ${addresses.other} &&
+      jackdaw produce marked earlier --home ${homes.other}`)
     const ui = await openUi()
-    await ui.open('/clusters/flaky/topics/orders')
-    await ui.page.getByRole('gridcell', { name: 'from-other' }).waitFor()
+    await ui.open('/clusters/flaky/topics/marked')
+    await ui.page.getByRole('gridcell', { name: 'earlier' }).waitFor()
     await run(`jackdaw stop --home ${homes.other}`)
     await ui.restart()
     await ui.page

@@ -5,7 +5,7 @@ import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { startRejecting } from '../../support/archived-records.ts'
 import { hasBrowser, missingBrowser, startBrowser } from '../../support/browser.ts'
-import { until } from '../../support/until.ts'
+import { hangTimeoutMs, until } from '../../support/until.ts'
 import { interpose, startWebUi, type WebUi } from '../../support/web-ui.ts'
 import { newSession, type Session } from '../session.ts'
 
@@ -409,6 +409,32 @@ describe.skipIf(!hasBrowser)(`confirmations in the web UI${missingBrowser}`, () 
       await until(async () => expect(await listVersions('loose')).toEqual([1, 2]))
     })
   })
+
+  test.each([3, 7])(
+    '%d live tabs list each record once, and leave room for a change',
+    async (count) => {
+      const topic = `tailed-${count}`
+      await fill(topic, 1)
+      const tabs: Page[] = []
+      onTestFinished(async () => void (await Promise.all(tabs.map((tab) => tab.close()))))
+      while (tabs.length < count) {
+        const tab = await page.context().newPage()
+        tabs.push(tab)
+        tab.setDefaultTimeout(hangTimeoutMs)
+        await tab.goto(new URL(`/topics/${topic}?from=live`, page.url()).href)
+        await tab.getByText('Waiting for new records.').waitFor()
+      }
+      for (const value of ['one', 'two', 'three']) {
+        await run(`jackdaw produce ${topic} ${value}`)
+        for (const tab of tabs) await tab.getByRole('gridcell', { name: value }).waitFor()
+      }
+      for (const tab of tabs)
+        expect(await tab.getByRole('gridcell', { name: 'no key' }).count()).toBe(3)
+      await tabs[0]!.getByRole('button', { name: 'Delete …' }).click()
+      await tabs[0]!.getByRole('button', { name: 'Delete topic' }).click()
+      await until(async () => expect(await exists(topic)).toBe(false))
+    },
+  )
 
   test('an error in one view leaves the navigation usable', async () => {
     await page.route('**/users', (route) => route.fulfill({ body: '{"value":7}\n' }), { times: 1 })
