@@ -41,9 +41,8 @@ export class GroupsView extends ListView<GroupView> {
   }
 
   protected rows(): readonly GroupView[] {
-    const { groups } = this.console.watch.view
-    const topic = this.#topic
-    return topic === null ? groups : groups.filter(({ topics }) => topics.includes(topic))
+    const { watch } = this.console
+    return this.#topic === null ? watch.view.groups : watch.listGroupsOf(this.#topic)
   }
 
   protected whenEmpty(): readonly string[] {

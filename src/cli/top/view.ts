@@ -58,7 +58,10 @@ export interface View {
   close?(): void
 }
 
-export type Watched = Pick<Watch, 'view' | 'isReady' | 'focus' | 'refresh' | 'topic' | 'group'>
+export type Watched = Pick<
+  Watch,
+  'view' | 'isReady' | 'focus' | 'refresh' | 'topic' | 'group' | 'listGroupsOf'
+>
 
 /** The functions of the console that views can use. */
 export interface Console {

@@ -4,6 +4,7 @@
  */
 import kafkajs from 'kafkajs'
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { exactText } from '../../../src/base/format.ts'
 import { parseBootstrap } from '../../../src/client/bootstrap.ts'
 import { Cluster } from '../../../src/client/cluster.ts'
 import { Watch } from '../../../src/inspect/watch/watch.ts'
@@ -236,8 +237,9 @@ test.each(situations)('$group has a lag of $lag everywhere', async (situation) =
   ])
   expect(JSON.parse(json.stdout)).toMatchObject([{ totalLag: lag }])
   const bound = note?.endsWith('from the start of the log') ? 'up to ' : ''
-  expect(table.stdout).toContain(`${group}  lag ${bound}${lag}\n`)
-  expect(table.stdout).toContain(note ?? '')
+  const verdict = lag === 0 ? 'is caught up' : `has a lag of (up to )?${exactText(lag)} record`
+  expect(table.stdout).toMatch(new RegExp(`^${group} ${verdict}`, 'm'))
+  expect(table.stdout).toContain(note?.replace(/^\S+ \d+: /, '') ?? '')
   expect(within.code).toBe(0)
   expect(JSON.parse(within.stdout).groups).toMatchObject([{ lag }])
   expect(until.code).toBe(lag === 0 ? 0 : 1)

@@ -183,7 +183,7 @@ test('a copy that is interrupted prints how far it got, and the next one goes on
   const { code, stdout } = await end(copying, 'SIGINT')
   expect(code).toBe(130)
   const copied = Number(
-    /Copied ([\d,]+) records, then stopped/.exec(String(stdout))?.[1]?.replaceAll(',', ''),
+    /copied ([\d,]+) records, then stopped/.exec(String(stdout))?.[1]?.replaceAll(',', ''),
   )
   const left = [...String(stdout).matchAll(/^ +\d+ +(\d+) +(\d+)$/gm)].reduce(
     (sum, [, start, end]) => sum + Number(end) - Number(start) + 1,

@@ -26,7 +26,7 @@ test('a user creates a replicated topic in an empty home, and then reads a lag',
   expect(await sh('seq 100 | jackdaw produce orders')).toEqual({ code: 0, stdout: '', stderr: '' })
   const read = await sh('jackdaw consume orders --group billing --from-beginning -n 60')
   expect(read.stdout.trim().split('\n')).toHaveLength(60)
-  expect((await sh('jackdaw lag billing --output table')).stdout).toContain('lag 40')
+  expect((await sh('jackdaw lag billing --output table')).stdout).toContain('lag of 40 records')
 })
 
 test.each([

@@ -159,7 +159,7 @@ test('partitions with different numbers of replicas are shown as a range', async
   await succeed(`echo '${plan}' > plan.json &&
     jackdaw reassign-partitions --execute --reassignment-json-file plan.json`)
   await session.until('jackdaw topics describe orders --output table', (text) =>
-    text.includes('replication factor 1 to 2'),
+    text.includes('1 to 2 replicas'),
   )
   if (hasTerminals) {
     await expectScreen('jackdaw topics describe orders', /2 partitions, 1 to 2 replicas/)

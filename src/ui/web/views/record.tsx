@@ -13,7 +13,7 @@ import { bytesOf, hexDump } from '../hex.ts'
 import { Facts } from '../parts/parts.tsx'
 import { plain, plainLines } from '../plain.ts'
 import { call, messageOf } from '../server.ts'
-import { mayChange } from '../state.ts'
+import { hasGroupPage, mayChange } from '../state.ts'
 import { Produce } from './produce.tsx'
 import { describeTransaction } from './transaction-state.ts'
 
@@ -183,9 +183,13 @@ function Passages({ place }: { place: RecordPlace }) {
       {value?.length === 0 && <p class="quiet">{noPassage}</p>}
       {value?.map((each) => (
         <p key={each.group}>
-          <a href={addressOf(['groups', each.group])}>
+          {hasGroupPage(each.group) ? (
+            <a href={addressOf(['groups', each.group])}>
+              <bdi>{plain(each.group)}</bdi>
+            </a>
+          ) : (
             <bdi>{plain(each.group)}</bdi>
-          </a>{' '}
+          )}{' '}
           {plain(passageText(each, place.offset, timeText))}
         </p>
       ))}

@@ -11,6 +11,7 @@ import { findExistingTopic } from '../../../../inspect/messages/existing-topic.t
 import { isGate } from '../../../groups/checks.ts'
 import { remark, type Show } from '../../../groups/describe/shared.ts'
 import { type Admin, type Run, viewOf } from '../../../groups/requests.ts'
+import { isScreen } from '../../../output/form.ts'
 import { reportMissing } from '../../../output/gaps.ts'
 import { jsonLine } from '../../../output/json.ts'
 import { commandName, type Machine } from '../../../run/machine.ts'
@@ -43,7 +44,8 @@ export async function showLag(run: Run, how: Show): Promise<number> {
     if (failure !== null) throw failureOf(admin, failure, 'groups')
   }
   // The overview has it in its verdict.
-  const hasVerdict = how.form === 'table' && isOverview(scope, run) && sample.groups.length > 0
+  const hasVerdict =
+    isScreen(how.form, machine) && isOverview(scope, run) && sample.groups.length > 0
   if (scope.isDenied && !hasVerdict) machine.stderr.write(`${formatTopicFallback(scope)}\n`)
   if (scope.topics.length > 0) await checkScope(admin, measurement, machine)
   if (how.form === 'table') {
