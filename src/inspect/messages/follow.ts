@@ -68,7 +68,7 @@ export async function follow(
 async function handOut(
   arrived: readonly [number, Fetched][],
   positions: Map<number, bigint>,
-  { topic, filter, limit, onScanned, onMatches }: FollowOptions,
+  { topic, filter, limit, signal, onScanned, onMatches }: FollowOptions,
 ): Promise<void> {
   const matches: Match[] = []
   let skipped = 0
@@ -85,7 +85,8 @@ async function handOut(
     const scanned = await scan({ topic, partition, bytes, aborted }, range)
     skipped += newest.before
     onScanned({ ...scanned, tested: scanned.tested + newest.before }, bytes.length)
-    positions.set(partition, to)
+    // An abort can end the scan in the middle of a slow regular expression.
+    positions.set(partition, signal?.aborted ? scanned.next : to)
   }
   matches.sort((one, other) => Number(one.timestamp - other.timestamp))
   const shown = matches.length > limit ? matches.slice(-limit) : matches

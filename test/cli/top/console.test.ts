@@ -44,6 +44,7 @@ function begin({ sample = shop, change = () => ({}), size = [80, 24] }: Given = 
     refresh: () => {},
     topic: (name) => views.topic(name),
     group: (id) => views.group(id),
+    listGroupsOf: (topic) => views.listGroupsOf(topic),
   }
   const done: string[] = []
   const note = (what: string) => async (id: number) => void done.push(`${what} ${id}`)

@@ -126,6 +126,16 @@ test('n and N open the next and previous record while new ones arrive', async ()
   expect(open!.title).toBe('offset 20')
 })
 
+test("a search from the oldest record doesn't claim those that it has yet to read", async () => {
+  const records = await begin(250)
+  records.view.search.apply('value')
+  records.view.press('g')
+  await records.pass(500)
+  expect(records.lines().at(-1)).toBe(
+    '"value": 100 found so far. G finds the newest, Esc shows all',
+  )
+})
+
 test('a search finds old records, and Esc shows all records again', async () => {
   const records = await begin(250)
   records.view.search.apply('value-7')

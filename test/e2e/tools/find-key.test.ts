@@ -12,3 +12,15 @@ test.runIf(hasTerminals)(
     expect(text).toContain('Found 1 of 1 record in partition 6, where Java puts this key.')
   },
 )
+
+test("find reads the partition that the connection's partitioner chooses", async () => {
+  const session = newSession()
+  onTestFinished(() => session.end())
+  const { stdout, stderr } = await session.sh(`echo partitioner=consistent_random > kcat.properties
+    jackdaw topics create t -p 12 > /dev/null
+    jackdaw produce t java -k u4
+    jackdaw produce t kcat -k u4 --command-config kcat.properties
+    jackdaw find t --key u4 --command-config kcat.properties`)
+  expect(JSON.parse(stdout)).toMatchObject({ partition: 5, value: 'kcat' })
+  expect(stderr).toContain('only in partition 5')
+})

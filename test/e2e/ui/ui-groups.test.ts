@@ -50,7 +50,7 @@ describe.skipIf(!hasBrowser)(`groups and configs in a browser${missingBrowser}`,
   const readCells = (name: string) =>
     page.getByRole('row').filter({ hasText: name }).getByRole('gridcell').allTextContents()
 
-  test("a group's page leaves out the groups of a topic with its name, and why has both", async () => {
+  test('why covers a group and the topic with its name', async () => {
     await open('/why/billing')
     await page
       .locator('.finding')
@@ -62,6 +62,9 @@ describe.skipIf(!hasBrowser)(`groups and configs in a browser${missingBrowser}`,
       .getByText(/Group billing/)
       .first()
       .waitFor()
+  })
+
+  test("a group's page leaves out the groups of a topic with its name", async () => {
     await open('/groups/billing')
     await page
       .locator('.finding')

@@ -62,7 +62,7 @@ describe.skipIf(!hasBrowser)(`records in a browser${missingBrowser}`, () => {
     await run(`echo '${offsets}' > cut.json && delete-records --offset-json-file cut.json`)
   }
 
-  /** Writes numbered records until the test ends, or until it's stopped. */
+  /** Writes about 50 numbered records a second until the test ends, or until it's stopped. */
   function keepWriting(topic: string): () => Promise<number> {
     const cluster = new Cluster({ bootstrap: parseBootstrap(address) })
     let isStopped = false
@@ -156,10 +156,10 @@ describe.skipIf(!hasBrowser)(`records in a browser${missingBrowser}`, () => {
         query: '?valueFormat=long',
         shown: ',7\r\n',
       },
+      { what: 'a tombstone', fill: 'jackdaw produce $T -k k --no-value', shown: ',k,\r\n' },
       {
-        what: 'a tombstone with a header, and binary data',
-        fill: `jackdaw produce $T -k k --no-value -H h=1
-          echo '{"value":{"base64":"/wA="}}' | jackdaw produce $T --input jsonl`,
+        what: 'binary data with a header',
+        fill: `echo '{"value":{"base64":"/wA="}}' | jackdaw produce $T --input jsonl -H h=1`,
         shown: '0xff00',
       },
     ])('produce restores $what from JSON, and CSV is decoded', async (row) => {
@@ -176,7 +176,7 @@ describe.skipIf(!hasBrowser)(`records in a browser${missingBrowser}`, () => {
 
     test('the page says which listed records a file lacks', async () => {
       await run('jackdaw topics create pending -p 1')
- await write('pending', [{ value: 'gone' }, { value: 'kept' }])
+      await write('pending', [{ value: 'gone' }, { value: 'kept' }])
       const cluster = new Cluster({ bootstrap: parseBootstrap(address) })
       onTestFinished(() => cluster.close())
       const producer = new Producer(cluster, { transactionalId: 'pending' })
@@ -244,6 +244,15 @@ describe.skipIf(!hasBrowser)(`records in a browser${missingBrowser}`, () => {
       await page.getByText('Live, ').waitFor()
       await run(`echo u4:live | ${kcat}`)
       await expectValues('live')
+    })
+
+    test('a search that is stopped makes no claim', async () => {
+      await run('jackdaw produce slow a')
+      // The request never gets an answer.
+      await page.route('**/messages', () => {}, { times: 1 })
+      await open('/topics/slow?key=u4')
+      await button('Stop').click()
+      await page.getByText('The search was stopped before it finished.').waitFor()
     })
 
     const yesterday = new Date(Date.now() - 86_400_000).toISOString().slice(0, 10)
@@ -333,7 +342,7 @@ describe.skipIf(!hasBrowser)(`records in a browser${missingBrowser}`, () => {
       await follow('backlog')
       const show = await hide()
       await run('seq 12000 | jackdaw produce backlog')
- await deleteBefore('backlog', 101)
+      await deleteBefore('backlog', 101)
       await show()
       await poll(countRows).toBe(11_900)
       await page.getByText('Up to 100 records were deleted before they could be read.').waitFor()
