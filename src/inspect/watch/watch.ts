@@ -216,7 +216,7 @@ export class Watch {
   }
 
   /** The groups that consume a topic, with their figures in that topic alone. */
-  listGroupsOf(topic: string): GroupView[] {
+  listGroupsOf(topic: string): readonly GroupView[] {
     return this.#view.groups
       .filter(({ topics }) => topics.includes(topic))
       .flatMap(({ id }) => this.#groups.get(id)?.viewIn(topic) ?? [])

@@ -8,7 +8,7 @@ import { end, type Running } from '../../support/processes.ts'
 import { ack, RawShareSession } from '../../support/share-session.ts'
 import { newSession, type Session } from '../session.ts'
 
-const waitMs = Number(process.env.WAIT_MS ?? 60_000)
+const waitMs = 60_000
 
 describe.skipIf(!hasBrowser)(`groups and configs in a browser${missingBrowser}`, () => {
   let session: Session

@@ -11,7 +11,7 @@ import { end, type Running } from '../../support/processes.ts'
 import { which } from '../../support/project.ts'
 import { newSession, type Session } from '../session.ts'
 
-const waitMs = Number(process.env.WAIT_MS ?? 60_000)
+const waitMs = 60_000
 const hasKcat = which('kcat') !== null
 
 type Written = { key?: unknown; value: unknown; timestamp?: number; partition?: number }
