@@ -160,6 +160,8 @@ function weighDataAsHeader({ header, rows }: Table): 'strong' | 'weak' | null {
     rows.map((cells) => cells[column]?.trim() ?? '').filter((text) => text !== '')
   const cells = header.map((text, column) => ({ text: text.trim(), below: listColumn(column) }))
   if (cells.some(({ text, below }) => isValue(text, below))) return 'strong'
+  // A name such as sha256 resembles a few codes by chance.
+  if (cells.some(({ text, below }) => countLikeCodes(text, below) > 0)) return 'weak'
   if (rows.length < 2 || hasUsualName(header)) return null
   // Among words, a header gives itself away only by looking different from some column.
   const isAlike = cells.every(({ text, below }) =>
@@ -178,8 +180,14 @@ function isValue(text: string, below: readonly string[]): boolean {
   const isAligned = (line: string) => line.split(/ +/).every(isNumber)
   if (isAligned(text) && below.length > 0 && below.every(isAligned)) return true
   if (/^[^@\s]+@[^@\s.]+\.[^@\s]+$|^https?:\/\//.test(text.slice(0, 256))) return true
-  return /\d\D*\d/.test(text.slice(0, 256)) && below.some((other) => shape(other) === shape(text))
+  return countLikeCodes(text, below) * 2 > below.length
 }
+
+/** How many cells below a date or a code have its shape. */
+const countLikeCodes = (text: string, below: readonly string[]): number =>
+  !isNumber(text) && /\d\D*\d/.test(text.slice(0, 256))
+    ? below.filter((other) => shape(other) === shape(text)).length
+    : 0
 
 /** The text with one letter or digit for each run of them, such as `Aa 9-9` for `Jan 10-12`. */
 const shape = (text: string): string =>
