@@ -70,7 +70,7 @@ test('the owner creates, lists and removes users, and nobody else can read the p
   )
   const unnamed = await run(jackdawCommand('jackdaw', ['user', 'config', 'alice'], env)!)
   expect(unnamed.stderr.toString()).toMatch(
-    /^jackdaw user config: --for is required\nSpecify the client: java, librdkafka,/,
+    /^jackdaw user: --for is required\nSpecify the client: java, librdkafka,/,
   )
   for (const name of ['security', 'data', 'broker-1.properties']) {
     expect(statSync(join(home, name)).mode & 0o77, name).toBe(0)
