@@ -199,11 +199,13 @@ function compileOrder(
   }
   return {
     isComparable: (value) => findOrder(value, 'thousands') !== null,
-    isMetBy: (values, comma = 'thousands') =>
-      values.some((value) => {
-        const order = findOrder(value, comma)
-        return order !== null && isInOrder(order)
-      }),
+    isMetBy(values, comma = 'thousands') {
+      for (let index = 0; index < values.length; index++) {
+        const order = findOrder(values[index]!, comma)
+        if (order !== null && isInOrder(order)) return true
+      }
+      return false
+    },
   }
 }
 
