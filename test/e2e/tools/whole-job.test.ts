@@ -169,7 +169,9 @@ test('a reset that jumps over records names them', async () => {
   await run('jackdaw consume jumped -g jumper -e -n 3')
   write('cut.json', '{"version":1,"partitions":[{"topic":"jumped","partition":0,"offset":5}]}')
   await run('jackdaw delete-records --offset-json-file cut.json')
-  const { code, stderr } = await session.sh('jackdaw consume jumped -g jumper --timeout-ms 5000')
+  const { code, stderr } = await session.sh(
+    'console-consumer --topic jumped --group jumper --timeout-ms 5000',
+  )
   expect(code).toBe(1)
   expect(stderr).toMatch(/(skipped by auto.offset.reset|not read): offsets 5 to 9 of partition 0/)
 })
