@@ -125,11 +125,14 @@ test('restart keeps the override, and run, startKafka and reset are not refused'
   await succeed('jackdaw reset --yes && jackdaw topics list')
 })
 
-test("a new cluster's data is private, and an existing directory keeps its mode", async () => {
+test("a new cluster's data is private", async () => {
+  await succeed('umask 022 && jackdaw topics list')
+  expect(statSync(join(session.home, 'data')).mode & 0o777).toBe(0o700)
+})
+
+test('an existing data directory keeps its mode', async () => {
   const data = join(session.home, 'data')
-  await succeed('umask 022 && jackdaw topics list && jackdaw stop')
-  expect(statSync(data).mode & 0o777).toBe(0o700)
-  await succeed(`chmod 750 ${data} && jackdaw topics list`)
+  await succeed(`mkdir -p ${data} && chmod 750 ${data} && jackdaw topics list`)
   expect(statSync(data).mode & 0o777).toBe(0o750)
 })
 
