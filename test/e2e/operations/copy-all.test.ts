@@ -492,7 +492,7 @@ test('a sample into a topic that exists needs only READ, and tells of added part
   expect((await sh('jackdaw copy guarded --from-cluster staging --as unguarded')).code).toBe(1)
   expect(await sh('jackdaw copy guarded --from-cluster staging')).toEqual({
     code: 0,
-    stdout: expect.stringContaining('added 2 partitions to the local topic guarded\n'),
+    stdout: expect.stringContaining('Added 2 partitions to the local topic guarded.\n'),
     stderr: expect.stringMatching(
       /not authorized to describe the configs.*\n.*everyone could read guarded/,
     ),
