@@ -1,7 +1,7 @@
 /** Reads where a group of any type stands, for the changes that depend on it. */
 
 import { describeAnyGroups } from '../../client/admin/any-groups.ts'
-import type { GroupDescription } from '../../client/admin/describe-groups.ts'
+import type { DescribeAt, GroupDescription } from '../../client/admin/describe-groups.ts'
 import { groupOffsets } from '../../client/admin/group-offsets.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { orThrow } from '../../client/result.ts'
@@ -17,8 +17,12 @@ export interface GroupPositions {
   readonly committed: ReadonlyMap<string, bigint>
 }
 
-export async function readPositions(cluster: Cluster, group: string): Promise<GroupPositions> {
-  const result = (await describeAnyGroups(cluster, [group])).get(group)!
+export async function readPositions(
+  cluster: Cluster,
+  group: string,
+  options: Pick<DescribeAt, 'allowsAnyProtocol'> = {},
+): Promise<GroupPositions> {
+  const result = (await describeAnyGroups(cluster, [group], options)).get(group)!
   const isMissing = !result.ok && result.error.error === 'GROUP_ID_NOT_FOUND'
   const description = isMissing ? null : orThrow(result)
   if (description?.type !== 'share')

@@ -14,8 +14,11 @@ export interface GroupPreview {
   readonly offsets: readonly { readonly key: string; readonly offset: bigint }[] | undefined
 }
 
+/** Unlike a reset, a deletion also applies to groups that aren't consumers, such as Connect's. */
+const anyGroup = { allowsAnyProtocol: true }
+
 export async function previewGroup(cluster: Cluster, group: string): Promise<GroupPreview> {
-  const { committed } = await readPositions(cluster, group)
+  const { committed } = await readPositions(cluster, group, anyGroup)
   const offsets = [...committed].map(([key, offset]) => ({ key, offset }))
   const topics = new Set(offsets.map(({ key }) => key.slice(0, key.lastIndexOf('-'))))
   return { group, topics: [...topics].sort(), offsets }
@@ -28,7 +31,7 @@ export async function removeGroup(
 ): Promise<void> {
   if (offsets !== undefined) {
     const shown = new Map(offsets.map(({ key, offset }) => [key, offset]))
-    const { committed } = await readPositions(cluster, group)
+    const { committed } = await readPositions(cluster, group, anyGroup)
     if ([...committed].some(([key, offset]) => shown.get(key) !== offset)) {
       const text = `group ${group} has committed other offsets meanwhile, so it wasn't deleted`
       throw new KafkaError('INVALID_REQUEST', text)
