@@ -74,6 +74,14 @@ describe.skipIf(!hasBrowser)(`a tab and its cluster${missingBrowser}`, () => {
     await ui.page.getByRole('dialog').getByText(`local cluster in ${homes.other}`).waitFor()
   })
 
+  test("a dialog that disappears doesn't claim that its topic was deleted", async () => {
+    const ui = await openUi()
+    await askToDelete(ui)
+    await ui.restart(`--home ${homes.other}`)
+    const notice = ui.page.getByText('Delete from orders: nothing was changed')
+    expect(await notice.innerText()).not.toContain('deleted')
+  })
+
   test('a tab of the local cluster reads nothing after a restart with a profile', async () => {
     await run(`jackdaw clusters add staging ${addresses.other}`)
     const ui = await openUi()

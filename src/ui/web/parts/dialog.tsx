@@ -26,7 +26,8 @@ export interface DialogOptions {
   readonly onClose: () => void
 }
 
-const vanishedText = 'nothing was changed, because what the dialog showed was deleted or replaced.'
+/** It names no cause, because a group also leaves the page while its coordinator moves. */
+const vanishedText = 'nothing was changed, because the page no longer shows what it was about.'
 
 export function Dialog(options: DialogOptions) {
   const { title, children, action, canAct = true, isDone = false, onAction } = options
