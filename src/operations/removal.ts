@@ -12,6 +12,7 @@ import { readOffsets } from '../inspect/lag/offsets.ts'
 import { findShownTopic, type ShownTopic } from '../inspect/messages/existing-topic.ts'
 import { describeError } from '../protocol/describe-error.ts'
 import { KafkaError } from '../protocol/errors.ts'
+import { ensureNotTruncated, pinOffset, type ShownOffset } from './shown-offsets.ts'
 
 export interface RecordsRequest extends ShownTopic {
   /** Only records that are older than this time, in milliseconds. Null for all records. */
@@ -22,7 +23,7 @@ export interface RecordsPreview extends ShownTopic {
   /** An upper bound on the number of records that will be deleted. */
   readonly records: bigint
   /** The partitions that lose records, with the offset of the first one that stays. */
-  readonly partitions: readonly { readonly partition: number; readonly offset: bigint }[]
+  readonly partitions: readonly Omit<ShownOffset, 'topic'>[]
 }
 
 /** Records that are written after the preview are not deleted. */
@@ -45,7 +46,7 @@ export async function previewRecords(
     const offset = times?.get(keyOf(at)) ?? end
     if (offset <= start) return []
     records += countOffsets(start, offset)
-    return [{ partition: at.partition, offset }]
+    return [pinOffset(cluster, at, offset)]
   })
   return { topic, topicId: known.topicId, records, partitions }
 }
@@ -65,6 +66,10 @@ const policyName = 'cleanup.policy'
 export async function removeRecords(cluster: Cluster, preview: RecordsPreview): Promise<void> {
   const { topic, partitions } = preview
   await findShownTopic(cluster, preview)
+  await ensureNotTruncated(
+    cluster,
+    partitions.map((at) => ({ ...at, topic })),
+  )
   const wanted = partitions.map(({ partition, offset: beforeOffset }) => ({
     topic,
     partition,

@@ -17,6 +17,7 @@ import {
   type ShownTopic,
 } from '../../inspect/messages/existing-topic.ts'
 import { KafkaError } from '../../protocol/errors.ts'
+import { ensureNotTruncated, pinOffset, type ShownOffset } from '../shown-offsets.ts'
 import { describeLeftOut } from './left-out.ts'
 import { readPositions } from './positions.ts'
 import {
@@ -45,9 +46,7 @@ export interface ResetRequest {
   readonly target: ResetTarget
 }
 
-export interface ResetRow {
-  readonly topic: string
-  readonly partition: number
+export interface ResetRow extends ShownOffset {
   /** The current offset. Null if the group has none for this partition. */
   readonly committed: bigint | null
   /** The new offset. */
@@ -106,20 +105,21 @@ export async function previewReset(cluster: Cluster, request: ResetRequest): Pro
         ? measureReset(present, offset, log)
         : measureShareReset(share, offset, log)
     effects.push(effect)
-    return [{ ...at, committed: present, offset, text: describeEffect(effect) }]
+    return [{ ...pinOffset(cluster, at, offset), committed: present, text: describeEffect(effect) }]
   })
   return { group, topics, refusal, rows, problems, effect: describeTotalEffect(effects) }
 }
 
 /**
  * Commits the offsets of the preview. Throws if the group has members, or if its offsets have
- * changed or a topic was replaced since the preview.
+ * changed or a topic was replaced or truncated since the preview.
  */
 export async function resetOffsets(
   cluster: Cluster,
   { group, topics, rows }: ResetPreview,
 ): Promise<void> {
   await findShownTopics(cluster, topics)
+  await ensureNotTruncated(cluster, rows)
   const { description, shares, committed } = await readPositions(cluster, group)
   const refusal = refusalOf(description)
   if (refusal !== null) throw new KafkaError('NON_EMPTY_GROUP', refusal)

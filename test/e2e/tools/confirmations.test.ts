@@ -78,6 +78,23 @@ describe.skipIf(!hasTerminals)('prompts (needs `script` of util-linux)', () => {
     expect([said.code, await countRecords('arriving')]).toEqual([0, 5])
   })
 
+  test('delete-records spares the records that reuse its offsets after a rollback', async () => {
+    await fill('reused', 5)
+    await run('jackdaw checkpoint')
+    await fill('reused', 5)
+    const change = () => run('jackdaw rollback').then(() => fill('reused', 20))
+    const { code, text } = await confirmAfter('delete-records --topic reused', change)
+    expect([code, await countRecords('reused')]).toEqual([1, 25])
+    expect(text).toContain('reused-0 was rolled back or truncated meanwhile')
+  })
+
+  test('delete-records carries on after a restart, which only changes the epoch', async () => {
+    await fill('restarted', 10)
+    const change = () => run('jackdaw restart').then(() => fill('restarted', 5))
+    const { code } = await confirmAfter('delete-records --topic restarted', change)
+    expect([code, await countRecords('restarted')]).toEqual([0, 5])
+  })
+
   test('acls --remove leaves an ACL that it did not list', async () => {
     const allow = (user: string) =>
       run(`acls --add --allow-principal User:${user} --operation Read --topic listed`)

@@ -3,8 +3,11 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
+import { joinGroup } from '../../../src/protocol/apis/join-group.ts'
+import { leaveGroup } from '../../../src/protocol/apis/leave-group.ts'
 import { startRejecting } from '../../support/archived-records.ts'
 import { hasBrowser, missingBrowser, startBrowser } from '../../support/browser.ts'
+import { connect } from '../../support/one-broker.ts'
 import { hangTimeoutMs, until } from '../../support/until.ts'
 import { interpose, startWebUi, type WebUi } from '../../support/web-ui.ts'
 import { newSession, type Session } from '../session.ts'
@@ -121,6 +124,54 @@ describe.skipIf(!hasBrowser)(`confirmations in the web UI${missingBrowser}`, () 
       expect(await dialog().count()).toBe(0)
       await shows('Delete from gone: nothing was changed')
     })
+  })
+
+  describe('a rollback gives the shown offsets to new records', () => {
+    async function prepare(name: string) {
+      await fill(name, 5)
+      await commit(name, name, 2)
+      await run('jackdaw checkpoint')
+      await fill(name, 5)
+      return () => run('jackdaw rollback').then(() => fill(name, 20))
+    }
+
+    test('they are not deleted', async () => {
+      const change = await prepare('rewound')
+      await openDeletion('rewound', 'records')
+      await interpose(page, 'removeRecords', { confirm: click(/Delete.* 10 records/), change })
+      expect(await countRecords('rewound')).toBe(25)
+      await shows('rewound-0 was rolled back or truncated meanwhile')
+    })
+
+    test('they are not skipped', async () => {
+      const change = await prepare('unread')
+      await ui.open('/groups/unread')
+      await button('Reset offsets …').click()
+      await dialog().getByLabel('Reset to').selectOption('latest')
+      await dialog().getByRole('gridcell', { name: '10', exact: true }).waitFor()
+      await interpose(page, 'reset', { confirm: click('Reset'), change })
+      expect(await readLag('unread')).toBe('23\n')
+    })
+  })
+
+  test("a group that doesn't consume, such as Kafka Connect's, is deleted", async () => {
+    // The first commit creates the topic of the coordinators.
+    await fill('first', 1)
+    await commit('first', 'first', 0)
+    const worker = await connect((await session.status()).brokers[0]!.address!)
+    onTestFinished(() => worker.close())
+    const groupId = 'workers'
+    const protocols = [{ name: 'sessioned', metadata: Buffer.of(0) }]
+    const request = { groupId, protocolType: 'connect', protocols, sessionTimeoutMs: 60_000 }
+    const ask = (memberId: string) =>
+      worker.call(joinGroup, { ...request, rebalanceTimeoutMs: 60_000, memberId })
+    const { memberId } = await ask((await ask('')).memberId)
+    await worker.call(leaveGroup, { groupId, members: [{ memberId }] })
+    await ui.open(`/groups/${groupId}`)
+    await button('Delete …').click()
+    await click('Delete group')()
+    await page.waitForURL('**/groups')
+    expect(await run('groups --list')).not.toContain(groupId)
   })
 
   test('a busy topic is emptied up to the preview, reset and deleted', async () => {

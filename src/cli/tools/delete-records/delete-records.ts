@@ -10,6 +10,7 @@ import { ToolError } from '../../../compat/tool-error.ts'
 import { formatCommand } from '../../../inspect/connect-options.ts'
 import { readOffsets } from '../../../inspect/lag/offsets.ts'
 import { findShownTopic } from '../../../inspect/messages/existing-topic.ts'
+import { ensureNotTruncated, pinOffset } from '../../../operations/shown-offsets.ts'
 import type { KafkaError } from '../../../protocol/errors.ts'
 import { parseNamedFile, unreadableFile } from '../../connect/settings/file.ts'
 import type { Target } from '../../connect/target.ts'
@@ -74,10 +75,12 @@ async function selectWholeTopic({
     throw new ToolError(`add --yes to delete all records of ${topic}`)
   // Records that arrive while the question is open stay.
   const ends = await readOffsets({ cluster }, all, 'latest')
+  const shown = all.map((at) => pinOffset(cluster, at, ends.get(keyOf(at)) ?? 0n))
   if (!(await confirm(machine, `Delete all records of ${topic}?`)))
     throw new ToolError('nothing was deleted')
   await findShownTopic(cluster, { topic, topicId: topicId ?? undefined })
-  return all.map((at) => ({ ...at, beforeOffset: ends.get(keyOf(at)) ?? 0n }))
+  await ensureNotTruncated(cluster, shown)
+  return shown.map(({ partition, offset }) => ({ topic, partition, beforeOffset: offset }))
 }
 
 type Results = ReadonlyMap<DeleteBefore, Result<{ lowWatermark: bigint }>>
