@@ -7,6 +7,9 @@ import { listEpochEnds } from '../client/admin/epoch-ends.ts'
 import type { Cluster } from '../client/cluster.ts'
 import { orThrow } from '../client/result.ts'
 import { keyOf, type TopicPartition } from '../client/topic-partition.ts'
+import { readRecords } from '../inspect/messages/records-at.ts'
+import type { Match } from '../inspect/messages/scan.ts'
+import type { ResendRequest } from '../inspect/messages/types.ts'
 import { KafkaError } from '../protocol/errors.ts'
 
 export interface ShownOffset extends TopicPartition {
@@ -39,8 +42,27 @@ export async function ensureNotTruncated(
   if (outdated.length === 0) return
   for (const [at, result] of await listEpochEnds(cluster, outdated)) {
     const end = orThrow(result)
-    if (end === null || end >= at.offset) continue
-    const text = `${keyOf(at)} was rolled back or truncated meanwhile, so nothing was changed`
-    throw new KafkaError('OFFSET_OUT_OF_RANGE', text)
+    if (end !== null && end < at.offset) throw explainTruncation(at)
   }
+}
+
+/** Throws if another record has the offset of one that was shown. One that is gone passes. */
+export async function ensureSameRecords(
+  cluster: Cluster,
+  { topic, topicId, records = [] }: Pick<ResendRequest, 'topic' | 'topicId' | 'records'>,
+): Promise<void> {
+  const shown = records.filter(({ timestamp }) => timestamp !== undefined)
+  const timestamps = new Map(shown.map((at) => [`${at.partition} ${at.offset}`, at.timestamp]))
+  const check = (matches: readonly Match[]) => {
+    for (const { partition, offset, timestamp } of matches)
+      if (timestamps.get(`${partition} ${offset}`) !== timestamp)
+        throw explainTruncation({ topic, partition })
+    return true
+  }
+  await readRecords(cluster, topic, shown, check, topicId)
+}
+
+function explainTruncation(at: TopicPartition): KafkaError {
+  const text = `${keyOf(at)} was rolled back or truncated meanwhile, so nothing was changed`
+  return new KafkaError('OFFSET_OUT_OF_RANGE', text)
 }

@@ -167,7 +167,8 @@ export function produceForm(
       if (!/^\d{0,9}$/.test(number.trim()))
         throw refused(`Partition must be a number, not "${number}"`)
       const old = like === undefined ? null : await readMessage(cluster, like)
-      if (like !== undefined && old === null) {
+      // After a rollback, another record can have its offset.
+      if (like !== undefined && old?.timestamp !== like.timestamp) {
         throw refused('The record no longer exists.')
       }
       const { partition, offset, problem } = await produceMessage(cluster, {

@@ -66,6 +66,9 @@ export interface MessageFilter {
 
 export type Positions = readonly { readonly partition: number; readonly offset: bigint }[]
 
+/** The timestamp tells a listed record from another that gets its offset after a truncation. */
+export type ShownRecord = Positions[number] & { readonly timestamp?: bigint }
+
 /**
  * The start and the direction of a search. `newest` and `older` go back in time, all others go
  * forward. `live` begins after the last record.
@@ -175,7 +178,7 @@ export interface ResendRequest {
   /** As in `MessageQuery`. */
   readonly topicId?: string | undefined
   /** Single records to copy. */
-  readonly records?: Positions
+  readonly records?: readonly ShownRecord[]
   /** Also copies all matching records, the oldest first. `{}` matches the whole topic. */
   readonly matching?: Pick<
     MessageQuery,

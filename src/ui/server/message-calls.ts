@@ -16,6 +16,7 @@ import { recordOf } from '../../inspect/messages/scan.ts'
 import type { MessageFilter, MessageView, PartView } from '../../inspect/messages/types.ts'
 import { produceMessage } from '../../operations/messages/produce.ts'
 import { resendMessages } from '../../operations/messages/resend.ts'
+import { ensureSameRecords } from '../../operations/shown-offsets.ts'
 import type { Header } from '../../protocol/batch/headers.ts'
 import { recordValue } from '../../protocol/batch/reader.ts'
 import { KafkaError } from '../../protocol/errors.ts'
@@ -91,6 +92,7 @@ export function messageCalls(cluster: Cluster, decoder: RecordDecoder, findRegis
       isChange: true,
       run: async (request, { signal }) => {
         const { topic, topicId, records, targets = [], ...copyOptions } = request
+        await ensureSameRecords(cluster, request)
         if (records === undefined || Object.keys(copyOptions).length > 0) {
           return resendMessages(cluster, request, { signal })
         }

@@ -156,6 +156,20 @@ describe.skipIf(!hasTerminals)('prompts (needs `script` of util-linux)', () => {
     expect(await countRecords(topic)).toBe(30)
   })
 
+  test('a copy in top is refused if a rollback gave its offset to another record', async () => {
+    await run('jackdaw topics create twins && jackdaw checkpoint && jackdaw produce twins shown')
+    const top = startTop()
+    await top.until('twins')
+    top.type('/twins\r\r')
+    await top.until('shown')
+    top.type('\rw')
+    await top.until('Produce a record to twins')
+    await run('jackdaw rollback && jackdaw produce twins unseen')
+    top.type('\r')
+    await top.until(/no longer exists|Produced/)
+    expect(await countRecords('twins')).toBe(1)
+  })
+
   test('D in top forgets only the records that it has counted', async () => {
     const group = await startRejecting(session, 'workers')
     onTestFinished(group.close)

@@ -143,6 +143,18 @@ describe.skipIf(!hasBrowser)(`confirmations in the web UI${missingBrowser}`, () 
       await shows('rewound-0 was rolled back or truncated meanwhile')
     })
 
+    test('they are not resent', async () => {
+      await run('jackdaw topics create copies')
+      const change = await prepare('originals')
+      await ui.open('/topics/originals')
+      await page.getByLabel('Select offset 9').check()
+      await page.getByRole('button', { name: 'Resend 1 record' }).click()
+      await dialog().getByLabel('Target topic').fill('copies')
+      await interpose(page, 'resend', { confirm: click('Send'), change })
+      expect(await countRecords('copies')).toBe(0)
+      await shows('originals-0 was rolled back or truncated meanwhile')
+    })
+
     test('they are not skipped', async () => {
       const change = await prepare('unread')
       await ui.open('/groups/unread')

@@ -29,7 +29,7 @@ import { mayChange } from '../state.ts'
 import { ChooseFields } from './choose-fields.tsx'
 import { MessageTools } from './message-tools.tsx'
 import { RecordPanel } from './record.tsx'
-import { SaveRecords } from './save-records.tsx'
+import { placeOf, SaveRecords } from './save-records.tsx'
 import { SendAgain } from './send-again.tsx'
 import { describeTransaction } from './transaction-state.ts'
 
@@ -101,8 +101,6 @@ function TransactionLabel({ row }: { row: Pick<MessageRow, 'isAborted' | 'isUnst
 }
 
 const keyOf = ({ partition, offset }: MessageRow): string => `${partition}-${offset}`
-
-const placeOf = ({ partition, offset }: MessageRow) => ({ partition, offset: BigInt(offset) })
 
 function toggle(selected: Selected, row: MessageRow): void {
   const next = new Map(selected.value)

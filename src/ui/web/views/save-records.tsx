@@ -14,7 +14,7 @@ const formats = {
   csv: { type: 'text/csv', ending: 'csv', help: 'For spreadsheets, with the selected columns' },
 } as const
 
-const placeOf = ({ partition, offset, timestamp, rawTimestamp }: MessageRow) => ({
+export const placeOf = ({ partition, offset, timestamp, rawTimestamp }: MessageRow) => ({
   partition,
   offset: BigInt(offset),
   timestamp: BigInt(rawTimestamp ?? timestamp),

@@ -1,7 +1,7 @@
 /** Sends chosen records again, such as dead letters to the topics from which they came. */
 import { useState } from 'preact/hooks'
 import { countText, joinWords, plural } from '../../../base/format.ts'
-import type { Positions, ResendRequest, ResendResult } from '../../../inspect/messages/types.ts'
+import type { ResendRequest, ResendResult, ShownRecord } from '../../../inspect/messages/types.ts'
 import { addressOf } from '../address.ts'
 import { usePreview } from '../answer.ts'
 import { Dialog } from '../parts/dialog.tsx'
@@ -20,7 +20,7 @@ export function SendAgain({
 }: {
   topic: string
   topicId: string | undefined
-  records: Positions
+  records: readonly ShownRecord[]
   onClose: () => void
   onSent: () => void
 }) {
