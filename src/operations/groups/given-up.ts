@@ -60,6 +60,8 @@ async function confirmChoice(cluster: Cluster, choice: GivenUpChoice): Promise<G
 
 export interface SendGivenUpRequest extends GivenUpChoice {
   readonly to: string
+  /** The ID that `to` had when the form showed it. */
+  readonly toId?: string | undefined
   /** Whether records may go to the topic in which they are. */
   readonly allowsSameTopic?: boolean
 }
@@ -70,9 +72,10 @@ export interface SendGivenUpRequest extends GivenUpChoice {
  */
 export async function sendGivenUp(
   cluster: Cluster,
-  { to, allowsSameTopic = false, ...choice }: SendGivenUpRequest,
+  { to, toId, allowsSameTopic = false, ...choice }: SendGivenUpRequest,
 ): Promise<SentGivenUp> {
   if (to === '') throw new KafkaError('INVALID_REQUEST', 'specify the topic to send the records to')
+  if (toId !== undefined) await findShownTopics(cluster, [{ topic: to, topicId: toId }])
   const { ranges, missing } = await confirmChoice(cluster, choice)
   if (!allowsSameTopic && ranges.some(({ topic }) => topic === to)) {
     throw new KafkaError('INVALID_REQUEST', sameTopicText(to))

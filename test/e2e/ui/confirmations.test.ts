@@ -270,6 +270,16 @@ describe.skipIf(!hasBrowser)(`confirmations in the web UI${missingBrowser}`, () 
       expect([await countRecords('letters'), await group.countArchived()]).toEqual([3, 20])
     })
 
+    test('"Send all" sends nothing to a target that was recreated', async () => {
+      await fill('namesake', 1)
+      const group = await archive('misdirected', 3)
+      await button('Send all to a topic …').click()
+      await page.getByLabel('Target topic').fill('namesake')
+      const change = () => recreate('namesake', 1)
+      await interpose(page, 'sendGivenUp', { confirm: click('Send'), change })
+      expect([await countRecords('namesake'), await group.countArchived()]).toEqual([1, 3])
+    })
+
     test('"all" covers more ranges and rows than the page holds', async () => {
       const group = await archive('plenty', 1100, { isSparse: true })
       await button('Forget all …').click()

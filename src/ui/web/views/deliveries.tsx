@@ -25,7 +25,7 @@ import { Table } from '../parts/table.tsx'
 import { plain } from '../plain.ts'
 import { call } from '../server.ts'
 import { mayChange } from '../state.ts'
-import { TopicNames } from './produce.tsx'
+import { TopicNames, useShownTopics } from './produce.tsx'
 
 const recordsMax = 1000
 
@@ -193,6 +193,7 @@ function Send({ wanted, onClose }: ActionOptions) {
   const [allowsSameTopic, setAllowsSameTopic] = useState(false)
   const [result, setResult] = useState<SentGivenUp | null>(null)
   const to = text.trim()
+  const toId = useShownTopics([to])[0]!.topicId
   const isSameTopic = choice?.ranges.some(({ topic }) => topic === to) ?? false
   return (
     <Dialog
@@ -202,7 +203,7 @@ function Send({ wanted, onClose }: ActionOptions) {
       isDone={result?.leftCount === 0}
       onClose={onClose}
       onAction={async () => {
-        const sent = await call('sendGivenUp', { ...choice!, to, allowsSameTopic })
+        const sent = await call('sendGivenUp', { ...choice!, to, toId, allowsSameTopic })
         setResult(sent)
         return { ...describeOutcome(sentTexts(to, sent), sent), staysOpen: true }
       }}
