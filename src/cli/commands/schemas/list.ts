@@ -14,7 +14,7 @@ export async function listSchemas(
 ): Promise<void> {
   const registry = await findRegistry(options, machine)
   const subjects = await summarizeAll(registry, await registry.listSubjects())
-  if (json) return machine.stdout.write(jsonLine(subjects))
+  if (json) return machine.stdout.write(jsonLine(subjects.map(({ latestId: _, ...rest }) => rest)))
   if (subjects.length === 0) {
     announceLine(
       { machine },
