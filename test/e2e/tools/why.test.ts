@@ -307,10 +307,11 @@ test('a record that one group has read, and another one has not', { tags: 'slow'
     await early.disconnect()
     await write('traced', 5)
     await read('traced', 'late', { clientId: 'worker-2' })
-    const stdout = await session.until('jackdaw why traced 0:7', (out) => out.includes('worker-2'))
+    const stdout = await session.until('jackdaw why traced 0:7', (out) => out.includes('it, since'))
     expect(stdout).toMatch(/^traced-0 at 7 was written at 2.*Z\.$/m)
     expect(stdout).toContain("early hasn't reached it yet: 2 records are ahead of it.")
-    expect(stdout).toMatch(/^late is past it: worker-2 committed at 2.*Z\.$/m)
+    // A first commit doesn't prove that its member has read the record.
+    expect(stdout).toMatch(/^late is past it, since 2.*Z\.$/m)
   } finally {
     await finish()
   }
