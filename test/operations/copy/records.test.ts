@@ -231,10 +231,13 @@ copyTest(
     expect(await copy()).toBe(true)
     await source.write('t', ['b'])
     const recreate = () => source.recreate('t').then(() => source.write('t', ['x', 'y']))
-    await expect(copy(afterPlan(recreate))).rejects.toThrow('deleted and recreated')
+    const duringCopy = afterPlan(async () => target.before('InitProducerId', recreate))
+    await expect(copy(duringCopy)).rejects.toThrow('deleted and recreated')
     expect(await copy()).toBe(true)
     expect(await target.readValues('t')).toEqual(['a', 'x', 'y'])
-    const deleting = afterPlan(() => source.delete('t'))
+    const deleting = afterPlan(async () =>
+      target.before('IncrementalAlterConfigs', () => source.delete('t')),
+    )
     await expect(copy({ ...deleting, keep: true })).rejects.toThrow('was deleted in old')
   },
 )
