@@ -27,9 +27,9 @@ export class SchemaHints {
     )
   }
 
-  /** A script only gets a hint if the key of its tombstone has turned out to have no value. */
-  async show({ isKeyAbsent }: { isKeyAbsent: boolean }): Promise<void> {
-    if (isKeyAbsent && listTextSides(this.#job).includes('key'))
+  /** A script only gets a hint if its tombstone may have had no value to delete. */
+  async show({ mayKeyBeAbsent }: { mayKeyBeAbsent: boolean }): Promise<void> {
+    if (mayKeyBeAbsent && listTextSides(this.#job).includes('key'))
       this.#asking ??= ask(this.#job, ['key'])
     if (this.#asking === null) return
     const { lookup, describe } = await this.#asking
