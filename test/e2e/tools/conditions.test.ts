@@ -72,4 +72,10 @@ test('redrive stops at an amount with two answers, and says what it has sent', a
   expect(sent).toBeGreaterThan(0)
   expect(sent).toBeLessThanOrEqual(1200)
   expect(stdout).toContain(`Sent ${sent.toLocaleString('en-US')} `)
+  const advised = /thousands, use this condition:\n +(.+)\n/.exec(stderr)?.[1]
+  const again = await session.sh(
+    `jackdaw redrive dead --send-to large --where '${advised}' --execute`,
+  )
+  expect(again.code, again.stderr).toBe(0)
+  expect(Number((await session.sh('jackdaw consume large -e -q | wc -l')).stdout)).toBe(1202)
 })

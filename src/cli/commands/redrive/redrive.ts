@@ -95,7 +95,7 @@ export async function runRedrive(
     if (options.json) machine.stdout.write(formatJson(report))
     else if (execute || isPreview) machine.stdout.write(formatText(report, machine))
     for (const warning of execute || isPreview ? listWarnings(summary) : []) reporter.warn(warning)
-    if (problem !== null) reporter.warn(problem, ...(isPermanent ? [] : [advice]))
+    if (problem !== null) reporter.warn(...problem.split('\n'), ...(isPermanent ? [] : [advice]))
     if (signal !== null) return exitCodeOf[signal]
     return problem === null && summary.refusals.length === 0 ? 0 : 1
   })
