@@ -7,10 +7,13 @@ const comment = /^(\/\/|\/\*|#|--|<!--|```|~~~)|(\*\/|-->)$/
 const jsonStart = /^(\[\s*)*\{\s*"|^\[\s*([\n\r]\s*["\d[-]|["\d-].*,[ \t]*[\n\r])/
 const leadingComment = /^\s*(\/\*.*?\*\/|<!--.*?-->)[ \t]*(?=[[{])/
 const closingFence = /(```|~~~)\s*$/
+const jsonLine = /^[[\]{},\s]*"(?!"")|^[-+\d.e,\s[\]{}]+$|^(true|false|null),?$/
+const unfinishedCode = /[[({,=]$/
 
 /**
  * Throws if the text is a JSON document behind a comment, a title or a Markdown fence. As plain
- * text, each of its lines would become a record. A log that merely contains JSON passes.
+ * text, each of its lines would become a record. A log, source code or an article that merely
+ * contains JSON passes.
  */
 export function refuseJsonAfterText(input: string, isComplete: boolean): void {
   // A comment that shares its line with the JSON is treated as if it had the line before.
@@ -26,7 +29,7 @@ export function refuseJsonAfterText(input: string, isComplete: boolean): void {
   // An object on a line of its own stays whole as a line of text.
   const isSplit = isJson(line)
     ? line.startsWith('[') && followsComment && isDocument
-    : followsComment || isDocument
+    : isDocument || (followsComment && isMainContent(lines.slice(0, index), rest))
   if (!isSplit) return
   throw new AdvisedInputError(
     new AdvisedError(
@@ -34,4 +37,17 @@ export function refuseJsonAfterText(input: string, isComplete: boolean): void {
       ', or use --input plain to write each line as it is',
     ),
   )
+}
+
+/** Whether the JSON that starts `rest` has little text around it, and is no part of an expression. */
+function isMainContent(before: readonly string[], rest: string): boolean {
+  const isContent = (line: string) => line !== '' && !comment.test(line)
+  const preamble = before.filter(isContent)
+  if (unfinishedCode.test(preamble.at(-1) ?? '')) return false
+  const lines = rest
+    .split(/[\n\r]/)
+    .map((line) => line.trim())
+    .filter(isContent)
+  const jsonCount = lines.filter((line) => jsonLine.test(line)).length
+  return preamble.length + lines.length - jsonCount <= Math.min(jsonCount, preambleLinesMax)
 }

@@ -32,6 +32,7 @@ test.each([
   ['a comment on the same line', `/* orders */ ${array}`],
   ['a title', `Orders\n${array}`],
   ['a comment, with formatted objects', '# orders\n{\n  "id": 1\n}\n{\n  "id": 2\n}\n'],
+  ['a comment, with a trailing comma', '// orders\n[\n  {"id": 1},\n]\n'],
   ['a comment, with scalars', '// ids\n[\n  1,\n  2\n]\n'],
   ['a comment, on one line', '// orders\n[{"id": 1}, {"id": 2}]\n'],
 ])('a JSON document after %s is rejected', (_, text) => {
@@ -44,6 +45,11 @@ test.each([
   ['an INI file', '# settings\n[main]\na=1\n'],
   ['a shell script', '#!/bin/sh\n{\n  echo\n}\n'],
   ['a comment before objects on their own lines', '# orders\n{"id": 1}\n'],
+  ['Python with a comment in a list', 'CASES = [\n  # first\n  {\n    "id": 1,\n  },\n]\n'],
+  ['Python with a docstring', '"""Doc.\n```\n{\n"a": 1\n}\n```\n"""\nimport os\nprint(os)\n'],
+  ['Markdown with an example', `Usage\n\`\`\`json\n${array}\`\`\`\n${'More text.\n'.repeat(5)}`],
+  ['a manual with a long example', `# Report\n[\n${'1,\n'.repeat(99)}1]\n${'Text.\n'.repeat(60)}`],
+  ['a log with a dump below a rule', `up\n-----\n${array}${'2027-01-04 INFO ok\n'.repeat(5)}`],
 ])('%s is text', (_, text) => {
   expect(detectFormat(Buffer.from(text), true)?.items).toBe('text')
 })
