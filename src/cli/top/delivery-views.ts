@@ -184,7 +184,8 @@ export class GivenUpView extends DeliveryView<GivenUp> {
   }
 }
 
-function sendForm({ cluster }: Console, choice: GivenUpChoice, what: string): FormOptions {
+function sendForm({ cluster, watch }: Console, choice: GivenUpChoice, what: string): FormOptions {
+  const { topics } = watch.view
   /** The topic of the records, once a first Enter has been refused for it. */
   let confirmed: string | null = null
   return {
@@ -202,6 +203,7 @@ function sendForm({ cluster }: Console, choice: GivenUpChoice, what: string): Fo
       const result = await sendGivenUp(cluster, {
         ...choice,
         to,
+        toId: topics.find(({ name }) => name === to)?.topicId,
         allowsSameTopic: confirmed === to,
       })
       const text = [...sentTexts(to, result), ...result.problems].join(' ')

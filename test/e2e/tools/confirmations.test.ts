@@ -170,10 +170,11 @@ describe.skipIf(!hasTerminals)('prompts (needs `script` of util-linux)', () => {
     expect(await countRecords('twins')).toBe(1)
   })
 
-  test('D in top forgets only the records that it has counted', async () => {
+  test('top spares a recreated target of archived records, and forgets only those it counted', async () => {
     const group = await startRejecting(session, 'workers')
     onTestFinished(group.close)
     await group.reject(8)
+    await fill('parked', 1)
     const top = startTop()
     top.type('2')
     await top.until(/^workers/m)
@@ -181,6 +182,14 @@ describe.skipIf(!hasTerminals)('prompts (needs `script` of util-linux)', () => {
     await top.until('Archived')
     top.type('\t\t')
     await top.until('rejected')
+    top.type('W')
+    await top.until('Send all 8 records')
+    await recreate('parked', 1)
+    top.type('parked\r')
+    await top.until(/nothing was\W+changed|Sent/)
+    expect(await countRecords('parked')).toBe(1)
+    top.type('\u001b')
+    await top.until((text) => !text.includes('Send all 8 records'))
     top.type('D')
     await top.until('Remove all 8 records')
     await group.reject(25)
