@@ -41,7 +41,7 @@ export async function findShownTopic(
     return await findExistingTopic(cluster, topic, topicId)
   } catch (error) {
     if (!(error instanceof TopicDeleted)) throw error
-    const fate = cluster.cache.idOf(topic) === null ? 'deleted' : 'deleted and created again'
+    const fate = cluster.cache.idOf(topic) === null ? 'deleted' : 'deleted and recreated'
     throw new TopicDeleted(topic, `topic ${topic} was ${fate} meanwhile, so nothing was changed`)
   }
 }

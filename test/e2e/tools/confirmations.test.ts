@@ -61,7 +61,7 @@ describe.skipIf(!hasTerminals)('prompts (needs `script` of util-linux)', () => {
     const { code, text } = await confirmAfter(command, () => recreate(topic, 30))
     expect(await countRecords(topic)).toBe(30)
     expect(await run(`topics --describe --topic ${topic}`)).toContain('PartitionCount: 1')
-    expect(text).toContain('created again meanwhile, so nothing was changed')
+    expect(text).toContain('recreated meanwhile, so nothing was changed')
     expect(code).toBe(1)
   })
 

@@ -80,7 +80,7 @@ describe.skipIf(!hasBrowser)(`confirmations in the web UI${missingBrowser}`, () 
       await openDeletion(call, choice)
       await interpose(page, call, { confirm: click(action), change: () => recreate(call, 30) })
       expect(await countRecords(call)).toBe(30)
-      await shows(`Topic ${call} was deleted and created again meanwhile, so nothing was changed`)
+      await shows(`Topic ${call} was deleted and recreated meanwhile, so nothing was changed`)
     })
 
     test('the namesake gets no partitions', async () => {

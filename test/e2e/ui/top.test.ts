@@ -90,7 +90,7 @@ describe.skipIf(!hasTerminals)('jackdaw top (needs `script` of util-linux)', () 
     await top.until('The registry has the subject typed-key')
     await session.sh('jackdaw topics delete typed && jackdaw topics create typed')
     top.type('\r')
-    await top.until('deleted and created again')
+    await top.until('deleted and recreated')
     top.type('\u0003')
     await top.finished
     expect((await session.sh('get-offsets --topic typed')).stdout).toBe('typed:0:0\n')

@@ -136,18 +136,18 @@ describe.skipIf(!hasBrowser || which('kcat') === null)(
       expect(await list('target')).toBe('5:-1 5:3')
     })
 
-    test('both forms refuse a target that has been created again', async () => {
+    test('both forms refuse a target that has been recreated', async () => {
       const recreate = () => run('jackdaw topics delete anew && jackdaw topics create anew')
       await run('jackdaw topics create anew && jackdaw produce source v')
       await openProduce('anew')
       await recreate()
       await click('Produce')
-      await dialog().getByText('anew was deleted and created again').waitFor()
+      await dialog().getByText('anew was deleted and recreated').waitFor()
       await openResend('source', 'anew')
       await dialog().locator('option[value=anew]').waitFor({ state: 'attached' })
       await recreate()
       await click('Send')
-      await dialog().getByText('anew was deleted and created again').waitFor()
+      await dialog().getByText('anew was deleted and recreated').waitFor()
       expect(await run('get-offsets --topic anew')).toBe('anew:0:0\n')
     })
 
