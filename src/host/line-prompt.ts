@@ -9,9 +9,10 @@ export async function* promptedLines(
   prompt: string,
   completer: (typed: string) => [string[], string],
 ): AsyncGenerator<string> {
+  // This comes first, because reading `process.stdin` already makes a pipe non-blocking.
+  const cancelRestore = restoreAtSignal(() => lines.close())
   const { stdin: input, stdout: output } = process
   const terminal = input.isTTY && output.isTTY
-  const cancelRestore = restoreAtSignal(() => lines.close())
   const lines = createInterface({ input, output, prompt, completer, terminal })
   // The input may end while its lines are still being handled.
   const show = () => (terminal ? lines.prompt() : output.write(prompt))

@@ -112,13 +112,30 @@ describe.skipIf(!hasTerminals)('at a terminal', () => {
     },
   )
 
-  test.each(['console-producer --topic t', `metadata-shell --snapshot ${snapshot}`])(
-    '%s leaves a piped input blocking at SIGTERM',
+  const blocks = `blocks() { ! (( $(awk '/^flags/ { print $2 }' /proc/$$/fdinfo/5) & 04000 )); }`
+  const pipeReaders = ['console-producer --topic t', `metadata-shell --snapshot ${snapshot}`]
+  test.each(pipeReaders)('%s leaves a piped input blocking at SIGTERM', async (command) => {
+    const screen = await runScript(`exec 5<>in; ${blocks}
+      ${command} <&5 & while blocks; do sleep 0.05; done
+      kill $!; wait $!; echo "code $?"; blocks && echo blocking`)
+    expect(screen).toContain('code 143\nblocking')
+  })
+
+  test.each(pipeReaders)(
+    '%s leaves a piped input blocking if SIGTERM arrives just as it opens the pipe',
     async (command) => {
-      const screen = await runScript(`exec 5<>in
-        blocks() { ! (( $(awk '/^flags/ { print $2 }' /proc/$$/fdinfo/5) & 04000 )); }
-        ${command} <&5 & while blocks; do sleep 0.05; done
-        kill $!; wait $!; echo "code $?"; blocks && echo blocking`)
+      const killer = `const net = require('net')
+        net.Socket = new Proxy(net.Socket, {
+          construct(Socket, options, target) {
+            const socket = Reflect.construct(Socket, options, target)
+            if (options[0]?.fd === 0) process.kill(process.pid, 'SIGTERM')
+            return socket
+          },
+        })`
+      writeFileSync(join(session.folder, 'killer.cjs'), killer)
+      const screen = await runScript(`exec 5<>in; ${blocks}
+        NODE_OPTIONS='-r ../killer.cjs' ${command} <&5 &
+        wait $!; echo "code $?"; blocks && echo blocking`)
       expect(screen).toContain('code 143\nblocking')
     },
   )
