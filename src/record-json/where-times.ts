@@ -1,5 +1,6 @@
 /** Orders the ISO 8601 times in records against the value of a `--where` condition. */
-import { isCalendarDay, parseMoment } from '../base/moment.ts'
+import { isCalendarDay, momentForms, parseMoment } from '../base/moment.ts'
+import { UserError } from '../base/user-error.ts'
 
 interface Time {
   /** The date and the time of day as they're written, in seconds since 1970-01-01T00:00. */
@@ -16,19 +17,46 @@ export type TimeOrder = (text: string) => number | null
 /**
  * Null unless `wanted` is a time. A date or time without a zone is compared with the clock time
  * that the record spells. Any other is an instant, against which a time without a zone is local.
+ * A plain date is only a time, its midnight, if `wanted` has no date to order it against as text.
  */
 export function compileTimeOrder(wanted: string, now: number): TimeOrder | null {
   const other = parseIsoTime(wanted) ?? parseTypedTime(wanted, now)
   if (other === null) return null
   const isInstant = other.zoneSeconds !== null
   const otherSeconds = other.clockSeconds - (other.zoneSeconds ?? 0)
+  const takesDates = !/^\d{4}-|^\d{8}T/.test(wanted)
   return (text) => {
-    const time = parseIsoTime(text)
+    const time = parseIsoTime(takesDates ? addMidnight(text) : text)
     if (time === null) return null
     const seconds = isInstant ? toEpochSeconds(time) : time.clockSeconds
     if (seconds !== otherSeconds || time.fraction === other.fraction) return seconds - otherSeconds
     return time.fraction < other.fraction ? -1 : 1
   }
+}
+
+const addMidnight = (text: string): string =>
+  /^\d{4}-\d\d-\d\d$/.test(text) ? `${text}T00:00` : text
+
+/** A record has a time, and the condition has something like `2 days ago` or `09:00 UTC`. */
+export class UnreadableTime extends UserError {
+  override name = 'UnreadableTime'
+
+  constructor(field: string, text: string, wanted: string) {
+    super(
+      `${field} is a time, such as "${text}", but "${wanted}" can't be read as one\nUse ${momentForms}. To compare text, put it in double quotes.`,
+    )
+  }
+}
+
+/**
+ * Whether `text` is a date or a time whose order as text against `wanted` would mean nothing. It
+ * does mean something if `wanted` is the start of such a time, as `2027-01` is.
+ */
+export function isMisorderedTime(text: string, wanted: string): boolean {
+  if (parseIsoTime(addMidnight(text)) === null) return false
+  const length = Math.min(text.length, wanted.length)
+  const toShape = (whole: string) => whole.slice(0, length).replaceAll(/\d/g, '0')
+  return toShape(text) !== toShape(wanted)
 }
 
 /** Java's `ZonedDateTime` appends the zone's name in brackets, as in RFC 9557. */

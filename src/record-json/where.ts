@@ -35,11 +35,11 @@ import {
   listComparisons,
   parseExpression,
 } from './where-syntax.ts'
-import { compileTimeOrder } from './where-times.ts'
+import { compileTimeOrder, isMisorderedTime, UnreadableTime } from './where-times.ts'
 
 export { ConditionError }
 
-/** Without `comma`, it throws an AmbiguousAmount if the result depends on that. */
+/** Without `comma`, it throws an AmbiguousAmount or an UnreadableTime rather than guess. */
 export type Condition = (record: RecordView, comma?: Comma) => boolean
 
 /** An integer above 2^53 is a bigint, because a number would round it. */
@@ -74,10 +74,17 @@ export function parseWhere(text: string, given: Given): Condition {
   const orders: Order[] = []
   const advice = new Map<string, string>()
   let dispute = null as { readonly field: string; readonly amount: string } | null
+  let unreadable = null as UnreadableTime | null
   const compile = (expression: Expression): Condition => {
     if (expression.kind === 'comparison') {
-      const { read, isMetBy } = compileComparison(expression, text, given, (amount) => {
-        dispute ??= { field: expression.field, amount }
+      const { field, wanted } = expression
+      const { read, isMetBy } = compileComparison(expression, text, given, {
+        onDispute(amount) {
+          dispute ??= { field, amount }
+        },
+        onMisorderedTime(time) {
+          unreadable ??= new UnreadableTime(field, time, wanted)
+        },
       })
       if (/[<>]/.test(expression.operator ?? ''))
         orders.push({ ...expression, fits: (amount, comma) => isMetBy([amount], comma) })
@@ -98,6 +105,7 @@ export function parseWhere(text: string, given: Given): Condition {
   return (record, comma) => {
     dispute = null
     const isMet = test(record, comma)
+    if (unreadable !== null && comma === undefined) throw unreadable
     if (dispute === null || comma !== undefined || test(record, 'decimal') === isMet) return isMet
     throw explain(dispute, record)
   }
@@ -122,15 +130,20 @@ export function joinConditions(conditions: readonly Condition[]): Condition {
 export const readsJsonFields = (text: string): boolean =>
   listComparisons(parseExpression(text, '')).some(({ field }) => field.startsWith('$'))
 
-/**
- * `text` is the whole condition. `onDispute` gets each amount whose two readings give different
- * answers. Throws a ConditionError.
- */
+/** The values whose order is in doubt. */
+interface Doubts {
+  /** Gets each amount whose two readings give different answers. */
+  readonly onDispute?: (amount: string) => void
+  /** Gets each time that is ordered as text, although the condition may have meant a time. */
+  readonly onMisorderedTime?: (time: string) => void
+}
+
+/** `text` is the whole condition. Throws a ConditionError. */
 export function compileComparison(
   comparison: Comparison,
   text: string,
   given: Given,
-  onDispute: (amount: string) => void = () => {},
+  doubts: Doubts = {},
 ): CompiledComparison {
   const { field, operator, isQuoted } = comparison
   const read = compileField(field)
@@ -152,7 +165,7 @@ export function compileComparison(
   }
   const wanted = field === 'timestamp' ? timestampOf(comparison.wanted, given) : comparison.wanted
   if (operator !== '=' && operator !== '!=')
-    return { read, ...compileOrder({ ...comparison, wanted }, given, onDispute) }
+    return { read, ...compileOrder({ ...comparison, wanted }, given, doubts) }
   const number = numberOf(wanted)
   const spellings = field.startsWith('$') && !isQuoted ? compileIntegerText(wanted) : null
   // A key is an identity, so another spelling is another key.
@@ -170,13 +183,14 @@ export function compileComparison(
 function compileOrder(
   comparison: Comparison,
   given: Given,
-  onDispute: (amount: string) => void,
+  { onDispute, onMisorderedTime }: Doubts,
 ): Omit<CompiledComparison, 'read'> {
   const { operator, isQuoted } = comparison
   const wanted = readTypedAmount(comparison, given) ?? comparison.wanted
   const number = numberOf(wanted)
   const orderTime = compileTimeOrder(comparison.wanted, given.now)
   const isYear = /^\d{4}$/.test(comparison.wanted)
+  const mayMeanTime = !isQuoted && orderTime === null && number === null && /\d/.test(wanted)
   const isInOrder = orderings[operator as keyof typeof orderings]
   /** Null if the value has no order with the wanted one. */
   const findOrder = (value: Candidate, comma: Comma): number | null => {
@@ -187,6 +201,7 @@ function compileOrder(
       return own === null && number === null ? compare(textOf(value), wanted) : null
     const timeOrder = orderTime === null ? null : orderTime(value)
     if (timeOrder !== null) return timeOrder
+    if (mayMeanTime && isMisorderedTime(value, wanted)) onMisorderedTime?.(value)
     if (isQuoted || (own === null && number === null) || (isYear && isoDate.test(value)))
       return compare(value, wanted)
     const readings = number === null ? null : readAmount(value)
@@ -194,7 +209,7 @@ function compileOrder(
     const [thousands, decimal] = [readings.thousands, readings.decimal].map((reading) =>
       orderNumbers(reading, Number(reading), wanted, number!),
     ) as [number, number]
-    if (isInOrder(thousands) !== isInOrder(decimal)) onDispute(value)
+    if (isInOrder(thousands) !== isInOrder(decimal)) onDispute?.(value)
     return comma === 'thousands' ? thousands : decimal
   }
   return {

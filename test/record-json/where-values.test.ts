@@ -61,7 +61,26 @@ describe.each(['Asia/Tokyo', 'America/Los_Angeles'])('in %s', (zone) => {
   })
 
   test.each([
+    ['$.x<yesterday', '2027-01-04', false],
+    ['$.x<yesterday', '2027-01-03', false],
+    ['$.x<yesterday', '2027-01-02', true],
+    ['$.x=today', '2027-01-04', true],
+    ['$.x>7d', '2027-01-01', true],
+    ['$.x>1d', '2026-12-01', false],
+  ])('%s on the date %s is %s, by its local midnight', (condition, text, expected) => {
+    vi.stubEnv('TZ', zone)
+    expect(holds(condition, text)).toBe(expected)
+  })
+
+  test.each([
     ['$.x>=2027-01-04', '2027-01-04', true],
+    ['$.x<2027-01-04T00:00Z', '2027-01-04', true],
+    ['$.x>2027-01-04T09', '2027-01-04T09:30:00Z', true],
+    ['$.x>=2027-01', '2027-01-04T09:30:00Z', true],
+    ['$.x<2027-02-31', '2027-02-28', true],
+    ['$.x<m', '2027-01-04T09:30:00Z', true],
+    ['$.x>"2 days ago"', '2027-01-04T09:30:00Z', true],
+    ['$.x>2 days ago', '3 days ago', true],
     ['$.x>=2027-01-04', '2027-01-03', false],
     ['$.x>=2027-01-04', '2027-01-04T00:30:00+09:00', true],
     ['$.x>=2026', '2027-01-04T09:00:00Z', true],
@@ -76,6 +95,17 @@ describe.each(['Asia/Tokyo', 'America/Los_Angeles'])('in %s', (zone) => {
     vi.stubEnv('TZ', zone)
     expect(holds(condition, text)).toBe(expected)
   })
+})
+
+test.each([
+  ['2 days ago', '2027-01-04T09:30:00Z'],
+  ['2 days ago', '2027-01-04'],
+  ['09:00 UTC', '2027-01-04T08:30:00Z'],
+  ['2027-01-04 09:00 CET', '2027-01-04T08:30:00Z'],
+  ['2027-01-04 09', '2027-01-04T08:30:00Z'],
+  ['04.01.2027', '2026-12-01'],
+])('an order against %s refuses the time %s', (wanted, text) => {
+  expect(() => holds(`$.x>${wanted}`, text)).toThrow(`"${wanted}" can't be read as one`)
 })
 
 test.each([

@@ -54,6 +54,16 @@ test('find explains an empty result despite an amount that it never had to read'
   expect(await find("amounts --key nobody --where '$.n>1000'")).toMatchObject({ code: 1 })
 })
 
+test.each([
+  ['find times', 2],
+  ['consume times -e', 1],
+  ['redrive times --send-to early --execute', 1],
+])("%s fails for a time that it can't read, and selects nothing", async (command, expected) => {
+  const { code, stdout, stderr } = await session.sh(`jackdaw ${command} --where '$.at>2 days ago'`)
+  expect([code, stderr]).toEqual([expected, expect.stringContaining("can't be read as one")])
+  expect(stdout).not.toMatch(/2020-|Sent [1-9]/)
+})
+
 test('redrive compares times as times', async () => {
   await session.sh(
     "jackdaw redrive times --send-to early --where '$.at<2020-01-04T09:00Z' --execute",

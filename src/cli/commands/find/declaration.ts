@@ -16,7 +16,7 @@ export const findCommand = defineCommand({
   ],
   endsWithReader: true,
   errorExitCode: (error) =>
-    ['ClusterError', 'AmbiguousAmount'].includes((error as Error).name) ? 2 : 1,
+    ['ClusterError', 'AmbiguousAmount', 'UnreadableTime'].includes((error as Error).name) ? 2 : 1,
   arguments: [
     { syntax: '<topic>', description: 'Topic to search', completes: 'topic' },
     { syntax: '[text]', description: 'A string to look for, or a condition as for --where' },

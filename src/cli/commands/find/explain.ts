@@ -38,7 +38,7 @@ interface Given {
 
 type Context = Omit<ConditionContext, 'name'>
 
-/** A sample has records that the search didn't test, so their amounts mustn't fail the command. */
+/** A sample has records that the search didn't test, so their values mustn't fail the command. */
 function toFilter(text: string, context: Context): Filter {
   const test = parseWhere(text, { ...context, name: '--where' })
   return { option: 'where', values: [text], test: (record) => test(record, 'thousands') }
