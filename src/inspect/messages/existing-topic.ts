@@ -23,6 +23,16 @@ export async function findExistingTopic(
   return getCachedTopic(cluster, name)
 }
 
+export const explainMissingPartition = (
+  topic: string,
+  partition: number,
+  count: number,
+): KafkaError =>
+  new KafkaError(
+    'UNKNOWN_TOPIC_OR_PARTITION',
+    `${topic} has no partition ${partition}; its partitions are 0 to ${count - 1}`,
+  )
+
 /** The topic that a question was about. A script has seen none, so it has no ID. */
 export interface ShownTopic {
   readonly topic: string

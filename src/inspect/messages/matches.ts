@@ -9,7 +9,7 @@ import { TopicReader } from '../../client/topic-reader.ts'
 import { toGap, Unavailable } from '../../client/unavailable.ts'
 import type { RecordDecoder } from '../../record-json/record-view.ts'
 import { isContinuation, isFollowing } from './coverage.ts'
-import { findExistingTopic } from './existing-topic.ts'
+import { explainMissingPartition, findExistingTopic } from './existing-topic.ts'
 import { type RecordFilter, recordFilter } from './filter.ts'
 import { follow } from './follow.ts'
 import { FollowedPartitions } from './followed-partitions.ts'
@@ -141,7 +141,11 @@ async function choosePartitions(cluster: Cluster, query: MessageQuery) {
   const { topic, topicId, partitions, from, filter = {} } = query
   const known = await findExistingTopic(cluster, topic, topicId)
   const count = known.partitions.length
-  // A search that follows also takes the partitions that were added since its positions.
+  const absent = partitions?.find((partition) => !(partition >= 0 && partition < count))
+  // A search that follows waits for the partition to be added.
+  if (absent !== undefined && !isFollowing(query))
+    throw explainMissingPartition(topic, absent, count)
+  // It also takes the partitions that were added since its positions.
   const positions = isFollowing(query) ? null : positionsIn(from)
   const isChosen = partitions !== undefined || isContinuation(from)
   // Following has no end, after which a second pass could make up for the key's shortcut.

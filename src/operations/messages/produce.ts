@@ -9,7 +9,7 @@ import {
   type Written,
   writeRecords,
 } from '../../client/write-records.ts'
-import { findShownTopic } from '../../inspect/messages/existing-topic.ts'
+import { explainMissingPartition, findShownTopic } from '../../inspect/messages/existing-topic.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import { routeTombstone } from './tombstone.ts'
 
@@ -63,8 +63,5 @@ export async function ensureWritable(
   const count = partitions.length
   if (partition === null || (partition >= 0 && partition < count))
     return { topic, topicId, partitionCount: count }
-  throw new KafkaError(
-    'UNKNOWN_TOPIC_OR_PARTITION',
-    `${topic} has no partition ${partition}; its partitions are 0 to ${count - 1}`,
-  )
+  throw explainMissingPartition(topic, partition, count)
 }

@@ -226,6 +226,13 @@ describe.skipIf(!hasBrowser)(`records in a browser${missingBrowser}`, () => {
       await expectValues('new')
     })
 
+    test("a bookmark of a partition that the topic doesn't have claims no search", async () => {
+      await run('jackdaw topics create shrunk -p 2 && jackdaw produce shrunk kept')
+      await open('/topics/shrunk?partition=7&filter=kept')
+      await page.getByText('has no partition 7; its partitions are 0 to 1').waitFor()
+      expect(await page.getByText('were searched').count()).toBe(0)
+    })
+
     test.runIf(hasKcat)("kcat's key is found, listed to the end, and followed", async () => {
       const kcat = `kcat -P -b ${address} -t users -K:`
       await run(`jackdaw topics create users -p 12 && seq 600 | sed s/^/u4:/ | ${kcat}`)
