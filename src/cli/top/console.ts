@@ -77,6 +77,8 @@ export class TopConsole implements Console {
   #prompt: Prompt | null = null
   #question: Question | null = null
   #preparing: Promise<unknown> | null = null
+  /** The confirmed changes that have no outcome yet. */
+  readonly #running = new Set<{ readonly title: string }>()
   #message: { readonly text: string; readonly tone: Tone } | null = null
   #cancelMessage = () => {}
   #targets: Target[] = []
@@ -114,6 +116,17 @@ export class TopConsole implements Console {
     for (const view of this.#opened.splice(0)) view.close?.()
   }
 
+  /** The questions and forms whose requests are still running. */
+  get unfinished(): string[] {
+    return [...this.#running].map(({ title }) => title)
+  }
+
+  #track<T>(title: string, request: Promise<T>): Promise<T> {
+    const entry = { title }
+    this.#running.add(entry)
+    return request.finally(() => this.#running.delete(entry))
+  }
+
   ask(text: string, action: () => Promise<string>): void {
     this.#question = { text, action }
   }
@@ -135,7 +148,8 @@ export class TopConsole implements Console {
   }
 
   showForm(form: FormOptions): void {
-    this.#form = new Form(form, this.redraw)
+    const submit: FormOptions['submit'] = (texts) => this.#track(form.title, form.submit(texts))
+    this.#form = new Form({ ...form, submit }, this.redraw)
   }
 
   say(text: string, tone: Tone = 'plain'): void {
@@ -276,11 +290,11 @@ export class TopConsole implements Console {
     })
   }
 
-  #answer({ action }: Question, key: string): void {
+  #answer({ text, action }: Question, key: string): void {
     this.#question = null
     if (key !== 'y' && key !== 'Y') return this.say('Nothing was changed.')
     this.say('working …')
-    action().then(
+    this.#track(text, action()).then(
       (done) => {
         this.say(done, 'good')
         this.watch.refresh()

@@ -156,6 +156,26 @@ describe.skipIf(!hasTerminals)('prompts (needs `script` of util-linux)', () => {
     expect(await countRecords(topic)).toBe(30)
   })
 
+  test.each([
+    ['question', 'd', '[y/N]', 'y', 'Permanently delete left-question', 'DeleteTopics'],
+    ['form', 'eall', 'This deletes', '\r', 'Delete records from left-form', 'DeleteRecords'],
+  ])(
+    'top names the %s whose request is running when it quits',
+    async (kind, keys, question, answer, title, api) => {
+      await fill(`left-${kind}`, 1)
+      await run(`jackdaw fail ${api} --hold`)
+      onTestFinished(async () => void (await session.sh('jackdaw fail --end')))
+      const top = runFullScreen(session, 'exec jackdaw top', { columns: 200, rows: 40 })
+      await top.until(`left-${kind}`)
+      top.type(`/left-${kind}\r${keys}`)
+      await top.until(question)
+      top.type(`${answer}\u0003`)
+      const { code, stdout } = await top.finished
+      expect(String(stdout)).toMatch(new RegExp(`"${title}.*" was confirmed, but has no result`))
+      expect(code).toBe(1)
+    },
+  )
+
   test('a copy in top is refused if a rollback gave its offset to another record', async () => {
     await run('jackdaw topics create twins && jackdaw checkpoint && jackdaw produce twins shown')
     const top = startTop()

@@ -12,6 +12,7 @@ import { withNamedCluster } from '../../connect/cluster.ts'
 import { openDecoder } from '../../connect/record-decoder.ts'
 import type { TargetOptions } from '../../connect/target.ts'
 import { type FormatOptions, loadFormats } from '../../formatters/formats.ts'
+import { warnAboutData } from '../../output/data-warning.ts'
 import type { Context } from '../../run/context.ts'
 import { exitCodeOf, type Machine } from '../../run/machine.ts'
 import { applies } from '../../run/terminal-rules.ts'
@@ -50,7 +51,11 @@ export async function top(
         const decoder = await openDecoder(options, withoutStart(machine), () => {}, formats, {
           marksBorrowed: true,
         })
-        return await showConsole({ machine, cluster, where: options, decoder, watch, local })
+        const shown = { machine, cluster, where: options, decoder, watch, local }
+        const { code, unfinished } = await showConsole(shown)
+        for (const title of unfinished)
+          warnAboutData(context.machine, 'jackdaw top', describeUnfinished(title))
+        return code === 0 && unfinished.length > 0 ? 1 : code
       }
       const view = await waitForPass(watch)
       stdout.write(plainTables(view, machine))
@@ -62,6 +67,9 @@ export async function top(
     }
   })
 }
+
+const describeUnfinished = (title: string): string =>
+  `"${title}" was confirmed, but has no result yet, so the change may or may not be made`
 
 /** New groups may keep appearing, so the wait for all of them has a limit. */
 const groupPassesMax = 5
@@ -105,7 +113,13 @@ const escapeMs = 50
 /** Changes within this time are drawn together. */
 const frameMs = 30
 
-function showConsole({ machine, cluster, where, decoder, watch, local }: Shown): Promise<number> {
+interface Ending {
+  readonly code: number
+  /** As in `TopConsole`. */
+  readonly unfinished: readonly string[]
+}
+
+function showConsole({ machine, cluster, where, decoder, watch, local }: Shown): Promise<Ending> {
   const { clock, env } = machine
   return new Promise((resolve, reject) => {
     const painter = new Painter({
@@ -147,6 +161,7 @@ function showConsole({ machine, cluster, where, decoder, watch, local }: Shown):
       open?.close()
       finish()
     }
+    const quit = (code: number) => end(() => resolve({ code, unfinished: console.unfinished }))
     /** If `work` fails, restores the terminal before the error is reported. */
     const guard = (work: () => void | Promise<void>) => {
       const fail = (error: unknown) => end(() => reject(error))
@@ -177,10 +192,10 @@ function showConsole({ machine, cluster, where, decoder, watch, local }: Shown):
         return new SubjectLookup(topic, ['key', 'value'], where, machine).sides
       },
       isUnicode: isUnicode(env),
-      quit: () => end(() => resolve(0)),
+      quit: () => quit(0),
     })
     const stopWatching = watch.onChange(redraw)
-    machine.onSignal((signal) => end(() => resolve(exitCodeOf[signal])))
+    machine.onSignal((signal) => quit(exitCodeOf[signal]))
     screen = openFullScreen({ input: (bytes) => guard(() => take(bytes)), redraw: redrawWhole })
     redrawWhole()
   })
