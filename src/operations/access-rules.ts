@@ -1,4 +1,5 @@
 /** Creates and deletes ACLs. */
+import { UserError } from '../base/user-error.ts'
 import { createAcls, deleteAcls } from '../client/admin/acls.ts'
 import type { Cluster } from '../client/cluster.ts'
 import { aclOf, type Rule } from '../inspect/access/rules.ts'
@@ -8,5 +9,6 @@ export const addRules = (cluster: Cluster, rules: readonly Rule[]): Promise<void
 
 /** As a filter, an ACL matches only itself. */
 export async function removeRule(cluster: Cluster, rule: Rule): Promise<void> {
-  await deleteAcls(cluster, [aclOf(rule)])
+  const removed = await deleteAcls(cluster, [aclOf(rule)])
+  if (removed.length === 0) throw new UserError('this ACL has already been removed')
 }

@@ -6,12 +6,17 @@ import { ack, RawShareSession } from './share-session.ts'
 
 /** Creates a topic and a share group, both called `name`, on the session's only broker. */
 export async function startRejecting(session: Session, name: string) {
-  const { stdout } = await session.sh(`jackdaw topics create ${name} -p 1 >&2 &&
-    share-groups --reset-offsets --group ${name} --topic ${name} --to-earliest --execute >&2 &&
-    topics --describe --topic ${name}`)
+  await session.sh(`jackdaw topics create ${name} -p 1 &&
+    share-groups --reset-offsets --group ${name} --topic ${name} --to-earliest --execute`)
+  return joinRejecting(session, name, 'member')
+}
+
+/** The topic must be empty. */
+export async function joinRejecting(session: Session, name: string, memberId: string) {
+  const { stdout } = await session.sh(`topics --describe --topic ${name}`)
   const topicId = /TopicId: (\S+)/.exec(stdout)![1]!
   const connection = await connect((await session.status()).brokers[0]!.address!, name)
-  const member = new RawShareSession(connection, { groupId: name, memberId: 'member', topicId })
+  const member = new RawShareSession(connection, { groupId: name, memberId, topicId })
   let end = 0
   const countArchived = async (): Promise<number> =>
     JSON.parse((await session.sh(`jackdaw share-groups deliveries ${name} --json`)).stdout)

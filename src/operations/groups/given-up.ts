@@ -21,6 +21,7 @@ import type { Positions } from '../../inspect/messages/types.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import { ensureWritable } from '../messages/produce.ts'
 import { resendMessages } from '../messages/resend.ts'
+import { ensureNotTruncated, pinOffset, type ShownOffset } from '../shown-offsets.ts'
 
 /** The number of records that are read, sent and forgotten at once. */
 const portionMax = 5000
@@ -31,6 +32,8 @@ export interface GivenUpChoice {
   readonly ranges: readonly OffsetRange[]
   /** The topics of the ranges. */
   readonly topics: readonly ShownTopic[]
+  /** Where the last range of each partition ends. A script has seen none. */
+  readonly ends: readonly ShownOffset[] | undefined
   /** A sentence for each reason why records may be missing. */
   readonly missing: readonly string[]
 }
@@ -49,12 +52,15 @@ export async function chooseGivenUp(
   const ranges = wanted === undefined ? all : common(all, joined(wanted))
   const names = [...new Set(ranges.map(({ topic }) => topic))]
   if (names.length > 0) await cluster.metadata(names)
-  return { group, ranges, topics: listShownTopics(cluster, names), missing }
+  const lastRanges = new Map(ranges.map((range) => [keyOf(range), range]))
+  const ends = [...lastRanges.values()].map((range) => pinOffset(cluster, range, endOf(range)))
+  return { group, ranges, topics: listShownTopics(cluster, names), ends, missing }
 }
 
 /** What is left of a choice. */
 async function confirmChoice(cluster: Cluster, choice: GivenUpChoice): Promise<GivenUpChoice> {
   await findShownTopics(cluster, choice.topics)
+  await ensureNotTruncated(cluster, choice.ends ?? [])
   return chooseGivenUp(cluster, choice)
 }
 

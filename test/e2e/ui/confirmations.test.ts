@@ -5,7 +5,7 @@ import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { joinGroup } from '../../../src/protocol/apis/join-group.ts'
 import { leaveGroup } from '../../../src/protocol/apis/leave-group.ts'
-import { startRejecting } from '../../support/archived-records.ts'
+import { joinRejecting, startRejecting } from '../../support/archived-records.ts'
 import { hasBrowser, missingBrowser, startBrowser } from '../../support/browser.ts'
 import { connect } from '../../support/one-broker.ts'
 import { hangTimeoutMs, until } from '../../support/until.ts'
@@ -237,6 +237,16 @@ describe.skipIf(!hasBrowser)(`confirmations in the web UI${missingBrowser}`, () 
     expect(await run('cat home/security/users.json')).toContain('first-password')
   })
 
+  test("removing an ACL doesn't claim to have removed one that was gone", async () => {
+    const acl = '--allow-principal User:gone --operation Read --topic unprotected'
+    await run(`acls --add ${acl}`)
+    await ui.open('/access')
+    await page.getByRole('row').filter({ hasText: 'unprotected' }).getByRole('button').click()
+    const change = () => run(`acls --remove --force ${acl}`)
+    await interpose(page, 'removeRule', { confirm: click('Remove ACL'), change })
+    await shows('This ACL has already been removed')
+  })
+
   describe('archived records', () => {
     async function archive(name: string, count: number, options = {}) {
       const group = await startRejecting(session, name)
@@ -278,6 +288,24 @@ describe.skipIf(!hasBrowser)(`confirmations in the web UI${missingBrowser}`, () 
       const change = () => recreate('namesake', 1)
       await interpose(page, 'sendGivenUp', { confirm: click('Send'), change })
       expect([await countRecords('namesake'), await group.countArchived()]).toEqual([1, 3])
+    })
+
+    test('"Forget all" leaves those that got the same offsets after a rollback', async () => {
+      const before = await startRejecting(session, 'relived')
+      onTestFinished(before.close)
+      await run('jackdaw checkpoint')
+      await before.reject(3)
+      await ui.open('/groups/relived')
+      await button('Forget all …').click()
+      await shows('Forget 3 records')
+      const change = async () => {
+        await run('jackdaw rollback')
+        const after = await joinRejecting(session, 'relived', 'successor')
+        onTestFinished(after.close)
+        await after.reject(5)
+      }
+      await interpose(page, 'forgetGivenUp', { confirm: click('Forget'), change })
+      expect(await before.countArchived()).toBe(5)
     })
 
     test('"all" covers more ranges and rows than the page holds', async () => {
