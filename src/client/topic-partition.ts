@@ -12,6 +12,11 @@ export function partitionKey(topic: string, partition: number): string {
 export const keyOf = ({ topic, partition }: TopicPartition): string =>
   partitionKey(topic, partition)
 
+export function parsePartitionKey(key: string): TopicPartition {
+  const end = key.lastIndexOf('-')
+  return { topic: key.slice(0, end), partition: Number(key.slice(end + 1)) }
+}
+
 /** Groups by topic, and keeps the order. */
 export const byTopic = <T extends TopicPartition>(items: Iterable<T>): Map<string, T[]> =>
   groupBy(items, ({ topic }) => topic)

@@ -1,5 +1,6 @@
 /** The errors that Kafka's consumer logs before it throws them. Scripts read them from stderr. */
 import type { Consumer } from '../../client/consumer.ts'
+import { parsePartitionKey } from '../../client/topic-partition.ts'
 import { javaError } from '../../compat/exceptions.ts'
 import type { Clock } from '../../host/clock.ts'
 import { type ErrorName, KafkaError } from '../../protocol/errors.ts'
@@ -81,12 +82,6 @@ export function consumerFailure(error: unknown): unknown {
 
 /** Sorts the partitions as a Java HashSet does. */
 function asSet(names: string): string {
-  const hash = (name: string) => {
-    const end = name.lastIndexOf('-')
-    return topicPartitionHash({
-      topic: name.slice(0, end),
-      partition: Number(name.slice(end + 1)),
-    })
-  }
+  const hash = (name: string) => topicPartitionHash(parsePartitionKey(name))
   return javaHashMapOrder(names.split(', '), { hash }).join(', ')
 }

@@ -3,6 +3,7 @@
 import { deleteGroups } from '../../client/admin/group-offsets.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { orThrow } from '../../client/result.ts'
+import { parsePartitionKey } from '../../client/topic-partition.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import { readPositions } from './positions.ts'
 
@@ -20,7 +21,7 @@ const anyGroup = { allowsAnyProtocol: true }
 export async function previewGroup(cluster: Cluster, group: string): Promise<GroupPreview> {
   const { committed } = await readPositions(cluster, group, anyGroup)
   const offsets = [...committed].map(([key, offset]) => ({ key, offset }))
-  const topics = new Set(offsets.map(({ key }) => key.slice(0, key.lastIndexOf('-'))))
+  const topics = new Set(offsets.map(({ key }) => parsePartitionKey(key).topic))
   return { group, topics: [...topics].sort(), offsets }
 }
 

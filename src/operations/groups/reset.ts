@@ -7,7 +7,12 @@ import { alterShareGroupOffsets } from '../../client/admin/share-groups.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { knowTopics } from '../../client/know-topics.ts'
 import { orThrow } from '../../client/result.ts'
-import { comparePartitions, keyOf, type TopicPartition } from '../../client/topic-partition.ts'
+import {
+  comparePartitions,
+  keyOf,
+  parsePartitionKey,
+  type TopicPartition,
+} from '../../client/topic-partition.ts'
 import { readOffsets } from '../../inspect/lag/offsets.ts'
 import { listUncommitted } from '../../inspect/lag/uncommitted.ts'
 import {
@@ -180,10 +185,7 @@ async function listPartitions(
     const { partitions: all } = await findExistingTopic(cluster, topic)
     return all.map(({ partition }) => ({ topic, partition })).filter(isWanted)
   }
-  const known = [...committed.keys()].map((key): TopicPartition => {
-    const end = key.lastIndexOf('-')
-    return { topic: key.slice(0, end), partition: Number(key.slice(end + 1)) }
-  })
+  const known = [...committed.keys()].map(parsePartitionKey)
   if (known.length > 0) await knowTopics({ cluster }, known)
   return known.filter(isWanted).sort(comparePartitions)
 }
