@@ -150,7 +150,9 @@ describe('the registry that a command uses', () => {
       [{ url: 'http://registry:8081', login: 'bob:secret' }],
     ],
   ])('with %s', async (_, options, env, expected) => {
-    expect(await registryServers(options, machineWith(env))).toEqual(expected)
+    const servers = await registryServers(options, machineWith(env))
+    // The developer's own cluster may be on port 8081.
+    expect(servers.map(({ isBorrowed: _, ...server }) => server)).toEqual(expected)
   })
 
   test.each([
