@@ -17,25 +17,29 @@ export type TimeOrder = (text: string) => number | null
 /**
  * Null unless `wanted` is a time. A date or time without a zone is compared with the clock time
  * that the record spells. Any other is an instant, against which a time without a zone is local.
- * A plain date is only a time, its midnight, if `wanted` has no date to order it against as text.
+ * A plain date is its midnight, in the zone of `wanted` if that spells a date.
  */
 export function compileTimeOrder(wanted: string, now: number): TimeOrder | null {
   const other = parseIsoTime(wanted) ?? parseTypedTime(wanted, now)
   if (other === null) return null
-  const isInstant = other.zoneSeconds !== null
-  const otherSeconds = other.clockSeconds - (other.zoneSeconds ?? 0)
-  const takesDates = !/^\d{4}-|^\d{8}T/.test(wanted)
+  const isDated = /^\d{4}-|^\d{8}T/.test(wanted)
+  const isDay = isPlainDate(wanted)
   return (text) => {
-    const time = parseIsoTime(takesDates ? addMidnight(text) : text)
+    const isDate = isPlainDate(text)
+    // Two dates have the order of their text, which is quicker to find.
+    if (isDate && isDay) return text === wanted ? 0 : text < wanted ? -1 : 1
+    const time = parseIsoTime(isDate ? addMidnight(text) : text)
     if (time === null) return null
+    const isInstant = other.zoneSeconds !== null && !(isDated && isDate)
     const seconds = isInstant ? toEpochSeconds(time) : time.clockSeconds
+    const otherSeconds = isInstant ? toEpochSeconds(other) : other.clockSeconds
     if (seconds !== otherSeconds || time.fraction === other.fraction) return seconds - otherSeconds
     return time.fraction < other.fraction ? -1 : 1
   }
 }
 
-const addMidnight = (text: string): string =>
-  /^\d{4}-\d\d-\d\d$/.test(text) ? `${text}T00:00` : text
+const isPlainDate = (text: string): boolean => text.length === 10 && /^\d{4}-\d\d-\d\d$/.test(text)
+const addMidnight = (text: string): string => (isPlainDate(text) ? `${text}T00:00` : text)
 
 /** A record has a time, and the condition has something like `2 days ago` or `09:00 UTC`. */
 export class UnreadableTime extends UserError {
@@ -43,10 +47,17 @@ export class UnreadableTime extends UserError {
 
   constructor(field: string, text: string, wanted: string) {
     super(
-      `${field} is a time, such as "${text}", but "${wanted}" can't be read as one\nUse ${momentForms}. To compare text, put it in double quotes.`,
+      `${field} is a time, such as "${text}", but "${wanted}" can't be read as one\nUse ${momentForms}.`,
     )
   }
 }
+
+const timeWord =
+  /\b(?:ago|last|next|this|now|noon|midnight|tomorrow|UTC|GMT|(?:to|yester|mon|tues|wednes|thurs|fri|satur|sun)day)\b/i
+
+/** A word alone, as in `$.name>m`, is no sign of a time, and nor are digits in quotes. */
+export const mayMeanTime = (wanted: string, isQuoted: boolean): boolean =>
+  timeWord.test(wanted) || (!isQuoted && /\d/.test(wanted))
 
 /**
  * Whether `text` is a date or a time whose order as text against `wanted` would mean nothing. It
@@ -56,12 +67,13 @@ export function isMisorderedTime(text: string, wanted: string): boolean {
   if (parseIsoTime(addMidnight(text)) === null) return false
   const length = Math.min(text.length, wanted.length)
   const toShape = (whole: string) => whole.slice(0, length).replaceAll(/\d/g, '0')
-  return toShape(text) !== toShape(wanted)
+  const lacksMonth = Number(wanted.slice(5, 7)) > 12
+  return lacksMonth || toShape(text) !== toShape(wanted)
 }
 
-/** Java's `ZonedDateTime` appends the zone's name in brackets, as in RFC 9557. */
+/** Java appends the zone's name in brackets, as in RFC 9557, and Go writes `+0000 UTC`. */
 const isoTime =
-  /^(\d{4})(?=-\d\d-|\d{4}T)-?(\d\d)-?(\d\d)[T ]([01]\d|2[0-3]):?([0-5]\d)(?::?([0-5]\d|60)(?:[.,](\d+))?)?(?: ?(Z|([+-])([01]\d|2[0-3])(?::?([0-5]\d))?)(?:\[[^\]]+\])?)?$/i
+  /^(\d{4})(?=-\d\d-|\d{4}T)-?(\d\d)-?(\d\d)[T ]([01]\d|2[0-3]):?([0-5]\d)(?::?([0-5]\d|60)(?:[.,](\d+))?)?(?: ?(Z|UTC|([+-])([01]\d|2[0-3])(?::?([0-5]\d))?)(?:\[[^\]]+\]| UTC)?)?$/i
 
 /** `Date.UTC` adds 1900 to a year below 100, and the calendar repeats after this many years. */
 const cycle = { years: 400, seconds: 146_097 * 86_400 }

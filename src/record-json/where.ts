@@ -35,7 +35,7 @@ import {
   listComparisons,
   parseExpression,
 } from './where-syntax.ts'
-import { compileTimeOrder, isMisorderedTime, UnreadableTime } from './where-times.ts'
+import { compileTimeOrder, isMisorderedTime, mayMeanTime, UnreadableTime } from './where-times.ts'
 
 export { ConditionError }
 
@@ -190,7 +190,7 @@ function compileOrder(
   const number = numberOf(wanted)
   const orderTime = compileTimeOrder(comparison.wanted, given.now)
   const isYear = /^\d{4}$/.test(comparison.wanted)
-  const mayMeanTime = !isQuoted && orderTime === null && number === null && /\d/.test(wanted)
+  const isUnread = orderTime === null && number === null && mayMeanTime(wanted, isQuoted)
   const isInOrder = orderings[operator as keyof typeof orderings]
   /** Null if the value has no order with the wanted one. */
   const findOrder = (value: Candidate, comma: Comma): number | null => {
@@ -201,7 +201,7 @@ function compileOrder(
       return own === null && number === null ? compare(textOf(value), wanted) : null
     const timeOrder = orderTime === null ? null : orderTime(value)
     if (timeOrder !== null) return timeOrder
-    if (mayMeanTime && isMisorderedTime(value, wanted)) onMisorderedTime?.(value)
+    if (isUnread && isMisorderedTime(value, wanted)) onMisorderedTime?.(value)
     if (isQuoted || (own === null && number === null) || (isYear && isoDate.test(value)))
       return compare(value, wanted)
     const readings = number === null ? null : readAmount(value)

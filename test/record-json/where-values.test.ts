@@ -32,6 +32,8 @@ describe.each(['Asia/Tokyo', 'America/Los_Angeles'])('in %s', (zone) => {
     ['$.x>2027-01-04T09:00Z', '2027-01-04 10:30:00+00', true, 'as PostgreSQL writes it'],
     ['$.x>2027-01-04T09:00Z', '2027-01-04T09:30+01:00[Europe/Paris]', false, 'as Java does'],
     ['$.x>2027-01-04T09:00Z', '20270104T083000Z', false, 'and without separators'],
+    ['$.x<yesterday', '2027-01-04 09:30:00 UTC', false, 'as BigQuery writes it'],
+    ['$.x>2027-01-04T09:00Z', '2027-01-04 08:30:00 +0000 UTC', false, 'and Go'],
     ['$.x<yesterday', '2027-01-04T11:00:00Z', false, 'a relative time is an instant'],
     ['$.x>1h', '2027-01-04T10:59:59Z', false, 'and so is an age'],
     ['$.x>1799053200', '2027-01-04T09:00:01Z', true, 'and seconds since the epoch'],
@@ -67,19 +69,23 @@ describe.each(['Asia/Tokyo', 'America/Los_Angeles'])('in %s', (zone) => {
     ['$.x=today', '2027-01-04', true],
     ['$.x>7d', '2027-01-01', true],
     ['$.x>1d', '2026-12-01', false],
-  ])('%s on the date %s is %s, by its local midnight', (condition, text, expected) => {
+    ['$.x<2027-1-4', '2027-01-05', false],
+    ['$.x=2027-1-4', '2027-01-04', true],
+    ['$.x>=2027-01-04T00:00Z', '2027-01-04', true],
+    ['$.x>=2027-01-04T00:01Z', '2027-01-04', false],
+  ])('%s on the date %s is %s, by its midnight', (condition, text, expected) => {
     vi.stubEnv('TZ', zone)
     expect(holds(condition, text)).toBe(expected)
   })
 
   test.each([
     ['$.x>=2027-01-04', '2027-01-04', true],
-    ['$.x<2027-01-04T00:00Z', '2027-01-04', true],
     ['$.x>2027-01-04T09', '2027-01-04T09:30:00Z', true],
+    ['$.x=2027-01-04T09:30Z', '2027-01-04T09:30Z INFO', false],
     ['$.x>=2027-01', '2027-01-04T09:30:00Z', true],
     ['$.x<2027-02-31', '2027-02-28', true],
     ['$.x<m', '2027-01-04T09:30:00Z', true],
-    ['$.x>"2 days ago"', '2027-01-04T09:30:00Z', true],
+    ['$.x<"v2"', '2027-01-04T09:30:00Z', true],
     ['$.x>2 days ago', '3 days ago', true],
     ['$.x>=2027-01-04', '2027-01-03', false],
     ['$.x>=2027-01-04', '2027-01-04T00:30:00+09:00', true],
@@ -104,8 +110,12 @@ test.each([
   ['2027-01-04 09:00 CET', '2027-01-04T08:30:00Z'],
   ['2027-01-04 09', '2027-01-04T08:30:00Z'],
   ['04.01.2027', '2026-12-01'],
+  ['2027-31-01', '2027-01-04T08:30:00Z'],
+  ['last week', '2027-01-04T08:30:00Z'],
+  ['Yesterday', '2027-01-04'],
+  ['"2 days ago"', '2027-01-04T08:30:00Z'],
 ])('an order against %s refuses the time %s', (wanted, text) => {
-  expect(() => holds(`$.x>${wanted}`, text)).toThrow(`"${wanted}" can't be read as one`)
+  expect(() => holds(`$.x>${wanted}`, text)).toThrow("can't be read as one")
 })
 
 test.each([
