@@ -1,4 +1,5 @@
 import { createInterface } from 'node:readline'
+import { standardOutput } from './stdio.ts'
 import { restoreAtSignal } from './terminal-modes.ts'
 
 /**
@@ -15,7 +16,7 @@ export async function* promptedLines(
   const terminal = input.isTTY && output.isTTY
   const lines = createInterface({ input, output, prompt, completer, terminal })
   // The input may end while its lines are still being handled.
-  const show = () => (terminal ? lines.prompt() : output.write(prompt))
+  const show = () => (terminal ? lines.prompt() : standardOutput.write(prompt))
   try {
     show()
     for await (const line of lines) {

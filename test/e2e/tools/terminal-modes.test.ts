@@ -140,6 +140,14 @@ describe.skipIf(!hasTerminals)('at a terminal', () => {
     },
   )
 
+  test('metadata-shell ends quietly if its prompt finds the output closed', async () => {
+    const screen = await runScript(`cp ${snapshot} .
+      metadata-shell --snapshot *0.log <in >out & exec 5>in 6<out
+      read -r -d '>' greeting <&6; exec 6<&-; echo >&5; wait $!; echo "code $?"`)
+    expect(screen).toContain('code 0')
+    expect(screen).not.toContain('EPIPE')
+  })
+
   const gate = "sh -c 'cat in'"
   test.each([
     {
