@@ -239,6 +239,7 @@ function headersOf(text: string): Header[] {
 export function goToForm({ clock }: Console, goTo: (time: number) => void): FormOptions {
   return {
     title: 'Jump to a time',
+    isForView: true,
     fields: [{ name: 'time', label: 'Time', hint: '10m, 2h, 2026-12-01T09:00' }],
     async submit({ time = '' }) {
       const moment = parseMoment(time.trim(), clock.now())

@@ -149,7 +149,7 @@ export class TopConsole implements Console {
 
   showForm(form: FormOptions): void {
     const submit: FormOptions['submit'] = (texts) => this.#track(form.title, form.submit(texts))
-    this.#form = new Form({ ...form, submit }, this.redraw)
+    this.#form = new Form(form.isForView ? form : { ...form, submit }, this.redraw)
   }
 
   say(text: string, tone: Tone = 'plain'): void {

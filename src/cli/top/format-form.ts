@@ -17,6 +17,7 @@ export function createFormatForm(
   return {
     title: 'Decode records as',
     fields: fields.map((field) => ({ ...field, text: texts[field.name] ?? '' })),
+    isForView: true,
     async submit(typed) {
       const [key, value, name] = fields.map((field) => typed[field.name]?.trim() || undefined)
       const formats = {

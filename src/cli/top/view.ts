@@ -108,6 +108,8 @@ export type FieldTexts = { readonly [name: string]: string }
 export interface FormOptions {
   readonly title: string
   readonly fields: readonly Field[]
+  /** Set if it only changes the screen, and not the cluster. */
+  readonly isForView?: boolean
   /**
    * Resolves with a sentence about the result. After an error, the form shows its message and stays
    * open.

@@ -176,6 +176,16 @@ describe.skipIf(!hasTerminals)('prompts (needs `script` of util-linux)', () => {
     },
   )
 
+  test('top quits with 0 right after a form that changes nothing', async () => {
+    await fill('browsed', 1)
+    const top = runFullScreen(session, 'exec jackdaw top', { columns: 200, rows: 40 })
+    await top.until('browsed')
+    top.type('/browsed\r\rt')
+    await top.until('Jump to a time')
+    top.type('5m\r\u0003')
+    expect((await top.finished).code).toBe(0)
+  })
+
   test('a copy in top is refused if a rollback gave its offset to another record', async () => {
     await run('jackdaw topics create twins && jackdaw checkpoint && jackdaw produce twins shown')
     const top = startTop()
