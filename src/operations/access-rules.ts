@@ -1,6 +1,6 @@
 /** Creates and deletes ACLs. */
 import { UserError } from '../base/user-error.ts'
-import { createAcls, deleteAcls } from '../client/admin/acls.ts'
+import { createAcls, deleteAcls, describeAcls } from '../client/admin/acls.ts'
 import type { Cluster } from '../client/cluster.ts'
 import { aclOf, type Rule } from '../inspect/access/rules.ts'
 
@@ -9,6 +9,8 @@ export const addRules = (cluster: Cluster, rules: readonly Rule[]): Promise<void
 
 /** As a filter, an ACL matches only itself. */
 export async function removeRule(cluster: Cluster, rule: Rule): Promise<void> {
-  const removed = await deleteAcls(cluster, [aclOf(rule)])
-  if (removed.length === 0) throw new UserError('this ACL has already been removed')
+  // A deletion that is retried after a lost response matches nothing, so its answer can't tell.
+  if ((await describeAcls(cluster, aclOf(rule))).length === 0)
+    throw new UserError('this ACL has already been removed')
+  await deleteAcls(cluster, [aclOf(rule)])
 }

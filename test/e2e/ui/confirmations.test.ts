@@ -247,6 +247,15 @@ describe.skipIf(!hasBrowser)(`confirmations in the web UI${missingBrowser}`, () 
     await shows('This ACL has already been removed')
   })
 
+  test('removing an ACL succeeds although its first response is lost', async () => {
+    await run('acls --add --allow-principal User:lost --operation Read --topic unanswered')
+    await ui.open('/access')
+    await page.getByRole('row').filter({ hasText: 'unanswered' }).getByRole('button').click()
+    const change = () => run('jackdaw fail DeleteAcls --drop-response')
+    expect(await interpose(page, 'removeRule', { confirm: click('Remove ACL'), change })).toBe('')
+    expect(await run('acls --list')).not.toContain('User:lost')
+  })
+
   describe('archived records', () => {
     async function archive(name: string, count: number, options = {}) {
       const group = await startRejecting(session, name)
@@ -306,6 +315,22 @@ describe.skipIf(!hasBrowser)(`confirmations in the web UI${missingBrowser}`, () 
       }
       await interpose(page, 'forgetGivenUp', { confirm: click('Forget'), change })
       expect(await before.countArchived()).toBe(5)
+    })
+
+    test("a tick doesn't pass to the record that gets its offset after a rollback", async () => {
+      const before = await startRejecting(session, 'unticked')
+      onTestFinished(before.close)
+      await run('jackdaw checkpoint')
+      await before.reject(2)
+      await ui.open('/groups/unticked')
+      const tick = page.getByLabel('Select offset 1')
+      await tick.check()
+      await run('jackdaw rollback')
+      await tick.waitFor({ state: 'detached' })
+      const after = await joinRejecting(session, 'unticked', 'successor')
+      onTestFinished(after.close)
+      await after.reject(3)
+      expect(await tick.isChecked()).toBe(false)
     })
 
     test('"all" covers more ranges and rows than the page holds', async () => {

@@ -1,6 +1,6 @@
 /** The records of a share group that are in work, and those that it has given up. */
 
-import { useState } from 'preact/hooks'
+import { useEffect, useState } from 'preact/hooks'
 import { exactText, plural } from '../../../base/format.ts'
 import {
   countOf,
@@ -116,6 +116,10 @@ function GivenUpTable({ group, deliveries }: Shown) {
     setTicked(next)
   }
   const some = rows.filter(isTicked)
+  // After a rollback, another record can get the offset of one that has left the list.
+  useEffect(() => {
+    if (some.length < ticked.size) setTicked(new Set(some.map(rangeKey)))
+  })
   const wanted: Wanted = some.length > 0 ? { group, ranges: some } : { group }
   const which = some.length > 0 ? exactText(some.length) : 'all'
   const tickCell = (row: GivenUp) => (
