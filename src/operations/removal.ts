@@ -57,7 +57,7 @@ async function refuseCompacted(cluster: Cluster, name: string): Promise<void> {
   const found = (await describeConfigs(cluster, [resource], { names: [policyName] })).get(resource)!
   const policy = found.ok ? found.value.find((entry) => entry.name === policyName)?.value : null
   if (!policy?.includes('compact') || policy.includes('delete')) return
-  const text = `${name} is compacted, and Kafka only deletes records if ${policyName} includes delete`
+  const text = `topic ${name} is compacted, and Kafka only deletes records if ${policyName} includes delete`
   throw new KafkaError('POLICY_VIOLATION', text)
 }
 

@@ -3,9 +3,8 @@
  * election truncates a log, and new records then get those offsets under the same topic ID.
  */
 
-import { listEpochEnds } from '../client/admin/epoch-ends.ts'
+import { findTruncations } from '../client/admin/epoch-ends.ts'
 import type { Cluster } from '../client/cluster.ts'
-import { orThrow } from '../client/result.ts'
 import { keyOf, type TopicPartition } from '../client/topic-partition.ts'
 import { readRecords } from '../inspect/messages/records-at.ts'
 import type { Match } from '../inspect/messages/scan.ts'
@@ -35,15 +34,8 @@ export async function ensureNotTruncated(
   cluster: Cluster,
   shown: readonly ShownOffset[],
 ): Promise<void> {
-  const outdated = shown.flatMap(({ leaderEpoch = -1, ...at }) => {
-    const current = cluster.leaderOf(at.topic, at.partition)?.epoch ?? -1
-    return leaderEpoch >= 0 && current > leaderEpoch ? { ...at, leaderEpoch } : []
-  })
-  if (outdated.length === 0) return
-  for (const [at, result] of await listEpochEnds(cluster, outdated)) {
-    const end = orThrow(result)
-    if (end !== null && end < at.offset) throw explainTruncation(at)
-  }
+  const [first] = await findTruncations(cluster, shown)
+  if (first !== undefined) throw explainTruncation(first)
 }
 
 /** Throws if another record has the offset of one that was shown. One that is gone passes. */
@@ -63,6 +55,6 @@ export async function ensureSameRecords(
 }
 
 function explainTruncation(at: TopicPartition): KafkaError {
-  const text = `${keyOf(at)} was rolled back or truncated meanwhile, so nothing was changed`
+  const text = `partition ${keyOf(at)} was rolled back or truncated meanwhile, so nothing was changed`
   return new KafkaError('OFFSET_OUT_OF_RANGE', text)
 }

@@ -30,7 +30,7 @@ export const explainMissingPartition = (
 ): KafkaError =>
   new KafkaError(
     'UNKNOWN_TOPIC_OR_PARTITION',
-    `${topic} has no partition ${partition}; its partitions are 0 to ${count - 1}`,
+    `topic ${topic} has no partition ${partition}; its partitions are 0 to ${count - 1}`,
   )
 
 /** The topic that a question was about. A script has seen none, so it has no ID. */

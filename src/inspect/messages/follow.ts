@@ -21,6 +21,8 @@ type FollowOptions = {
   readonly onScanned: (scanned: Scanned, bytes: number) => void
   /** Called after each fetch that has advanced the positions, also without matches. */
   readonly onMatches: (matches: readonly Match[], skipped: number) => Promise<void> | void
+  /** Called right before each fetch. A promise says that the positions are being checked. */
+  readonly checkLeaders: () => Promise<void> | null
   /** Called if the offset `from` doesn't exist, so that a partition continues at `to`. */
   readonly onMoved: (partition: number, from: bigint, to: bigint) => void
   /** Called whenever a fetch has waited in vain for new records. */
@@ -43,6 +45,11 @@ export async function follow(
   const { cluster, topic, reader, signal } = options
   const { clock } = cluster.settings.host
   while (signal?.aborted !== true) {
+    const checking = options.checkLeaders()
+    if (checking !== null) {
+      await untilAborted(checking, signal)
+      continue
+    }
     const began = clock.monotonic()
     const wanted = [...positions].map(([partition, offset]) => ({
       ...{ partition, offset, bytesMax: partitionBytesMax },

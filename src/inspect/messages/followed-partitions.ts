@@ -1,8 +1,10 @@
 /** Where a search that follows a topic is in each partition, also in those that join it later. */
+import { findTruncations, hasLaterLeader } from '../../client/admin/epoch-ends.ts'
 import type { Cluster } from '../../client/cluster.ts'
+import type { TopicPartition } from '../../client/topic-partition.ts'
 import { pause } from '../../host/clock.ts'
 import { ignoreKafkaError } from '../../protocol/errors.ts'
-import { isContinuation } from './coverage.ts'
+import { isContinuation, isFollowing } from './coverage.ts'
 import { findRanges, positionsIn, type SearchRanges } from './ranges.ts'
 import type { Bookmark, MessageQuery, Positions, SearchProgress } from './types.ts'
 import { untilAborted } from './until-aborted.ts'
@@ -10,8 +12,22 @@ import { untilAborted } from './until-aborted.ts'
 /** A fetch doesn't reveal that a partition was added, so the metadata is polled. */
 const lookEveryMs = 1000
 
-const toPositions = (offsets: Iterable<[number, bigint]>): Positions =>
-  [...offsets].map(([partition, offset]) => ({ partition, offset }))
+/** The query whose positions are moved back to where a log was truncated since its bookmark. */
+export async function rewindTruncated(
+  cluster: Cluster,
+  query: MessageQuery,
+): Promise<MessageQuery> {
+  const { topic, from } = query
+  if (!isFollowing(query) || typeof from !== 'object' || !('newer' in from)) return query
+  const reachable = from.newer
+    .map((at) => ({ topic, ...at }))
+    .filter((at) => cluster.outages.findSkippable(at) === null)
+  // A partition that is out keeps its epoch, and is checked when it joins.
+  const cuts = await findTruncations(cluster, reachable, () => {})
+  const ends = new Map(cuts.map(({ partition, end }) => [partition, end]))
+  const newer = from.newer.map((at) => ({ ...at, offset: ends.get(at.partition) ?? at.offset }))
+  return { ...query, from: { newer } }
+}
 
 export class FollowedPartitions {
   /** The next offset of each partition that is being read. */
@@ -20,6 +36,8 @@ export class FollowedPartitions {
   readonly #query: MessageQuery
   /** The next offset of each partition that waits for its leader. */
   readonly #waiting = new Map<number, bigint>()
+  /** The leader's epoch under which each of these offsets was reached. */
+  readonly #epochs = new Map<number, number | undefined>()
   /** The partitions that have been offline from the start, so that no offset is known. */
   readonly #offline = new Set<number>()
   readonly #since: number
@@ -37,6 +55,8 @@ export class FollowedPartitions {
     const positions = positionsIn(from)
     this.#cluster = cluster
     this.#query = query
+    if (typeof from === 'object' && 'newer' in from)
+      for (const { partition, leaderEpoch } of from.newer) this.#epochs.set(partition, leaderEpoch)
     this.#since = offline?.since ?? cluster.settings.host.clock.now()
     for (const partition of [...ranges.ranges.map((range) => range.partition), ...skipped]) {
       const isUnplaced = from === 'live' && skipped.includes(partition)
@@ -49,7 +69,7 @@ export class FollowedPartitions {
   get bookmark(): Bookmark {
     const offline = { partitions: [...this.#offline], since: this.#since }
     return {
-      next: toPositions([...this.offsets, ...this.#waiting]),
+      next: this.#toPositions([...this.offsets, ...this.#waiting]),
       ...(this.#offline.size > 0 && { offline }),
     }
   }
@@ -60,6 +80,50 @@ export class FollowedPartitions {
       ...(this.#truncated.size > 0 && { truncated: [...this.#truncated] }),
       ...(this.#joinedByTime.size > 0 && { joinedByTime: [...this.#joinedByTime] }),
     }
+  }
+
+  #toPositions(offsets: readonly [number, bigint][]): Positions {
+    return offsets.map(([partition, offset]) => ({
+      partition,
+      offset,
+      leaderEpoch: this.#epochs.get(partition),
+    }))
+  }
+
+  #findEpoch(partition: number): number | undefined {
+    return this.#cluster.leaderOf(this.#query.topic, partition)?.epoch
+  }
+
+  /** Takes the positions that a read has just reached. */
+  advance(positions: Positions): void {
+    for (const { partition, offset } of positions) {
+      this.offsets.set(partition, offset)
+      this.#epochs.set(partition, this.#findEpoch(partition) ?? this.#epochs.get(partition))
+    }
+  }
+
+  /**
+   * Moves each offset back if a new leader has truncated the log below it. Null if no leader is
+   * new. A leader refuses a fetch with an older epoch, so a check before each fetch misses nothing.
+   */
+  checkLeaders(topicId: string): Promise<void> | null {
+    const { topic } = this.#query
+    const outdated = this.#toPositions([...this.offsets])
+      .map((at) => ({ topic, ...at }))
+      .filter((at) => hasLaterLeader(this.#cluster, at))
+    if (outdated.length === 0 || !this.#cluster.cache.lists(topic, topicId)) return null
+    const epochs = new Map(outdated.map(({ partition }) => [partition, this.#findEpoch(partition)]))
+    const onOutage = ({ partition }: TopicPartition) => {
+      epochs.delete(partition)
+      this.suspend(partition)
+    }
+    return findTruncations(this.#cluster, outdated, onOutage).then((cuts) => {
+      for (const [partition, epoch] of epochs) this.#epochs.set(partition, epoch)
+      for (const { partition, end } of cuts) {
+        this.offsets.set(partition, end)
+        this.#truncated.add(partition)
+      }
+    })
   }
 
   /** Notes that the offset `from` doesn't exist, and that reading continues at `to`. */
@@ -115,6 +179,7 @@ export class FollowedPartitions {
       if (this.#offline.delete(partition)) this.#joinedByTime.add(partition)
       this.#waiting.delete(partition)
       this.offsets.set(partition, start)
+      this.#epochs.set(partition, this.#epochs.get(partition) ?? this.#findEpoch(partition))
     }
   }
 }

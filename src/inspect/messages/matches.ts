@@ -12,7 +12,7 @@ import { isContinuation, isFollowing } from './coverage.ts'
 import { explainMissingPartition, findExistingTopic } from './existing-topic.ts'
 import { type RecordFilter, recordFilter } from './filter.ts'
 import { follow } from './follow.ts'
-import { FollowedPartitions } from './followed-partitions.ts'
+import { FollowedPartitions, rewindTruncated } from './followed-partitions.ts'
 import { PatternGuard } from './pattern-guard.ts'
 import { type OffsetRange, SearchPlan, type Window } from './plan.ts'
 import { findRanges, positionsIn, type SearchRanges } from './ranges.ts'
@@ -85,7 +85,7 @@ export async function searchMatches(
   const skipped = new Map(leaderless)
   const ranges = await findRanges(
     cluster,
-    query,
+    await rewindTruncated(cluster, query),
     partitions.filter((partition) => !skipped.has(partition)),
   )
   for (const [partition, error] of ranges.outages) {
@@ -141,10 +141,10 @@ async function choosePartitions(cluster: Cluster, query: MessageQuery) {
   const { topic, topicId, partitions, from, filter = {} } = query
   const known = await findExistingTopic(cluster, topic, topicId)
   const count = known.partitions.length
-  const absent = partitions?.find((partition) => !(partition >= 0 && partition < count))
-  // A search that follows waits for the partition to be added.
-  if (absent !== undefined && !isFollowing(query))
-    throw explainMissingPartition(topic, absent, count)
+  // A search that follows waits for a partition to be added.
+  const end = isFollowing(query) ? Number.POSITIVE_INFINITY : count
+  const absent = partitions?.find((at) => !(Number.isInteger(at) && at >= 0 && at < end))
+  if (absent !== undefined) throw explainMissingPartition(topic, absent, count)
   // It also takes the partitions that were added since its positions.
   const positions = isFollowing(query) ? null : positionsIn(from)
   const isChosen = partitions !== undefined || isContinuation(from)
@@ -290,6 +290,7 @@ class Search {
         if (matches.length > 0) await this.#handOut(matches, skipped)
         void events.onAdvance?.(followed.bookmark)
       },
+      checkLeaders: () => followed.checkLeaders(topicId),
       onMoved: (partition, from, to) => {
         followed.noteMove(partition, from, to)
         void events.onAdvance?.(followed.bookmark)
@@ -301,7 +302,7 @@ class Search {
   }
 
   #advance(followed: FollowedPartitions, positions: Positions): Promise<void> | void {
-    for (const { partition, offset } of positions) followed.offsets.set(partition, offset)
+    followed.advance(positions)
     return this.#given.events.onAdvance?.(followed.bookmark)
   }
 

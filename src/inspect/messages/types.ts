@@ -64,7 +64,12 @@ export interface MessageFilter {
   readonly where?: readonly string[]
 }
 
-export type Positions = readonly { readonly partition: number; readonly offset: bigint }[]
+export type Positions = readonly {
+  readonly partition: number
+  readonly offset: bigint
+  /** In a bookmark, the leader's epoch when the offset was reached, which reveals a truncation. */
+  readonly leaderEpoch?: number | undefined
+}[]
 
 /** The timestamp tells a listed record from another that gets its offset after a truncation. */
 export type ShownRecord = Positions[number] & { readonly timestamp?: bigint }

@@ -66,7 +66,8 @@ function rewind(bookmark: Bookmark, rows: TailView<MessageRow>): Bookmark {
     const { partition, offset } = rows.at(index)!
     offsets.set(partition, smaller(offsets.get(partition)!, BigInt(offset)))
   }
-  return { ...bookmark, next: [...offsets].map(([partition, offset]) => ({ partition, offset })) }
+  const next = bookmark.next.map((at) => ({ ...at, offset: offsets.get(at.partition)! }))
+  return { ...bookmark, next }
 }
 
 /** The server has understood the query and refused it, for example for an invalid filter. */

@@ -228,9 +228,11 @@ describe.skipIf(!hasBrowser)(`records in a browser${missingBrowser}`, () => {
 
     test("a bookmark of a partition that the topic doesn't have claims no search", async () => {
       await run('jackdaw topics create shrunk -p 2 && jackdaw produce shrunk kept')
-      await open('/topics/shrunk?partition=7&filter=kept')
-      await page.getByText('has no partition 7; its partitions are 0 to 1').waitFor()
-      expect(await page.getByText('were searched').count()).toBe(0)
+      for (const partition of ['7', '0.5']) {
+        await open(`/topics/shrunk?partition=${partition}&filter=kept`)
+        await page.getByText(`Topic shrunk has no partition ${partition};`).waitFor()
+        expect(await page.getByText('were searched').count()).toBe(0)
+      }
     })
 
     test.runIf(hasKcat)("kcat's key is found, listed to the end, and followed", async () => {
@@ -329,6 +331,36 @@ describe.skipIf(!hasBrowser)(`records in a browser${missingBrowser}`, () => {
       await page.getByText(/^Live, .*scanned/).waitFor()
       await run('jackdaw produce chosen -p 0 resumed')
       await expectValues('first', 'resumed')
+    })
+
+    test.each([
+      ['while it follows', 'rewound', async () => async () => {}],
+      ['while its tab is hidden', 'unseen', hide],
+    ])(
+      'the list has the records that reuse offsets after a rollback %s',
+      async (_, topic, away) => {
+        await follow(topic)
+        await run(`jackdaw checkpoint && jackdaw produce ${topic} undone`)
+        await expectValues('undone')
+        const back = await away()
+        // The server sees the log only after it has grown past the old offset.
+        ui.child.kill('SIGSTOP')
+        await run(`jackdaw rollback && printf 'a\\nb\\n' | jackdaw produce ${topic}`).finally(() =>
+          ui.child.kill('SIGCONT'),
+        )
+        await back()
+        await expectValues('undone', 'a', 'b')
+        await page.getByText('The log was truncated in partition 0').waitFor()
+      },
+    )
+
+    test('the list repeats nothing after a restart, which only changes the epoch', async () => {
+      await follow('elected')
+      await run('jackdaw produce elected first')
+      await expectValues('first')
+      await run('jackdaw restart && jackdaw produce elected second')
+      await expectValues('first', 'second')
+      expect(await page.getByText('truncated').count()).toBe(0)
     })
 
     test('a hidden tab misses and repeats nothing, whatever the timestamps', async () => {
