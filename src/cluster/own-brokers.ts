@@ -6,7 +6,7 @@
 import { X509Certificate } from 'node:crypto'
 import { dirname } from 'node:path'
 import { bootPath, lastRunPath, logEndsPath } from '../broker/history-files.ts'
-import { hasJackdawFiles } from '../broker/log-directory-files.ts'
+import { hasJackdawFiles, skimClusterId } from '../broker/log-directory-files.ts'
 import { findKind, isFile, listFiles, readStart } from '../host/files.ts'
 import {
   additionPath,
@@ -32,6 +32,10 @@ export function listOwnBrokers(home: Home): number[] {
     .map(Number)
   return [...new Set(numbers)].filter((id) => isOwnBroker(home, id)).sort((a, b) => a - b)
 }
+
+/** Undefined if no broker has been formatted in the directory itself. */
+export const findClusterId = (home: Home): string | undefined =>
+  listOwnBrokers(home).flatMap((id) => skimClusterId(dataPath(home, id)) ?? [])[0]
 
 function isOwnBroker(home: Home, id: number): boolean {
   const matches = (path: string, pattern: RegExp) => {

@@ -316,8 +316,8 @@ test('a live search returns new records until it is stopped, and the offsets whe
   expect(skipped).toBe(7)
   expect(result).toMatchObject({ why: 'stopped', progress: { tested: 11, found: 11 } })
   expect(result.newer).toEqual([
-    { partition: 0, offset: 11n },
-    { partition: 1, offset: 20n },
+    { partition: 0, offset: 11n, leaderEpoch: 0 },
+    { partition: 1, offset: 20n, leaderEpoch: 0 },
   ])
 })
 
