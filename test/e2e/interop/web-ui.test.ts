@@ -73,7 +73,10 @@ test.skipIf(!hasBrowser || apacheClasspath() === null)(
     })
     await reads(records, /^namesake\n$/)
 
+    // A new server has never seen the old topic.
+    await ui.restart('--cluster real')
     await page.reload()
+    await button('Unlock').click()
     await page.getByRole('gridcell', { name: 'namesake' }).waitFor()
     await button('Delete …').click()
     await button('Delete topic').click()

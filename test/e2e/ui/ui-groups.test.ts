@@ -6,6 +6,7 @@ import { Cluster } from '../../../src/client/cluster.ts'
 import { hasBrowser, missingBrowser, startBrowser, visit } from '../../support/browser.ts'
 import { end, type Running } from '../../support/processes.ts'
 import { ack, RawShareSession } from '../../support/share-session.ts'
+import { until } from '../../support/until.ts'
 import { newSession, type Session } from '../session.ts'
 
 const waitMs = 60_000
@@ -127,7 +128,9 @@ describe.skipIf(!hasBrowser)(`groups and configs in a browser${missingBrowser}`,
     }
     const member = { groupId, memberId: 'anna-id', topicId: cluster.cache.idOf(topic)! }
     const worker = new RawShareSession(await cluster.broker(1), member)
-    await worker.fetch()
+    await until(async () =>
+      expect((await worker.fetch()).partitions[0]?.acquiredRecords).toHaveLength(1),
+    )
     expect(await worker.acknowledge([[0, 0, ack.reject]])).toBe('NONE')
     await page.getByRole('gridcell', { name: 'rejected' }).waitFor()
   })

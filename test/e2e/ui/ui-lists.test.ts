@@ -126,8 +126,8 @@ describe.skipIf(!hasBrowser)(`records in a browser${missingBrowser}`, () => {
       await write('busy', records)
       await open('/topics/busy')
       await button('Save as JSON').waitFor()
+      await poll(readValues).toHaveLength(12)
       const listed = await readValues()
-      expect(listed).toHaveLength(12)
       keepWriting('busy')
       await session.until('jackdaw find busy w14', (text) => text !== '')
 
@@ -200,6 +200,8 @@ describe.skipIf(!hasBrowser)(`records in a browser${missingBrowser}`, () => {
       )
       const values = splitCsv(await save('CSV')).map((cells) => cells.at(-1))
       expect(values).toEqual(['kept', 'aborted', 'committed', 'open'])
+      // It would keep later tests from taking a checkpoint.
+      await producer.endTransaction({ committed: false })
     })
 
     test('a file has the matches of a filter, with those of "Show more"', async () => {

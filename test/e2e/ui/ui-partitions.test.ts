@@ -5,7 +5,7 @@ import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { hasBrowser, missingBrowser, startBrowser } from '../../support/browser.ts'
 import { which } from '../../support/project.ts'
-import { startWebUi, type WebUi } from '../../support/web-ui.ts'
+import { interpose, startWebUi, type WebUi } from '../../support/web-ui.ts'
 import { newSession, type Session } from '../session.ts'
 
 // Of 12 partitions, the key u4 has 6 in Java and 5 in librdkafka.
@@ -140,13 +140,12 @@ describe.skipIf(!hasBrowser || which('kcat') === null)(
       const recreate = () => run('jackdaw topics delete anew && jackdaw topics create anew')
       await run('jackdaw topics create anew && jackdaw produce source v')
       await openProduce('anew')
-      await recreate()
-      await click('Produce')
-      await dialog().getByText('anew was deleted and recreated').waitFor()
+      await interpose(page, 'produce', { confirm: () => click('Produce'), change: recreate })
+      // If the page has noticed the gap, a notice replaces the dialog.
+      await page.getByText('anew was deleted and recreated').first().waitFor()
       await openResend('source', 'anew')
       await dialog().locator('option[value=anew]').waitFor({ state: 'attached' })
-      await recreate()
-      await click('Send')
+      await interpose(page, 'resend', { confirm: () => click('Send'), change: recreate })
       await dialog().getByText('anew was deleted and recreated').waitFor()
       expect(await run('get-offsets --topic anew')).toBe('anew:0:0\n')
     })
