@@ -38,7 +38,7 @@ export function notSearched({
     sentences.push(`up to ${exactText(deleted)} records were deleted before they could be read`)
   if (truncated.length > 0)
     sentences.push(
-      `the log was truncated in ${namePartitions(truncated)}, so records may be gone or missing`,
+      `the log was truncated in ${namePartitions(truncated.toSorted((a, b) => a - b))}, so records may be gone or missing`,
     )
   if (joinedByTime.length > 0)
     sentences.push(

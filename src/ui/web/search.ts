@@ -70,6 +70,20 @@ function rewind(bookmark: Bookmark, rows: TailView<MessageRow>): Bookmark {
   return { ...bookmark, next }
 }
 
+/** The lowest offset in each partition to which a live search has gone back since `before`. */
+function findCuts(
+  before: Bookmark | null,
+  places: readonly { readonly partition: number; readonly offset: bigint | string }[],
+): Map<number, bigint> {
+  const reached = new Map(before?.next.map(({ partition, offset }) => [partition, offset]))
+  const cuts = new Map<number, bigint>()
+  for (const { partition, offset } of places) {
+    if (BigInt(offset) < (cuts.get(partition) ?? reached.get(partition) ?? 0n))
+      cuts.set(partition, BigInt(offset))
+  }
+  return cuts
+}
+
 /** The server has understood the query and refused it, for example for an invalid filter. */
 const isRefusal = (error: unknown): boolean => error instanceof CallError && error.status === 200
 
@@ -206,7 +220,12 @@ export class Search {
         state = { ...state, result: earlier === null ? result : joinResults(earlier, result) }
       }
       if (bookmark !== undefined) {
-        this.#bookmark = fromWire(bookmark)
+        const next: Bookmark = fromWire(bookmark)
+        // The log was truncated, and other records get the offsets of these rows.
+        const cuts = findCuts(this.#bookmark, [...found, ...next.next])
+        if (cuts.size > 0)
+          this.#tail.remove((row) => BigInt(row.offset) >= (cuts.get(row.partition) ?? Infinity))
+        this.#bookmark = next
         state = { ...state, isFollowing: true, error: null }
       }
       this.#tail.add(found)

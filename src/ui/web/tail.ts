@@ -25,6 +25,10 @@ export class Tail<Item> {
     if (this.#items.length > 2 * keptMax) this.#items = this.#items.slice(-keptMax)
   }
 
+  remove(isObsolete: (item: Item) => boolean): void {
+    this.#items = this.#items.filter((item) => !isObsolete(item))
+  }
+
   /** Items per second in the last seconds. */
   perSecond(at: number): number {
     const counts = this.#counts

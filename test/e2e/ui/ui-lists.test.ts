@@ -342,8 +342,10 @@ describe.skipIf(!hasBrowser)(`records in a browser${missingBrowser}`, () => {
       'the list has the records that reuse offsets after a rollback %s',
       async (_, topic, away) => {
         await follow(topic)
-        await run(`jackdaw checkpoint && jackdaw produce ${topic} undone`)
-        await expectValues('undone')
+        await run(
+          `jackdaw produce ${topic} kept && jackdaw checkpoint && jackdaw produce ${topic} undone`,
+        )
+        await expectValues('kept', 'undone')
         const back = await away()
         // The server sees the log only after it has grown past the old offset.
         ui.child.kill('SIGSTOP')
@@ -351,7 +353,7 @@ describe.skipIf(!hasBrowser)(`records in a browser${missingBrowser}`, () => {
           ui.child.kill('SIGCONT'),
         )
         await back()
-        await expectValues('undone', 'a', 'b')
+        await expectValues('kept', 'a', 'b')
         await page.getByText('The log was truncated in partition 0').waitFor()
       },
     )
