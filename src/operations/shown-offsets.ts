@@ -3,7 +3,7 @@
  * election truncates a log, and new records then get those offsets under the same topic ID.
  */
 
-import { findTruncations } from '../client/admin/epoch-ends.ts'
+import { type EpochOffset, findTruncations } from '../client/admin/epoch-ends.ts'
 import type { Cluster } from '../client/cluster.ts'
 import { keyOf, type TopicPartition } from '../client/topic-partition.ts'
 import { readRecords } from '../inspect/messages/records-at.ts'
@@ -11,8 +11,7 @@ import type { Match } from '../inspect/messages/scan.ts'
 import type { ResendRequest } from '../inspect/messages/types.ts'
 import { KafkaError } from '../protocol/errors.ts'
 
-export interface ShownOffset extends TopicPartition {
-  readonly offset: bigint
+export interface ShownOffset extends EpochOffset {
   /** The leader's epoch when the offset was read. A script has seen none. */
   readonly leaderEpoch: number | undefined
 }

@@ -22,24 +22,29 @@ export type TimeOrder = (text: string) => number | null
 export function compileTimeOrder(wanted: string, now: number): TimeOrder | null {
   const other = parseIsoTime(wanted) ?? parseTypedTime(wanted, now)
   if (other === null) return null
-  const isDated = /^\d{4}-|^\d{8}T/.test(wanted)
+  const orderTime = compileOrder(other, other.zoneSeconds !== null)
+  const orderDate = /^\d{4}-|^\d{8}T/.test(wanted) ? compileOrder(other, false) : orderTime
   const isDay = isPlainDate(wanted)
   return (text) => {
-    const isDate = isPlainDate(text)
+    if (!isPlainDate(text)) return orderTime(text)
     // Two dates have the order of their text, which is quicker to find.
-    if (isDate && isDay) return text === wanted ? 0 : text < wanted ? -1 : 1
-    const time = parseIsoTime(isDate ? addMidnight(text) : text)
+    if (isDay) return text === wanted ? 0 : text < wanted ? -1 : 1
+    return orderDate(`${text}T00:00`)
+  }
+}
+
+function compileOrder(other: Time, isInstant: boolean): TimeOrder {
+  const otherSeconds = isInstant ? toEpochSeconds(other) : other.clockSeconds
+  return (text) => {
+    const time = parseIsoTime(text)
     if (time === null) return null
-    const isInstant = other.zoneSeconds !== null && !(isDated && isDate)
     const seconds = isInstant ? toEpochSeconds(time) : time.clockSeconds
-    const otherSeconds = isInstant ? toEpochSeconds(other) : other.clockSeconds
     if (seconds !== otherSeconds || time.fraction === other.fraction) return seconds - otherSeconds
     return time.fraction < other.fraction ? -1 : 1
   }
 }
 
 const isPlainDate = (text: string): boolean => text.length === 10 && /^\d{4}-\d\d-\d\d$/.test(text)
-const addMidnight = (text: string): string => (isPlainDate(text) ? `${text}T00:00` : text)
 
 /** A record has a time, and the condition has something like `2 days ago` or `09:00 UTC`. */
 export class UnreadableTime extends UserError {
@@ -64,7 +69,7 @@ export const mayMeanTime = (wanted: string, isQuoted: boolean): boolean =>
  * does mean something if `wanted` is the start of such a time, as `2027-01` is.
  */
 export function isMisorderedTime(text: string, wanted: string): boolean {
-  if (parseIsoTime(addMidnight(text)) === null) return false
+  if (parseIsoTime(isPlainDate(text) ? `${text}T00:00` : text) === null) return false
   const length = Math.min(text.length, wanted.length)
   const toShape = (whole: string) => whole.slice(0, length).replaceAll(/\d/g, '0')
   const lacksMonth = Number(wanted.slice(5, 7)) > 12
