@@ -228,7 +228,7 @@ describe.skipIf(!hasBrowser)(`records in a browser${missingBrowser}`, () => {
       await expectValues('new')
     })
 
-    test("a bookmark of a partition that the topic doesn't have claims no search", async () => {
+    test("a search in a partition that doesn't exist shows an error", async () => {
       await run('jackdaw topics create shrunk -p 2 && jackdaw produce shrunk kept')
       for (const partition of ['7', '0.5']) {
         await open(`/topics/shrunk?partition=${partition}&filter=kept`)
