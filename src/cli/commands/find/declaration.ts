@@ -12,11 +12,10 @@ export const findCommand = defineCommand({
   group: 'Data',
   summary: 'Search the records of a topic',
   details: [
-    'The search starts at the newest record. The exit code is 1 if nothing matches, and 2 if the topic couldn’t be searched completely.',
+    'The search starts at the newest record. The exit code is 1 if nothing matches, and 2 after an error, or if the topic couldn’t be searched completely.',
   ],
   endsWithReader: true,
-  errorExitCode: (error) =>
-    ['ClusterError', 'AmbiguousAmount', 'UnreadableTime'].includes((error as Error).name) ? 2 : 1,
+  errorExitCode: () => 2,
   arguments: [
     { syntax: '<topic>', description: 'Topic to search', completes: 'topic' },
     { syntax: '[text]', description: 'A string to look for, or a condition as for --where' },
