@@ -80,6 +80,10 @@ export async function readTopic(
   const records: ReadRecord[] = []
   const byTopicId = new Map<string | null, ReadRecord[]>()
   let decoder: RecordDecoder | null = null
+  let failure = null as string | null
+  const onFailure = (error: string) => {
+    failure ??= error
+  }
   try {
     const described = await findTopic(cluster, topic, count ? deadline : null)
     if (described === null) return []
@@ -122,13 +126,12 @@ export async function readTopic(
         if (hidden.some(({ start, end }) => run.offset() >= start && run.offset() < end)) continue
         const isSimple = newDecoder === undefined || !mayHaveSchema(run.cursor)
         decoder ??= isSimple ? null : await newDecoder()
-        records.push(await recordOf(run, isSimple ? null : decoder))
+        records.push(await recordOf(run, isSimple ? null : decoder, onFailure))
         ofTopic.push(records.at(-1)!)
       }
     }
   } finally {
     // Not an error, because a binary value may merely look as if it had a schema.
-    const failure = decoder?.findFailure?.()
     if (failure) warnOnce([describeRegistryFailure(topic, failure)])
     await consumer.close()
     cluster.close()
@@ -172,7 +175,11 @@ async function findTopic(cluster: Cluster, topic: string, deadline: number | nul
   }
 }
 
-export async function recordOf(run: RecordRun, decoder: RecordDecoder | null): Promise<ReadRecord> {
+export async function recordOf(
+  run: RecordRun,
+  decoder: RecordDecoder | null,
+  onFailure?: (registryError: string) => void,
+): Promise<ReadRecord> {
   const { cursor, topic, partition } = run
   const keyBytes = copied(recordKey(cursor))
   const valueBytes = copied(recordValue(cursor))
@@ -191,9 +198,10 @@ export async function recordOf(run: RecordRun, decoder: RecordDecoder | null): P
     valueBytes,
     ...(decoded.schema !== undefined && { schema: decoded.schema.title }),
   }
-  const failure = decoded.schema === undefined ? decoder?.findFailure?.() : null
+  const failure = decoder?.findFailure?.(decoded)
+  if (failure) onFailure?.(failure)
   // Not enumerable, so that tests can compare a record with a plain object.
-  const json = () => parseValue(record, failure)
+  const json = () => parseValue(record, decoded.schema === undefined ? failure : null)
   const hidden = {
     json: { value: json },
     headerBytes: { value: Object.fromEntries(headers) },

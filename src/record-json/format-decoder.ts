@@ -49,10 +49,10 @@ export function withFormats(
   return {
     ...(normalizeKey && { normalizeKey }),
     mayHaveSchema: () => true,
-    decode(record) {
+    decode(record, use) {
       const key = decodeOrReport('key', record)
       const value = decodeOrReport('value', record)
-      if (key === undefined && value === undefined) return fallback?.decode(record) ?? record
+      if (key === undefined && value === undefined) return fallback?.decode(record, use) ?? record
       const merge = (rest: RecordView): RecordView =>
         withParts(rest, {
           key: key ?? recordKey(rest.cursor),
@@ -72,6 +72,7 @@ export function withFormats(
           schema: undefined,
           keySchema: undefined,
         }),
+        use,
       )
       return rest instanceof Promise ? rest.then(merge) : merge(rest)
     },
@@ -81,7 +82,7 @@ export function withFormats(
       if (problem !== undefined) return `The ${problem}`
       return value.text === undefined ? (fallback?.problemOf(record) ?? null) : null
     },
-    findFailure: () => fallback?.findFailure?.() ?? null,
+    findFailure: (decoded) => fallback?.findFailure?.(decoded) ?? null,
     lacksRegistry: () => fallback?.lacksRegistry?.() ?? false,
     refresh: () => fallback?.refresh(),
   }

@@ -49,6 +49,14 @@ export function mayHaveSchema(record: CurrentRecord): boolean {
   )
 }
 
+export interface DecodingUse {
+  /** Whether the record waits for a retry of a failed registry, instead of staying as bytes. */
+  readonly awaitsRetry: boolean
+}
+
+/** A record that is only shown can stay as bytes, but a filter would miss it. */
+export const forFilter: DecodingUse = { awaitsRetry: true }
+
 /** Finds the schemas of records. */
 export interface RecordDecoder {
   mayHaveSchema(record: CurrentRecord): boolean
@@ -58,20 +66,20 @@ export interface RecordDecoder {
    * The record with JSON in place of the parts that have a schema. A record without a known schema
    * is returned itself. A promise means that the schema must be fetched first.
    */
-  decode(record: RecordView): RecordView | Promise<RecordView>
+  decode(record: RecordView, use?: DecodingUse): RecordView | Promise<RecordView>
   /**
    * Why a record that names a schema is not decoded, as a sentence without its full stop. Null if
    * it names none, or was decoded. Call `decode` first.
    */
   problemOf(record: RecordView): string | null
   /**
-   * The error of a registry that has left a record undecoded, or null. A search that has one may
-   * have missed matches.
+   * The registry's error, if that has left a part of this result of `decode` undecoded. Null if the
+   * registry doesn't know the ID, or if the part doesn't fit its schema.
    */
-  findFailure?(): string | null
+  findFailure?(decoded: RecordView): string | null
   /** Whether a record needed the cluster's own registry, which has lost its port. */
   lacksRegistry?(): boolean
-  /** Forgets schemas that were fetched long ago. For consoles, which run for days. */
+  /** For consoles, which run for days: forgets old schemas, and retries a failed registry. */
   refresh(): void
 }
 
@@ -164,10 +172,4 @@ const sizeOf = (part: Part): number =>
 function write(bytes: Buffer, at: number, part: Part): void {
   if (typeof part === 'string') bytes.write(part, at)
   else if (part !== null) copyInto(bytes, at, part, 0, part.length)
-}
-
-/** Says that a search with this decoder is incomplete. Null if no registry has failed it. */
-export function describeUndecoded(decoder: RecordDecoder | undefined): string | null {
-  const failure = decoder?.findFailure?.() ?? null
-  return failure && `the search is incomplete, because some records couldn't be decoded: ${failure}`
 }

@@ -83,6 +83,10 @@ export function tryParseExpression(text: string): Expression | null {
 export const listComparisons = (expression: Expression): Comparison[] =>
   expression.kind === 'comparison' ? [expression] : expression.parts.flatMap(listComparisons)
 
+/** The fields that a valid condition reads. */
+export const listFields = (text: string): string[] =>
+  listComparisons(parseExpression(text, '')).map(({ field }) => field)
+
 class Parser {
   readonly #text: string
   readonly #name: string

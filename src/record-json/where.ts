@@ -32,7 +32,6 @@ import {
   type Comparison,
   ConditionError,
   type Expression,
-  listComparisons,
   parseExpression,
 } from './where-syntax.ts'
 import { compileTimeOrder, isMisorderedTime, mayMeanTime, UnreadableTime } from './where-times.ts'
@@ -125,10 +124,6 @@ export function joinConditions(conditions: readonly Condition[]): Condition {
     }
   }
 }
-
-/** Whether a valid condition looks into JSON values. */
-export const readsJsonFields = (text: string): boolean =>
-  listComparisons(parseExpression(text, '')).some(({ field }) => field.startsWith('$'))
 
 /** The values whose order is in doubt. */
 interface Doubts {

@@ -2,7 +2,8 @@ import { describe, expect, test } from 'vitest'
 import { filterOf } from '../../src/inspect/messages/filter-text.ts'
 import { RecordCursor } from '../../src/protocol/batch/cursor.ts'
 import { encodeBatch } from '../../src/protocol/batch/encode.ts'
-import { parseWhere, readsJsonFields } from '../../src/record-json/where.ts'
+import { parseWhere } from '../../src/record-json/where.ts'
+import { listFields } from '../../src/record-json/where-syntax.ts'
 
 const given = { now: 1700000060000, name: '--where' }
 
@@ -205,10 +206,10 @@ test.each([
 })
 
 test.each([
-  ['key=a or ($.id=1)', true],
-  ['value=$5', false],
-])('%s reads JSON fields: %s', (condition, expected) => {
-  expect(readsJsonFields(condition)).toBe(expected)
+  ['key=a or ($.id=1)', ['key', '$.id']],
+  ['value=$5', ['value']],
+])('%s reads the fields %j', (condition, expected) => {
+  expect(listFields(condition)).toEqual(expected)
 })
 
 test.each([

@@ -18,6 +18,7 @@ import {
 } from '../../cluster/registry.ts'
 import { clusterHost as host } from '../../cluster/system-host.ts'
 import { findListeningBroker, searchHomes, splitAddress } from '../../cluster/user-homes.ts'
+import { unlessUnreadable } from '../../host/files.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import { schemaTopicName } from '../../protocol/names.ts'
 import { type LostPort, LostRegistry } from '../../registry/client/lost-registry.ts'
@@ -86,6 +87,14 @@ export function hasOwnSchemas(target: TargetOptions, machine: Machine): boolean 
   const home = findAddressed(target, machine)?.home
   if (home === undefined || runningRegistry(host, home) === null) return false
   return hasStoredTopic(host, home, schemaTopicName)
+}
+
+/** Whether the addressed cluster has ever stored a schema, even if its registry isn't running. */
+export function storesSchemas(target: TargetOptions, machine: Machine): boolean {
+  const home = findAddressed(target, machine)?.home
+  if (home === undefined) return false
+  // A read is no reason to fail on a file that was broken after its broker started.
+  return unlessUnreadable(() => hasStoredTopic(host, home, schemaTopicName)) ?? false
 }
 
 /** For brokers on this machine. */

@@ -25,6 +25,8 @@ export async function openDecoder(
       loadFinder()
         .then(({ isRegistryNamed }) => isRegistryNamed(options, machine))
         .catch(() => true),
+    storesSchemas: async () =>
+      (await import('./local-registry.ts')).storesSchemas(options, machine),
     findLostPort: async () => (await import('./local-registry.ts')).findLostPort(options, machine),
     marksBorrowed,
     clock: machine.clock,

@@ -495,7 +495,9 @@ export class RecordsView implements View {
       const percent = Math.floor(share * 100)
       return `${text}: ${found} found in ${plural(tested, 'record')}${back} (${percent}%). Esc stops`
     }
-    if (found === 0) return `${text}: no matches in ${plural(tested, 'record')}. Esc shows all`
+    if (found === 0 && isWhole)
+      return `${text}: no matches in ${plural(tested, 'record')}. Esc shows all`
+    if (found === 0) return `${text}: 0 found so far. Esc shows all`
     if (!this.#hasNewest) return `${text}: ${found} found so far. G finds the newest, Esc shows all`
     if (this.#older === null) {
       return `${text}: ${found} found${isWhole ? ', all records searched' : ''}. Esc shows all`

@@ -1,6 +1,12 @@
 /** What a search has covered, and how it continues. The web UI's page uses this too. */
 import { notSearched } from './not-searched.ts'
-import type { MessageQuery, SearchProgress, SearchResult, SearchStart } from './types.ts'
+import type {
+  MessageQuery,
+  SearchProgress,
+  SearchResult,
+  SearchStart,
+  Unsearched,
+} from './types.ts'
 
 /** Whether the search has left records unread because it assumed that they can't match. */
 export const hasShortcut = ({ partitionOfKey, isCutAtUntil }: SearchResult): boolean =>
@@ -40,6 +46,9 @@ const unite = (one: readonly number[] = [], other: readonly number[] = []): numb
   ...new Set([...one, ...other]),
 ]
 
+const add = (earlier?: Unsearched, later?: Unsearched): Unsearched | undefined =>
+  earlier && later ? { ...earlier, count: earlier.count + later.count } : (earlier ?? later)
+
 /** The progress of a search together with that of the one which it continues. */
 export function joinProgress(earlier: SearchProgress, later: SearchProgress): SearchProgress {
   const { outages: before = [] } = earlier
@@ -52,6 +61,7 @@ export function joinProgress(earlier: SearchProgress, later: SearchProgress): Se
     fetchedBytes: earlier.fetchedBytes + later.fetchedBytes,
     found: earlier.found + later.found,
     unreadable: earlier.unreadable + later.unreadable,
+    undecoded: add(earlier.undecoded, later.undecoded),
     withoutLeader: outages.map(({ partition }) => partition),
     outages,
     deleted: (earlier.deleted ?? 0) + (later.deleted ?? 0),

@@ -18,7 +18,12 @@ export type RecordFilter = {
   mayMatch(bytes: Uint8Array, start: number, end: number): boolean
   readonly matches: Test
   /** Set if records may have schemas. The bytes of such records say nothing about them. */
-  readonly decoded?: { readonly decoder: RecordDecoder; readonly matches: Test }
+  readonly decoded?: {
+    readonly decoder: RecordDecoder
+    readonly matches: Test
+    /** The registry's error, if it has left a record undecoded that is part of the search. */
+    readonly findFailure: (decoded: RecordView) => string | null
+  }
 }
 
 /** A promise stands for a slow regular expression, and gives null if the search is aborted. */
@@ -31,6 +36,10 @@ type Given = {
   readonly guard?: PatternGuard
   readonly signal?: AbortSignal | undefined
 }
+
+/** Whether the filter needs records to be decoded. A period alone doesn't. */
+export const readsContent = ({ text = '', key, where = [] }: MessageFilter): boolean =>
+  text !== '' || key !== undefined || where.length > 0
 
 /** Null if every record matches. Throws a ConditionError. */
 export function recordFilter(

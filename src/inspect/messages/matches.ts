@@ -7,10 +7,10 @@ import { TopicDeleted } from '../../client/deleted-topic.ts'
 import { findKeyPartition } from '../../client/producer/key-partition.ts'
 import { TopicReader } from '../../client/topic-reader.ts'
 import { toGap, Unavailable } from '../../client/unavailable.ts'
-import type { RecordDecoder } from '../../record-json/record-view.ts'
+import type { RecordDecoder, RecordView } from '../../record-json/record-view.ts'
 import { isContinuation, isFollowing } from './coverage.ts'
 import { explainMissingPartition, findExistingTopic } from './existing-topic.ts'
-import { type RecordFilter, recordFilter } from './filter.ts'
+import { type RecordFilter, readsContent, recordFilter } from './filter.ts'
 import { follow } from './follow.ts'
 import { FollowedPartitions, rewindTruncated } from './followed-partitions.ts'
 import { PatternGuard } from './pattern-guard.ts'
@@ -26,6 +26,7 @@ import type {
   SearchProgress,
   SearchResult,
 } from './types.ts'
+import { UnsearchedRecords } from './unsearched.ts'
 import { WindowReader } from './windows.ts'
 
 export type MatchEvents = {
@@ -132,8 +133,14 @@ function filterFor(
   decoder: RecordDecoder | undefined,
 ): RecordFilter | null {
   const compiled = recordFilter(filter, given)
-  if (compiled === null || decoder === undefined) return compiled
-  return { ...compiled, decoded: { decoder, matches: recordFilter(filter, given)!.matches } }
+  if (compiled === null || decoder === undefined || !readsContent(filter)) return compiled
+  const { matches } = recordFilter(filter, given)!
+  const period = recordFilter({}, { now: given.now, since: given.since, until: given.until })
+  const findFailure = (decoded: RecordView) => {
+    const failure = decoder.findFailure?.(decoded) ?? null
+    return failure === null || period?.matches(decoded) === false ? null : failure
+  }
+  return { ...compiled, decoded: { decoder, matches, findFailure } }
 }
 
 /** The partitions that the query names, or all. */
@@ -184,6 +191,7 @@ class Search {
   /** Null unless the search follows the topic. */
   readonly #followed: FollowedPartitions | null
   readonly #progress = { tested: 0, fetchedBytes: 0, unreadable: 0, found: 0 }
+  readonly #unsearched = new UnsearchedRecords()
   #reportedAt = Number.NEGATIVE_INFINITY
 
   constructor(cluster: Cluster, query: MessageQuery, given: Given) {
@@ -212,14 +220,19 @@ class Search {
     while (signal?.aborted !== true) {
       const matches = this.#plan.take(Math.min(this.#limit, limit - taken))
       taken += matches.length
+      this.#unsearched.advance(this.#plan)
       if (matches.length > 0) await this.#handOut(matches, 0)
       if (followed !== null) await this.#advance(followed, this.#plan.positions)
       if (followed !== null && matches.length === this.#limit) continue
       const windows = taken < limit ? this.#plan.windows() : []
       if (windows.length === 0) break
       const results = await reader.read(windows).catch((error) => this.#skip(windows, error))
-      for (const searched of results) this.#plan.add(searched)
+      for (const searched of results) {
+        this.#plan.add(searched)
+        this.#unsearched.defer(searched.unsearched, this.#plan.direction)
+      }
     }
+    this.#unsearched.advance(this.#plan)
     if (followed !== null && signal?.aborted !== true) await this.#follow(followed)
     this.#report({ isLast: true })
     const isStopped = signal?.aborted === true
@@ -285,7 +298,10 @@ class Search {
       ...{ cluster: this.#cluster, topic, filter, limit: this.#limit },
       reader: new TopicReader(this.#cluster, topic, waits),
       signal: events.signal,
-      onScanned: (scanned, bytes) => this.#count(scanned, bytes),
+      onScanned: (scanned, bytes) => {
+        for (const record of scanned.unsearched) this.#unsearched.count(record)
+        this.#count(scanned, bytes)
+      },
       onMatches: async (matches, skipped) => {
         if (matches.length > 0) await this.#handOut(matches, skipped)
         void events.onAdvance?.(followed.bookmark)
@@ -331,6 +347,7 @@ class Search {
     const { share, reached } = this.#plan
     return {
       ...this.#progress,
+      ...this.#unsearched.counts,
       topicId,
       withoutLeader,
       ...(outages.length > 0 && { outages: [...outages] }),

@@ -1,12 +1,19 @@
-import { exactText } from '../../base/format.ts'
+import { exactText, plural } from '../../base/format.ts'
 import { groupBy } from '../../base/group-by.ts'
-import type { SearchOutage, SearchProgress, TopicChange } from './types.ts'
+import type { SearchOutage, SearchProgress, TopicChange, UnsearchedCounts } from './types.ts'
 
 const partitionsMax = 5
 
 function namePartitions(numbers: readonly number[]): string {
   const more = numbers.length > partitionsMax ? ` and ${numbers.length - partitionsMax} more` : ''
   return `partition${numbers.length === 1 ? '' : 's'} ${numbers.slice(0, partitionsMax).join(', ')}${more}`
+}
+
+/** A sentence for each reason why a filter had no answer for some records. */
+export function describeUnsearched({ undecoded }: UnsearchedCounts): string[] {
+  const begin = (count: number) =>
+    `the search is incomplete, because ${plural(count, 'record')} couldn't be`
+  return undecoded ? [`${begin(undecoded.count)} decoded: ${undecoded.reason}`] : []
 }
 
 /**
@@ -19,10 +26,12 @@ export function notSearched({
   deleted = 0,
   truncated = [],
   joinedByTime = [],
-}: Pick<
-  SearchProgress,
-  'outages' | 'unreadable' | 'deleted' | 'truncated' | 'joinedByTime'
->): string[] {
+  ...counts
+}: UnsearchedCounts &
+  Pick<
+    SearchProgress,
+    'outages' | 'unreadable' | 'deleted' | 'truncated' | 'joinedByTime'
+  >): string[] {
   const explain = ({ reason, brokers, message }: SearchOutage) =>
     reason === 'leaderless' ? `the replicas are on broker ${brokers.join(', ')}` : message
   const sentences = [...groupBy(outages, explain)].map(([text, alike]) => {
@@ -44,7 +53,7 @@ export function notSearched({
     sentences.push(
       `${namePartitions(joinedByTime)} had no leader at first, so new records with earlier timestamps may be missing`,
     )
-  return sentences
+  return [...sentences, ...describeUnsearched(counts)]
 }
 
 export const topicChangeTexts: Readonly<Record<TopicChange, string>> = {

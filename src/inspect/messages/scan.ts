@@ -5,9 +5,10 @@ import { RecordCursor } from '../../protocol/batch/cursor.ts'
 import { decodeHeaders } from '../../protocol/batch/headers.ts'
 import * as layout from '../../protocol/batch/layout.ts'
 import { KafkaError } from '../../protocol/errors.ts'
-import type { RecordDecoder, RecordView } from '../../record-json/record-view.ts'
+import { forFilter, type RecordDecoder, type RecordView } from '../../record-json/record-view.ts'
 import type { RecordFilter } from './filter.ts'
 import type { Message } from './message-view.ts'
+import type { UnsearchedRecord } from './unsearched.ts'
 
 export type Batches = {
   readonly topic: string
@@ -43,6 +44,8 @@ export type Scanned = {
   /** The number of tested records. */
   tested: number
   unreadable: number
+  /** The records for which the filter has no reliable answer, sorted by offset. */
+  readonly unsearched: UnsearchedRecord[]
   /** The timestamps of the first and the last batch. */
   firstTime: number | null
   lastTime: number | null
@@ -69,6 +72,7 @@ export async function scan(
     next: from,
     tested: 0,
     unreadable: 0,
+    unsearched: [],
     firstTime: null,
     lastTime: null,
   }
@@ -109,14 +113,16 @@ export async function scan(
           // A compressed batch in an old format only has the offset of its last record.
           if (isOld && offset < scanned.from) scanned.from = offset
           scanned.tested++
-          const asked = decoded === undefined ? record : decoded.decoder.decode(record)
+          const asked = decoded === undefined ? record : decoded.decoder.decode(record, forFilter)
           const shown = asked instanceof Promise ? await asked : asked
+          const obstacle = decoded === undefined ? null : decoded.findFailure(shown)
           const tested =
             shown === record
               ? mayMatch && (filter?.matches(record) ?? true)
               : decoded!.matches(shown)
           const isMatch = tested instanceof Promise ? await tested : tested
           if (isMatch === null) return { ...scanned, tested: scanned.tested - 1, next: offset }
+          if (obstacle !== null) scanned.unsearched.push({ topic, partition, offset, obstacle })
           if (!isMatch) continue
           if (onMatch(matchOf(record, offset))) return { ...scanned, next: offset + 1n }
         }

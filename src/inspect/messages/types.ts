@@ -127,7 +127,19 @@ export interface MessageQuery extends Pick<Bookmark, 'offline'> {
   readonly partBytesMax?: number
 }
 
-export interface SearchProgress {
+/** The records that one cause has kept a filter from testing. */
+export interface Unsearched {
+  readonly count: number
+  /** What was wrong with the first one. */
+  readonly reason: string
+}
+
+export interface UnsearchedCounts {
+  /** A registry's failure has left these as bytes. */
+  readonly undecoded?: Unsearched | undefined
+}
+
+export interface SearchProgress extends UnsearchedCounts {
   /** The topic that is being searched. */
   readonly topicId: string
   /** The number of records that were tested. */

@@ -9,6 +9,7 @@ import type { RecordFilter } from './filter.ts'
 import type { Direction, Searched, Window } from './plan.ts'
 import { findNearestOffset } from './ranges.ts'
 import { type Match, type Scanned, scan } from './scan.ts'
+import type { UnsearchedRecord } from './unsearched.ts'
 import { untilAborted } from './until-aborted.ts'
 
 type WindowsOptions = {
@@ -35,6 +36,7 @@ type Reading = {
   firstTime: number | null
   lastTime: number | null
   matches: Match[]
+  unsearched: UnsearchedRecord[]
   isDone: boolean
 }
 
@@ -52,7 +54,9 @@ export class WindowReader {
   }
 
   /** After an abort, returns the results up to that moment. */
-  async read(windows: readonly Window[]): Promise<Searched<Match>[]> {
+  async read(
+    windows: readonly Window[],
+  ): Promise<(Searched<Match> & Pick<Reading, 'unsearched'>)[]> {
     const { signal } = this.#options
     const readings = windows.map(newReading)
     let left: Reading[] = [...readings]
@@ -142,6 +146,7 @@ export class WindowReader {
       },
     )
     onScanned(scanned, bytes.length)
+    reading.unsearched = reading.unsearched.concat(scanned.unsearched)
     if (isFirst && scanned.from !== null && scanned.from < reading.from) {
       reading.from = scanned.from > window.floor ? scanned.from : window.floor
     }
@@ -163,6 +168,7 @@ const newReading = (window: Window): Reading => ({
   firstTime: null,
   lastTime: null,
   matches: [],
+  unsearched: [],
   isDone: false,
 })
 
@@ -192,6 +198,7 @@ function keepNewest(reading: Reading, limit: number): void {
   reading.matches = matches.slice(-limit)
   const first = reading.matches[0]!
   reading.from = first.offset
+  reading.unsearched = reading.unsearched.filter(({ offset }) => offset >= first.offset)
   reading.firstTime = Number(first.timestamp)
 }
 

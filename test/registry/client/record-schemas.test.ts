@@ -144,13 +144,14 @@ test('a registry that does not answer is asked for only the first record', async
   for (const id of [1, 2, 1]) {
     const record = recordOf({ value: framed(id, Buffer.of(1)) })
     expect(await decoder.decode(record)).toBe(record)
+    expect(decoder.findFailure?.(record)).toContain('closed the connection')
   }
   expect({ connections, reasons }).toEqual({
     // One request and its three retries.
     connections: 4,
     reasons: [expect.stringContaining('closed the connection')],
   })
-  expect(decoder.findFailure?.()).toContain('closed the connection')
+  expect(decoder.findFailure?.(recordOf({ value: Buffer.from('{}') }))).toBe(null)
   const asked = await newDecoder('', { registry: url })
   await asked.decoder.decode(recordOf({ value: framed(1, Buffer.of(1)) }))
   expect(asked.reasons).toHaveLength(1)

@@ -4,16 +4,13 @@ import { UserError } from '../../../base/user-error.ts'
 import { refused } from '../../../compat/tool-error.ts'
 import type { ConnectOptions } from '../../../inspect/connect-options.ts'
 import { PatternGuard } from '../../../inspect/messages/pattern-guard.ts'
+import { stopAt, toUnsearched } from '../../../inspect/messages/unsearched.ts'
 import { defaultMaxAttempts, redrive, type Selection } from '../../../operations/redrive/redrive.ts'
 import { listWarnings } from '../../../operations/redrive/summary.ts'
 import { findReaders } from '../../../operations/redrive/targets.ts'
-import { describeUndecoded } from '../../../record-json/record-view.ts'
-import {
-  ConditionError,
-  joinConditions,
-  parseWhere,
-  readsJsonFields,
-} from '../../../record-json/where.ts'
+import type { RecordView } from '../../../record-json/record-view.ts'
+import { ConditionError, joinConditions, parseWhere } from '../../../record-json/where.ts'
+import { listFields } from '../../../record-json/where-syntax.ts'
 import { framedPartOf } from '../../../registry/client/record-schemas.ts'
 import { withNamedCluster, withReadOnlyCluster } from '../../connect/cluster.ts'
 import { openDecoder } from '../../connect/record-decoder.ts'
@@ -123,14 +120,18 @@ async function parseConditions(
     }
   })
   if (conditions.length === 0) return undefined
-  const readsFields = options.where!.some(readsJsonFields)
+  const fields = options.where!.flatMap(listFields)
+  const readsFields = fields.some((field) => field.startsWith('$'))
+  const readsUndecoded = ({ cursor, schema, keySchema }: RecordView) =>
+    (fields.includes('key') && !keySchema && framedPartOf(cursor, 'key') !== null) ||
+    ((readsFields || fields.includes('value')) && !schema && framedPartOf(cursor, 'value') !== null)
   const decoder = await openDecoder(options, machine, (reason) => reporter.warn(reason))
   const meetsAll = joinConditions(conditions)
   let hasWarned = false
   return async (record) => {
     const decoded = await decoder.decode(record)
-    const undecoded = describeUndecoded(decoder)
-    if (undecoded !== null && readsFields) throw new UserError(undecoded)
+    const failure = decoder.findFailure?.(decoded)
+    if (failure && readsUndecoded(decoded)) throw stopAt(toUnsearched(record, failure))
     const isMatch = await guard.test(meetsAll, decoded, signal)
     // Once one letter has no result, no later one may overtake it.
     if (isMatch === null || signal.aborted) return false

@@ -8,7 +8,7 @@ import type { Consumer } from '../../../client/consumer.ts'
 import { orThrow } from '../../../client/result.ts'
 import { byTopic } from '../../../client/topic-partition.ts'
 import type { Cancel } from '../../../host/clock.ts'
-import type { FilterTally } from '../../../inspect/messages/filter-tally.ts'
+import { describeUnsearched } from '../../../inspect/messages/not-searched.ts'
 import { KafkaError } from '../../../protocol/errors.ts'
 import { formatAdvice } from '../../formatters/advice.ts'
 import { shows } from '../../output/display.ts'
@@ -17,6 +17,7 @@ import type { Invocation } from '../../run/invocation.ts'
 import type { Consumption } from './consume.ts'
 import type { ConsoleConsumerOption } from './declaration.ts'
 import type { Unseen } from './empty-read.ts'
+import type { Filtering } from './filtering.ts'
 import type { Ledger } from './ledger.ts'
 import type { ConsumePlan } from './plan.ts'
 
@@ -29,7 +30,7 @@ interface Parts {
   readonly consumer: Consumer
   readonly ledger: Ledger
   readonly consumption: Pick<Consumption, 'count'>
-  readonly tally: FilterTally | null
+  readonly filtering: Filtering | null
 }
 
 export class Explainer {
@@ -76,7 +77,7 @@ export class Explainer {
 
   /** A mistake in a condition can let every record pass, as well as none. */
   explainMatches(): void {
-    const { tally } = this.#parts
+    const tally = this.#parts.filtering?.tally
     const reason = tally?.describeIneffective() ?? null
     if (reason === null) return
     this.#invocation.presentation.warn(
@@ -133,10 +134,10 @@ export class Explainer {
   }
 
   async #findUnseen(): Promise<Unseen> {
-    const { consumer, ledger, tally } = this.#parts
+    const { consumer, ledger, filtering } = this.#parts
     const { findUnseen } = await import('./empty-read-lookup.ts')
     const newTopics = (await this.#newTopics) ?? new Set<string>()
-    const hasRecords = (tally?.tested ?? 0) > 0
+    const hasRecords = (filtering?.tally.tested ?? 0) > 0
     try {
       return await findUnseen(consumer, { plan: this.#plan, ledger, newTopics, hasRecords })
     } catch (error) {
@@ -147,7 +148,9 @@ export class Explainer {
   }
 
   async #report(unseen: Unseen): Promise<void> {
-    const { tally } = this.#parts
+    const { tally, unsearched } = this.#parts.filtering ?? {}
+    // A record that wasn't searched may be the one that matches.
+    if (describeUnsearched(unsearched?.counts ?? {}).length > 0) return
     const { options, presentation, target } = this.#invocation
     const { explainEmptyRead } = await import('./empty-read.ts')
     const filtered = { rejected: tally?.tested ?? 0, diagnosis: tally?.diagnose() ?? null }

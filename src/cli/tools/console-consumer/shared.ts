@@ -76,7 +76,8 @@ export async function schemasFor(
   const arePrinted =
     properties === undefined &&
     (form === 'pretty' || registry !== undefined || printsFormats(options))
-  if (!arePrinted && findFilter(options, 'readsContent') === undefined) return null
+  const areFiltered = findFilter(options, 'readsContent') !== undefined
+  if (!arePrinted && !areFiltered) return null
   const formats = await loadToolFormats(options)
   const report = (reason: string) =>
     machine.stderr.write(`${commandName(tool, machine)}: ${terminalText(reason)}\n`)
@@ -87,7 +88,8 @@ export async function schemasFor(
   }
   const { openDecoder } = await import('../../connect/record-decoder.ts')
   const from = { ...readTargetOptions(options), ...(properties && { properties }) }
-  return { decoder: await openDecoder(from, machine, report, formats), arePrinted }
+  const decoder = await openDecoder(from, machine, report, formats)
+  return { decoder, arePrinted, use: { awaitsRetry: areFiltered } }
 }
 
 /**

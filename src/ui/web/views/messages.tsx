@@ -432,13 +432,13 @@ function Nothing({
     return <EmptyTopic topic={asked.topic} />
   }
   return (
-    <Empty title="No matching records.">
+    <Empty title={isWhole ? 'No matching records.' : 'The search is incomplete.'}>
       <p>
         {result?.why !== 'end'
           ? 'The search was stopped before it finished.'
           : isComplete(result)
             ? 'All records in this range were searched.'
-            : "Some records in this range couldn't be read."}
+            : "Some records in this range couldn't be searched, and none of the others matches."}
       </p>
       <button type="button" onClick={() => changeQuery(noFilter)}>
         Clear all filters

@@ -1,0 +1,57 @@
+/** Applies the filters of a read, and deals with the records for which they have no answer. */
+
+import { filterTraits } from '../../../inspect/messages/filter-options.ts'
+import { FilterTally } from '../../../inspect/messages/filter-tally.ts'
+import {
+  stopAt,
+  toUnsearched,
+  type UnsearchedRecord,
+  UnsearchedRecords,
+} from '../../../inspect/messages/unsearched.ts'
+import type { RecordDecoder, RecordView } from '../../../record-json/record-view.ts'
+import type { Given } from '../../../record-json/where.ts'
+import type { ConsumePlan } from './plan.ts'
+import { matchKeys } from './select/conditions.ts'
+
+export interface Filtering {
+  readonly tally: FilterTally
+  readonly unsearched: UnsearchedRecords
+  /** For a group, it throws at a record without an answer, which the group would otherwise commit. */
+  readonly accepts: (decoded: RecordView) => boolean
+}
+
+export function createFiltering(
+  { filters, group, isReadOnly }: ConsumePlan,
+  decoder: RecordDecoder | undefined,
+  given: Omit<Given, 'name'>,
+): Filtering {
+  const normalize = (key: string) => decoder?.normalizeKey?.(key) ?? key
+  const normalized = filters.map((filter) =>
+    filter.option === 'key' ? { ...filter, test: matchKeys(filter.values.map(normalize)) } : filter,
+  )
+  const tally = new FilterTally(normalized, given)
+  const unsearched = new UnsearchedRecords()
+  const needsDecoding = filters.some(({ option }) => filterTraits[option].readsContent)
+  const period = filters.filter(({ option }) => option === 'from' || option === 'to')
+
+  function findFailure(record: RecordView): string | null {
+    const failure = needsDecoding ? (decoder?.findFailure?.(record) ?? null) : null
+    return failure !== null && period.every(({ test }) => test(record)) ? failure : null
+  }
+
+  function noteUnsearched(record: UnsearchedRecord): void {
+    if (group !== undefined && !isReadOnly) throw stopAt(record)
+    unsearched.count(record)
+  }
+
+  return {
+    tally,
+    unsearched,
+    accepts(record) {
+      const isMatch = tally.accepts(record)
+      const obstacle = findFailure(record)
+      if (obstacle !== null) noteUnsearched(toUnsearched(record, obstacle))
+      return isMatch
+    },
+  }
+}
