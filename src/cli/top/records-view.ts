@@ -193,6 +193,10 @@ export class RecordsView implements View {
     }
     const begun = this.#begun
     let earlier = this.#progress
+    const onProgress = (progress: SearchProgress) => {
+      const joined = earlier === null ? progress : joinProgress(earlier, progress)
+      this.#report({ ...joined, reached: earlier?.reached ?? null }, signal)
+    }
     const result = await followName(this.#cluster, query, {
       signal,
       onTopicChange: (change) => {
@@ -204,12 +208,8 @@ export class RecordsView implements View {
         this.#topicChange = change
         this.#console.redraw()
       },
-      onProgress: (progress) => {
-        if (signal.aborted) return
-        const joined = earlier === null ? progress : joinProgress(earlier, progress)
-        this.#progress = { ...joined, reached: earlier?.reached ?? null }
-        this.#topicId = progress.topicId
-      },
+      onProgress,
+      onAdvance: (_, progress) => onProgress(progress),
       decoder: this.#decoder,
       onFound: (found, { skipped }) => {
         if (signal.aborted) return

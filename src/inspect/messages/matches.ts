@@ -42,9 +42,10 @@ export type MatchEvents = {
   ) => Promise<void> | void
   /**
    * For a search that follows: called when it begins, and after the matches up to each bookmark.
-   * Until it has caught up with the end of the topic, it waits for the promise.
+   * Until it has caught up with the end of the topic, it waits for the promise. Its counts only
+   * change here, so that a search that continues at the bookmark can add its own to them.
    */
-  readonly onAdvance?: (bookmark: Bookmark) => Promise<void> | void
+  readonly onAdvance?: (bookmark: Bookmark, progress: SearchProgress) => Promise<void> | void
   readonly onProgress?: (progress: SearchProgress) => void
   /** Stops the search. The result then has the positions from which it can continue. */
   readonly signal?: AbortSignal
@@ -234,7 +235,7 @@ class Search {
     }
     this.#unsearched.advance(this.#plan)
     if (followed !== null && signal?.aborted !== true) await this.#follow(followed)
-    this.#report({ isLast: true })
+    if (followed === null) this.#report({ isLast: true })
     const isStopped = signal?.aborted === true
     return {
       why: isStopped ? 'stopped' : this.#plan.isOver ? 'end' : 'limit',
@@ -304,14 +305,14 @@ class Search {
       },
       onMatches: async (matches, skipped) => {
         if (matches.length > 0) await this.#handOut(matches, skipped)
-        void events.onAdvance?.(followed.bookmark)
+        void events.onAdvance?.(followed.bookmark, this.#progressNow())
       },
       checkLeaders: () => followed.checkLeaders(topicId),
       onMoved: (partition, from, to) => {
         followed.noteMove(partition, from, to)
-        void events.onAdvance?.(followed.bookmark)
+        void events.onAdvance?.(followed.bookmark, this.#progressNow())
       },
-      // The last records may have arrived too soon after a report, so report them now.
+      // A partition may have got its leader back.
       onQuiet: () => this.#report({ isLast: true }),
     })
     await Promise.race([following, watching]).finally(() => ended.abort())
@@ -319,7 +320,7 @@ class Search {
 
   #advance(followed: FollowedPartitions, positions: Positions): Promise<void> | void {
     followed.advance(positions)
-    return this.#given.events.onAdvance?.(followed.bookmark)
+    return this.#given.events.onAdvance?.(followed.bookmark, this.#progressNow())
   }
 
   #handOut(matches: readonly Match[], skipped: number): Promise<void> | void {
@@ -331,7 +332,7 @@ class Search {
     this.#progress.tested += tested
     this.#progress.unreadable += unreadable
     this.#progress.fetchedBytes += bytes
-    this.#report({ isLast: false })
+    if (this.#followed === null) this.#report({ isLast: false })
   }
 
   #report({ isLast }: { isLast: boolean }): void {

@@ -204,7 +204,7 @@ async function search(
   /** Live rows leave together with their bookmark, so that a lost connection can't part them. */
   let held = { rows: [] as MessageRow[], skipped: 0 }
   let released = 0
-  const release = (more: Pick<MessageUpdate, 'bookmark'>) => {
+  const release = (more: Pick<MessageUpdate, 'bookmark' | 'progress'>) => {
     waiting = waiting.concat(held.rows)
     const late = Math.max(0, waiting.length - waitingMax)
     waiting = waiting.slice(late)
@@ -223,8 +223,8 @@ async function search(
         held = { rows: messages.map((each) => rowOf(each, filter, steps)), skipped }
         if (!isFollowing(query)) release({})
       },
-      onAdvance: async (bookmark) => {
-        release({ bookmark: toWire(bookmark) })
+      onAdvance: async (bookmark, progress) => {
+        release({ bookmark: toWire(bookmark), progress })
         if (released <= pacedRowsMax) await sending
       },
       onTopicChange: (topicChange) => {
