@@ -110,13 +110,15 @@ export class Search {
     return this.#tail.added
   }
 
-  start(query: RowsInput): void {
+  /** The rows of the previous search go at once, even if this one begins after a delay. */
+  start(query: RowsInput, delayMs = 0): void {
     const kept = this.#isLive && isSameBut(query, this.#query!) ? this.#bookmark : null
     this.#bookmark = kept && rewind(kept, this.#tail.view({ isReversed: false }))
     if (kept === null) this.topicId = undefined
     this.#tail = new Tail()
+    this.rows.value = this.#tail.view({ isReversed: false })
     this.#query = query
-    void this.#run(query, null)
+    void this.#run(query, null, delayMs)
   }
 
   /** Goes on where the search has ended. A live one skips what was written meanwhile. */
@@ -168,11 +170,12 @@ export class Search {
   }
 
   /** A live search connects again and again, until it is stopped or replaced. */
-  async #run(query: RowsInput, earlier: SearchResult | null): Promise<void> {
+  async #run(query: RowsInput, earlier: SearchResult | null, delayMs = 0): Promise<void> {
     this.#running?.abort()
     const running = new AbortController()
     this.#running = running
     this.#show({ ...fresh, phase: 'running', progress: earlier?.progress ?? null })
+    if (delayMs > 0) await sleep(delayMs)
     while (!running.signal.aborted) {
       // A search through old records goes on while somebody looks at another tab.
       const hidden = abortedWhenHidden({ isPatient: !this.#isLive })

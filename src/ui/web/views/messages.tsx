@@ -188,14 +188,11 @@ function Records({ topic, partitions }: MessagesOptions) {
   const asked: RowsInput = { ...messageQuery(topic, query.value), ...choice, fields }
   const askedText = toWire(asked)
   const isFirst = useRef(true)
-  useEffect(() => {
-    const begin = () => {
-      selected.value = new Map()
-      search.start(asked)
-    }
-    const timer = setTimeout(begin, isFirst.current ? 0 : typingMs)
+  // A layout effect runs before the next key, which could otherwise open a row of the old search.
+  useLayoutEffect(() => {
+    selected.value = new Map()
+    search.start(asked, isFirst.current ? 0 : typingMs)
     isFirst.current = false
-    return () => clearTimeout(timer)
   }, [askedText])
   useEffect(() => {
     search.onRecreated = () => {
