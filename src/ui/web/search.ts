@@ -12,7 +12,7 @@ import type { MessageRow, MessageUpdate, RowsInput } from '../api.ts'
 import { fromWire, toWire } from '../wire.ts'
 import { CallError, messageOf, stream } from './server.ts'
 import { abortedWhenHidden, untilVisible } from './state.ts'
-import { Tail, type TailView } from './tail.ts'
+import { keptMax, Tail, type TailView } from './tail.ts'
 
 export interface SearchState {
   readonly phase: 'new' | 'running' | 'ended'
@@ -126,13 +126,21 @@ export class Search {
     const { result } = this.#state
     this.#bookmark = null
     if (this.#isLive) void this.#run(this.#query!, null)
-    else void this.#run(continueQuery(this.#query!, result!)!, result)
+    else {
+      const rest = continueQuery(this.#query!, result!)!
+      void this.#run({ ...rest, limit: Math.min(rest.limit!, keptMax - this.added) }, result)
+    }
   }
 
   /** Whether `resume` has anything to read. A search that was stopped doesn't know where it was. */
   get canResume(): boolean {
     const { result } = this.#state
     return this.#isLive || (result !== null && continueQuery(this.#query!, result) !== null)
+  }
+
+  /** Whether more matches would push the first ones out of a list that isn't live. */
+  get isFull(): boolean {
+    return !this.#isLive && this.added >= keptMax
   }
 
   stop(): void {

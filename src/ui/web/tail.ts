@@ -1,7 +1,7 @@
 /** The records that a page holds. Old ones make room for new ones. */
 
 /** A page with this many records takes about 50 MB. */
-const keptMax = 50_000
+export const keptMax = 50_000
 const recentMs = 3000
 
 /** Looks like an array, and does not change. */

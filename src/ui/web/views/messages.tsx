@@ -334,7 +334,13 @@ function Status({ search, asked }: { search: Search; asked: RowsInput }) {
       {phase === 'ended' && !isLive && search.added > 0 && (
         <SaveRecords search={search} asked={asked} />
       )}
-      {phase === 'ended' && search.canResume && (
+      {phase === 'ended' && search.canResume && search.isFull && (
+        <span class="quiet">
+          The list can't hold more than {plural(search.added, 'record')}. To see the others, narrow
+          the search.
+        </span>
+      )}
+      {phase === 'ended' && search.canResume && !search.isFull && (
         <button type="button" onClick={() => search.resume()}>
           {isLive ? 'Resume from now' : search.added === 0 ? 'Continue searching' : 'Show more'}
         </button>
