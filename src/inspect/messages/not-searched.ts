@@ -13,7 +13,9 @@ function namePartitions(numbers: readonly number[]): string {
 export function describeUnsearched({ undecoded }: UnsearchedCounts): string[] {
   const begin = (count: number) =>
     `the search is incomplete, because ${plural(count, 'record')} couldn't be`
-  return undecoded ? [`${begin(undecoded.count)} decoded: ${undecoded.reason}`] : []
+  return undecoded
+    ? [`${begin(undecoded.count)} decoded: ${undecoded.reason.replace(/\.$/, '')}`]
+    : []
 }
 
 /**

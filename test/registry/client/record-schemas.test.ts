@@ -122,6 +122,18 @@ test('a record that cannot be decoded stays as it is, and the reason comes once'
   expect(served.requests).toHaveLength(3)
 })
 
+test("keys that only resemble schema IDs don't keep a value from being decoded", async () => {
+  const { id } = register(avro)
+  const { decoder } = await newDecoder()
+  const keyOf = (number: number) => framed(1000 + number, Buffer.alloc(3))
+  for (let number = 0; number < 120; number++)
+    await decoder.decode(recordOf({ key: keyOf(number) }))
+  const record = recordOf({ key: keyOf(120), value: framed(id, dataOf(avro, order)) })
+  const decoded = await decoder.decode(record)
+  expect([decoded.schema?.title, decoder.findFailure?.(decoded)]).toEqual(['Order v1', null])
+  expect(served.requests.length).toBeLessThan(110)
+})
+
 test('records that name no schema cause no request', async () => {
   const { decoder } = await newDecoder()
   const values = [null, '', '{}', '\0', '\0\0\0\0\0long', '\0\xff\xff\xff\xff1']
