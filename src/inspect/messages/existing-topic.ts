@@ -5,6 +5,8 @@ import type { Cluster } from '../../client/cluster.ts'
 import { isDeleted, TopicDeleted, type TopicIdentity } from '../../client/deleted-topic.ts'
 import { knowTopics } from '../../client/know-topics.ts'
 import type { TopicMetadata } from '../../client/metadata-cache.ts'
+import type { TopicPartition } from '../../client/topic-partition.ts'
+import { pause } from '../../host/clock.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 
 /**
@@ -32,6 +34,33 @@ export const explainMissingPartition = (
     'UNKNOWN_TOPIC_OR_PARTITION',
     `topic ${topic} has no partition ${partition}; its partitions are 0 to ${count - 1}`,
   )
+
+/** A new partition takes a moment to reach all brokers. */
+const newPartitionMs = 1000
+
+/**
+ * Throws if a topic lacks one of the partitions, for which a request would wait until its timeout.
+ * The topics' metadata must have just been requested. Their own errors are left to the caller.
+ */
+export async function refuseMissingPartitions(
+  cluster: Cluster,
+  partitions: readonly TopicPartition[],
+): Promise<void> {
+  const { cache, settings } = cluster
+  const { clock } = settings.host
+  const deadline = clock.monotonic() + newPartitionMs
+  const isMissing = ({ topic, partition }: TopicPartition) =>
+    cache.topics.get(topic)?.error === 'NONE' && cache.findPartition(topic, partition) === undefined
+  for (;;) {
+    const missing = partitions.find(isMissing)
+    if (missing === undefined) return
+    const { topic, partition } = missing
+    if (clock.monotonic() >= deadline)
+      throw explainMissingPartition(topic, partition, cache.topics.get(topic)!.partitions.length)
+    await pause(clock, settings.retryBackoffMs)
+    await knowTopics({ cluster }, [missing])
+  }
+}
 
 /** The topic that a question was about. A script has seen none, so it has no ID. */
 export interface ShownTopic {

@@ -2,7 +2,7 @@
 import type { Cluster } from '../../client/cluster.ts'
 import { type Answer, TopicReader } from '../../client/topic-reader.ts'
 import type { RecordDecoder, RecordView } from '../../record-json/record-view.ts'
-import { findExistingTopic } from './existing-topic.ts'
+import { findExistingTopic, refuseMissingPartitions } from './existing-topic.ts'
 import type { RecordFilter } from './filter.ts'
 import type { Message } from './message-view.ts'
 import { type Match, messageOf, recordOf, scan } from './scan.ts'
@@ -91,6 +91,10 @@ export async function readRecords(
   const { topicId } = await findExistingTopic(cluster, topic, ofTopicId)
   const reader = new TopicReader(cluster, topic, { topicId, isCommittedOnly: false })
   let chosen = byPartition(places)
+  await refuseMissingPartitions(
+    cluster,
+    chosen.map(({ partition }) => ({ topic, partition })),
+  )
   while (chosen.length > 0) {
     const wanted = chosen.map(({ partition, left }) => ({ partition, offset: left[0]!, bytesMax }))
     const answers = await reader.fetch(wanted)

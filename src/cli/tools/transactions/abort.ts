@@ -10,12 +10,13 @@ import { announce } from '../../output/messages.ts'
 import type { Command } from '../../run/command-tool.ts'
 import type { Machine } from '../../run/machine.ts'
 import type { TransactionsOption } from './declaration.ts'
-import { logRefusedTopic, orFail, placeOf } from './shared.ts'
+import { ensurePartition, logRefusedTopic, orFail, placeOf } from './shared.ts'
 
 /** `transactions abort`. */
 export const abort: Command<TransactionsOption> = async ({ options, form, withCluster }) => {
   ensureIdentified(options)
   await withCluster(async (cluster, machine) => {
+    await ensurePartition(cluster, options, machine)
     const found = await findTransaction(cluster, { options, machine })
     const { topic, partition, producerId, producerEpoch, coordinatorEpoch } = found
     const what = `AbortTransactionSpec(topicPartition=${topic}-${partition}, producerId=${producerId}, producerEpoch=${producerEpoch}, coordinatorEpoch=${coordinatorEpoch})`

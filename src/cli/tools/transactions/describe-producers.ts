@@ -2,11 +2,12 @@ import { type ActiveProducer, describeProducers } from '../../../client/admin/tr
 import { type Shown, show } from '../../output/show.ts'
 import type { Command } from '../../run/command-tool.ts'
 import type { TransactionsOption } from './declaration.ts'
-import { logRefusedTopic, orFail, placeOf, shownTable } from './shared.ts'
+import { ensurePartition, logRefusedTopic, orFail, placeOf, shownTable } from './shared.ts'
 
 /** `transactions describe-producers`. */
 export const describeProducersAt: Command<TransactionsOption> = ({ options, withCluster, form }) =>
   withCluster(async (cluster, machine) => {
+    await ensurePartition(cluster, options, machine)
     const at = placeOf(options)
     const brokerId = options.integer('broker-id') ?? null
     const where = brokerId === null ? 'leader' : `broker ${brokerId}`

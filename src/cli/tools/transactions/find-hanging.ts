@@ -15,7 +15,7 @@ import type { Gaps } from '../../output/gaps.ts'
 import { type Shown, show } from '../../output/show.ts'
 import type { Command } from '../../run/command-tool.ts'
 import type { TransactionsOption } from './declaration.ts'
-import { logRefusedTopic, orFail, shownTable } from './shared.ts'
+import { ensurePartition, logRefusedTopic, orFail, shownTable } from './shared.ts'
 
 const minuteMs = 60_000
 
@@ -44,6 +44,7 @@ export const findHangingTransactions: Command<TransactionsOption> = async ({
   }
   const timeoutMin = options.integer('max-transaction-timeout') ?? maxTransactionTimeoutMin
   await withCluster(async (cluster, machine) => {
+    await ensurePartition(cluster, options, machine)
     const now = machine.clock.now()
     const scope = { topic, partition, brokerId, before: now - timeoutMin * minuteMs }
     const partitions = await orFail('Failed to describe 1 topics', () =>

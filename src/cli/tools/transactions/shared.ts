@@ -1,5 +1,8 @@
+import type { Cluster } from '../../../client/cluster.ts'
+import { knowTopics } from '../../../client/know-topics.ts'
 import { illegalArgument, textOf } from '../../../compat/exceptions.ts'
 import { ToolError } from '../../../compat/tool-error.ts'
+import { refuseMissingPartitions } from '../../../inspect/messages/existing-topic.ts'
 import { KafkaError } from '../../../protocol/errors.ts'
 import type { Options } from '../../options/options.ts'
 import { prettyTable } from '../../output/kafka-tables.ts'
@@ -26,6 +29,18 @@ export const placeOf = (options: Options<TransactionsOption>) => ({
   topic: options.text('topic')!,
   partition: options.integer('partition')!,
 })
+
+/** A script for Kafka waits for a missing partition instead, as it does with Kafka's tool. */
+export async function ensurePartition(
+  cluster: Cluster,
+  options: Options<TransactionsOption>,
+  machine: Machine,
+): Promise<void> {
+  if (isKafkaScript(machine) || !options.has('partition')) return
+  const named = [placeOf(options)]
+  await knowTopics({ cluster }, named)
+  await refuseMissingPartitions(cluster, named)
+}
 
 /** Runs `work`. If the request fails, the message says what was tried, and why it failed. */
 export async function orFail<T>(
