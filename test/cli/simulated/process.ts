@@ -7,6 +7,7 @@ import { exitCodeOf, type Machine, type Signal } from '../../../src/cli/run/mach
 import { runTool } from '../../../src/cli/run/run-tool.ts'
 import { findTool } from '../../../src/cli/tools.ts'
 import { commandNames } from '../../../src/compat/command-names.ts'
+import { pause } from '../../../src/host/clock.ts'
 import type { Input, Output } from '../../../src/host/stdio.ts'
 import { Machine as SimMachine } from '../../sim/world/machine.ts'
 import type { SimulatedCluster } from './cluster.ts'
@@ -108,7 +109,11 @@ export class Process extends SimMachine {
       stderr: this.#createOutput('stderr', launch),
       clock: this,
       commands: commandNames(name, name.replace(/^kafka-/, '')),
-      readAnswer: async () => `${launch.env?.ANSWER ?? 'n'}\n`,
+      readAnswer: async () => {
+        const { ANSWER = 'n', ANSWER_MS } = launch.env ?? {}
+        if (ANSWER_MS !== undefined) await pause(this, Number(ANSWER_MS))
+        return `${ANSWER}\n`
+      },
       onSignal: (take) => {
         this.#takeSignal = take
       },

@@ -7,13 +7,12 @@ import { orThrow } from '../../../client/result.ts'
 import { keyOf } from '../../../client/topic-partition.ts'
 import { ToolError } from '../../../compat/tool-error.ts'
 import { KafkaError } from '../../../protocol/errors.ts'
-import { confirmNewNames } from '../../connect/new-names.ts'
 import type { Run } from '../../groups/requests.ts'
 import { findLiveGroups, whoIsThere } from '../../groups/reset/active-groups.ts'
 import { warnAboutLeftOut } from '../../groups/reset/left-out.ts'
 import { choosePartitions, ensurePartitions } from '../../groups/reset/partitions.ts'
 import { plainPlan, preparePreview } from '../../groups/reset/plan.ts'
-import { exportText, planTargets } from '../../groups/reset/reset.ts'
+import { confirmNewGroups, exportText, planTargets } from '../../groups/reset/reset.ts'
 import type { Target } from '../../groups/reset/scenarios.ts'
 import { resetTime } from '../../groups/reset/time.ts'
 import { chosenForm } from '../../output/form.ts'
@@ -24,6 +23,7 @@ import { failureCode } from '../../run/invocation.ts'
 export async function resetOffsets(run: Run): Promise<number> {
   const { options, admin, machine } = run
   const group = options.text('group')!
+  await confirmNewGroups([group], run)
   await ensureEmpty(group, run)
   const readOffsets = async () =>
     orThrow((await shareGroupOffsets(admin.cluster, [group], admin)).get(group)!)
@@ -43,10 +43,7 @@ export async function resetOffsets(run: Run): Promise<number> {
   if (options.has('from-file') && targets.length === 0) return failureCode({ options, machine })
   const plan = targets.map((target) => ({ ...target, group }))
   const preview = await preparePreview(plan, run, { isShared: true })
-  if (options.has('execute')) {
-    await confirmNewNames('group', [group], { cluster: admin.cluster, machine })
-    await alter(run, group, targets)
-  }
+  if (options.has('execute')) await alter(run, group, targets)
   const isJson = chosenForm(options, machine) === 'json'
   const text = options.has('export') ? exportText(plan, options) : (preview ?? plainPlan(plan))
   machine.stdout.write(isJson ? jsonLine(plan) : text)

@@ -6,14 +6,19 @@ import { refused, usageError } from '../../../compat/tool-error.ts'
 import { listUncommitted } from '../../../inspect/lag/uncommitted.ts'
 import { describeError } from '../../../protocol/describe-error.ts'
 import { javaHashMapOrder } from '../../../protocol/java-hash-map.ts'
-import { confirmNewNames } from '../../connect/new-names.ts'
 import { selectGroups } from '../../groups/list-by-type.ts'
 import { type Describe, type Run, readCommittedOffsets } from '../../groups/requests.ts'
 import { findLiveGroups } from '../../groups/reset/active-groups.ts'
 import { type LeftOut, warnAboutLeftOut } from '../../groups/reset/left-out.ts'
 import { ensurePartitions, namedPartitions } from '../../groups/reset/partitions.ts'
 import { plainPlan, preparePreview } from '../../groups/reset/plan.ts'
-import { commit, exportText, planTargets, refuseLive } from '../../groups/reset/reset.ts'
+import {
+  commit,
+  confirmNewGroups,
+  exportText,
+  planTargets,
+  refuseLive,
+} from '../../groups/reset/reset.ts'
 import type { GroupTarget } from '../../groups/reset/scenarios.ts'
 import { resetTimeOnce } from '../../groups/reset/time.ts'
 import { deleteInternalTopics, isNamedAsInternal } from '../../groups/streams-topics.ts'
@@ -32,6 +37,7 @@ export async function resetOffsets(run: Run): Promise<number> {
   const groupIds = await selectGroups(run, 'streams')
   const groups = javaHashMapOrder([...new Set(groupIds)])
   if (applies('refuseEarly', machine)) ensureInternal(options.all('delete-internal-topic'), groups)
+  await confirmNewGroups(groups, run)
   const waiting = { wait: options.has('wait'), machine, describe: describeMembers }
   const live = await findLiveGroups(admin, groups, waiting)
   const time = resetTimeOnce(options, machine)
@@ -51,9 +57,6 @@ export async function resetOffsets(run: Run): Promise<number> {
   }
   const plan = [...plans.values()].flat()
   const preview = await preparePreview(plan, run)
-  if (options.has('execute')) {
-    await confirmNewNames('group', [...plans.keys()], { cluster: admin.cluster, machine })
-  }
   let isComplete = plans.size === groups.length
   // Commit only after all groups have a valid plan, and keep the state of a group that is refused.
   for (const [group, targets] of options.has('execute') ? plans : []) {
