@@ -9,6 +9,7 @@ import type { RequestOf, SentResponseOf } from '../../../protocol/schema.ts'
 import type { Broker } from '../../broker.ts'
 import type { Call } from '../../handlers/handler.ts'
 import type { ShareStateResult } from '../state/persister.ts'
+import { forgetArchived } from './forget-archived.ts'
 import { type LogEnd, logEnds } from './log-ends.ts'
 import { requestOfClient } from './request.ts'
 import { deleteTopicsOfGroup, initializeState } from './state-calls.ts'
@@ -133,6 +134,10 @@ export async function alterOffsets(
   const { initialize } = outcome
   const failed = initialize === null ? [] : await initializeState(broker, groupId, initialize)
   const failures = new Map(failed.map((each) => [`${each.topicId} ${each.partition}`, each]))
+  const moved = initialize?.partitions.filter(
+    (at) => !failures.has(`${at.topicId} ${at.partition}`),
+  )
+  await forgetArchived(broker, groupId, moved ?? [])
   const responses = outcome.topics.map(({ name, topicId, partitions }) => ({
     topicName: name,
     topicId,
@@ -153,6 +158,12 @@ export async function deleteOffsets(
     topicNames: topics.map(({ topicName }) => topicName),
   })
   const failures = await deleteTopicsOfGroup(broker, groupId, outcome.deleting)
+  const deleted = outcome.deleting.flatMap(({ topicId, partitions }) =>
+    failures.has(topicId)
+      ? []
+      : partitions.map((partition) => ({ topicId, partition, startOffset: 0n })),
+  )
+  await forgetArchived(broker, groupId, deleted)
   const responses = outcome.topics.map((each) => ({
     topicName: each.name,
     topicId: each.topicId,
