@@ -20,19 +20,25 @@ export function findHostError(host: string): string | null {
   return typeof range === 'string' ? `Invalid CIDR notation '${host}': ${range}` : null
 }
 
+const octet = '(25[0-5]|2[0-4]\\d|1\\d\\d|[1-9]?\\d)'
+const addressV4 = new RegExp(`^${octet}(\\.${octet}){3}$`)
+
 /** Kafka compares a single address as text with Java's form of the client's address. */
 export function findHostWarning(host: string): string | null {
-  const address = host.replace(/^\[(.*)\]$/, '$1')
+  // An empty host and a malformed range are errors.
+  if (host === '' || host === wildcard || isRange(host) || addressV4.test(host)) return null
+  const lead = `the host ${host} matches no client, because`
   if (/^[\w.*-]*[a-z][\w.*-]*$/i.test(host)) {
     const example = host.toLowerCase() === 'localhost' ? ', such as 127.0.0.1' : ''
-    return `the host ${host} matches no client, because host names aren't resolved. Use an IP address instead${example}.`
+    return `${lead} host names aren't resolved. Use an IP address instead${example}.`
   }
-  if (!/^[\da-f:.]+$/i.test(address) || !URL.canParse(`http://[${address}]`)) return null
+  const [address = '', zone = ''] = host.replace(/^\[(.*)\]$/, '$1').split(/(?=%)/)
+  if (!/^[\da-f:.]+$/i.test(address) || !URL.canParse(`http://[${address}]`))
+    return `${lead} it isn't *, an IP address or a range in CIDR notation.`
   const full = javaAddressText(address)
   const isMappedV4 = full.startsWith('0:0:0:0:0:ffff:')
-  const wanted = isMappedV4 ? addressBytes(address).subarray(12).join('.') : full
-  if (wanted === host) return null
-  return `the host ${host} matches no client, because addresses are compared as text. Use ${wanted} instead.`
+  const wanted = isMappedV4 ? addressBytes(address).subarray(12).join('.') : full + zone
+  return wanted === host ? null : `${lead} addresses are compared as text. Use ${wanted} instead.`
 }
 
 export const isRange = (host: string): boolean => host.includes('/')
