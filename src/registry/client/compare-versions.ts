@@ -1,7 +1,8 @@
-/** Decides whether two versions of a subject can read each other's records. */
+/** What has changed between two versions of a subject, and whether they can read each other's records. */
+import { lineChanges } from '../../base/line-changes.ts'
 import { type Difference, SchemaError } from '../../schemas/format.ts'
 import { parseContent } from './parse-schema.ts'
-import type { SchemaRegistry, SchemaVersion } from './schema-registry.ts'
+import type { SchemaContent, SchemaRegistry, SchemaVersion } from './schema-registry.ts'
 
 export interface ReaderVerdict {
   /** Whether one version can read the records of the other. */
@@ -9,6 +10,26 @@ export interface ReaderVerdict {
   /** Why it cannot, and what would help. */
   readonly faults: readonly string[]
 }
+
+/** As `lineChanges` writes them. Empty if the versions are identical. */
+export const listChanges = (
+  older: SchemaContent,
+  newer: SchemaContent,
+  printText: (content: SchemaContent) => string[],
+): string[] => [
+  ...lineChanges(printText(older), printText(newer)),
+  ...lineChanges(listAttributes(older), listAttributes(newer)).filter((line) => /^[-+]/.test(line)),
+]
+
+/** What tells two versions with the same text apart. */
+const listAttributes = ({ schemaType, references, metadata, ruleSet }: SchemaContent): string[] => [
+  `type: ${schemaType}`,
+  ...references
+    .map(({ name, subject, version }) => `reference ${name}: version ${version} of ${subject}`)
+    .sort(),
+  ...(metadata ? [`metadata: ${JSON.stringify(metadata)}`] : []),
+  ...(ruleSet ? [`rules: ${JSON.stringify(ruleSet)}`] : []),
+]
 
 export async function verdictsOn(
   registry: SchemaRegistry,

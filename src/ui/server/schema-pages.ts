@@ -1,10 +1,9 @@
 /** What the page shows of a schema registry, and what it registers there. */
 
-import { lineChanges } from '../../base/line-changes.ts'
 import { terminalText } from '../../base/terminal-text.ts'
 import { UserError } from '../../base/user-error.ts'
 import { isJson } from '../../record-json/json-text.ts'
-import { verdictsOn } from '../../registry/client/compare-versions.ts'
+import { listChanges, verdictsOn } from '../../registry/client/compare-versions.ts'
 import { checkContent, registerContent } from '../../registry/client/register.ts'
 import {
   RegistryError,
@@ -153,13 +152,13 @@ function changesOf(content: SchemaContent, latest: SchemaVersion | null): string
   const { schema, schemaType } = content
   if (latest?.schemaType !== schemaType) return []
   if (schemaType !== 'PROTOBUF' && !isJson(schema)) return []
-  return changesBetween(latest, content)
+  // The registry carries the metadata and rules over.
+  return changesBetween(latest, { ...latest, ...content })
 }
 
 /** A new last field gives the line before it a comma, which is no change for the reader. */
 function changesBetween(older: SchemaContent, newer: SchemaContent): string[] {
-  const [before, after] = [older, newer].map((content) =>
+  return listChanges(older, newer, (content) =>
     shownLines(content, changeWidth).map((line) => line.replace(/,$/, '')),
   )
-  return lineChanges(before!, after!)
 }

@@ -1,8 +1,7 @@
 /** `jackdaw schemas compare`: what has changed between two versions. */
 
-import { lineChanges } from '../../../base/line-changes.ts'
 import { terminalText } from '../../../base/terminal-text.ts'
-import { verdictsOn } from '../../../registry/client/compare-versions.ts'
+import { listChanges, verdictsOn } from '../../../registry/client/compare-versions.ts'
 import { findVersion, linesOf } from '../../../registry/client/versions.ts'
 import { findRegistry, type RegistryOptions } from '../../connect/find-registry.ts'
 import type { Machine } from '../../run/machine.ts'
@@ -21,7 +20,7 @@ export async function compareSchemas(
     await findVersion(registry, subject, versions[1]),
   ]
   const [older, newer] = one.version <= other.version ? [one, other] : [other, one]
-  const changes = lineChanges(linesOf(older, width), linesOf(newer, width))
+  const changes = listChanges(older, newer, (version) => linesOf(version, width))
   const lines =
     changes.length === 0
       ? ['the two versions are identical']
