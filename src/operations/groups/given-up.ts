@@ -20,6 +20,7 @@ import {
 import type { Positions } from '../../inspect/messages/types.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import { ensureWritable } from '../messages/produce.ts'
+import { findMissingKey, refuseMissingKey } from '../messages/required-keys.ts'
 import { resendMessages } from '../messages/resend.ts'
 import { ensureNotTruncated, pinOffset, type ShownOffset } from '../shown-offsets.ts'
 
@@ -87,13 +88,15 @@ export async function sendGivenUp(
     throw new KafkaError('INVALID_REQUEST', sameTopicText(to))
   }
   await ensureWritable(cluster, { topic: to })
+  // Each portion is checked before it's sent, but by then the earlier ones have been.
+  const keyProblem = await findMissingKey(cluster, portionsOf(ranges), to)
+  if (keyProblem !== null) throw refuseMissingKey(keyProblem)
   const problems = new Set(missing)
   let [sentCount, goneCount, leftCount] = [0, 0, countOf(ranges)]
   try {
     for (const { topic, records } of portionsOf(ranges)) {
       const result = await resendMessages(cluster, { topic, records, to: { topic: to } })
-      const sent = result.sent.reduce((sum, { count }) => sum + count, 0)
-      sentCount += sent
+      sentCount += result.sent.reduce((sum, { count }) => sum + count, 0)
       for (const text of [...result.problems, result.error ?? []].flat()) problems.add(text)
       // The result does not say which records got no answer. A copy too many is the smaller harm.
       if (result.uncertain > 0 || result.withoutTarget > 0) break
@@ -101,7 +104,7 @@ export async function sendGivenUp(
       const settled = records.filter((each) => !left.has(placeKey(each)))
       const forgotten = joined(settled.map((each) => ({ topic, ...each, count: 1 })))
       for (const text of await forget(cluster, choice.group, forgotten)) problems.add(text)
-      goneCount += settled.length - sent
+      goneCount += result.missing
       leftCount -= settled.length
       if (result.error !== null) break
     }

@@ -24,7 +24,6 @@ type SenderOptions = {
   readonly isSingle: boolean
   /** The target of a record. Null if the record does not name a topic. */
   readonly topicOf: (match: Match) => string | null
-  readonly keepsTime: boolean
   readonly isDryRun: boolean
 }
 
@@ -185,7 +184,6 @@ export class RecordSender {
       const { keyStart, keyEnd, valueStart, valueEnd, headerCount } = match
       const headers = [headerCount, match.headersStart, match.headersEnd]
       spans.set([keyStart, keyEnd, valueStart, valueEnd, ...headers], index * spanWidth)
-      if (this.#options.keepsTime) timestamps[index] = Number(match.timestamp)
     }
     const { bytes } = matches[0]!
     return { source: bytes, headers: bytes, spans, timestamps, count: matches.length }

@@ -63,6 +63,8 @@ export type RedriveOptions = {
   /** Stops the run after the current transaction. */
   readonly signal?: AbortSignal | undefined
   readonly reporter?: Pick<Reporter, 'warn' | 'progress'>
+  /** Called for each selected letter that was sent, now or earlier, or that was refused. */
+  readonly onSettled?: (letter: Letter) => void
 }
 
 export type RedriveResult = {
@@ -240,7 +242,9 @@ class Redrive {
       if (!this.#isChosen(letter)) continue
       summary.total++
       if (letter.failure !== null) summary.frameworks.add(letter.failure.format.framework)
-      if (this.#journal.has(letter)) summary.addEarlier(letter)
+      if (!this.#journal.has(letter)) continue
+      summary.addEarlier(letter)
+      this.#options.onSettled?.(letter)
     }
     const letters = await this.#select(chunk)
     const isPaced = rate !== undefined && this.#writer !== null
@@ -277,7 +281,9 @@ class Redrive {
     const sent = new Set(receipt.sent)
     for (const [index, letter] of letters.entries()) {
       const route = routes[index]!
-      if (isShipment(route) && !sent.has(route)) continue
+      const isUnsent = isShipment(route) && !sent.has(route)
+      if (!isUnsent || found.has(route)) this.#options.onSettled?.(letter)
+      if (isUnsent) continue
       summary.add(letter, findTargetName(letter, this.#request), route)
       if (isShipment(route) && letter.timestamp <= this.#journal.lostUntil) summary.maybeRepeated++
     }

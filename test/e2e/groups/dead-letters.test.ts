@@ -103,7 +103,8 @@ test('a missing topic is created if the broker allows it, and gets only headers 
     bootstrap: parseBootstrap((await session.status()).brokers[0]!.address!),
   })
   onTestFinished(() => cluster.close())
-  const resend = (topic: string) => resendMessages(cluster, { topic, matching: {}, isDryRun: true })
+  const records = [0n, 1n].map((offset) => ({ partition: 0, offset }))
+  const resend = (topic: string) => resendMessages(cluster, { topic, records, isDryRun: true })
   expect(await resend('dlq.auto')).toMatchObject({ sent: [], withoutTarget: 2 })
   expect(await resend('dlq.jobs')).toMatchObject({ sent: [{ topic: 'jobs', count: 2 }] })
 })

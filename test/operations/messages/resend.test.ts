@@ -38,6 +38,8 @@ async function begin() {
   return { scripted, cluster, dead: dead!, orders: orders!, resend }
 }
 
+const firstTwo = [0n, 1n].map((offset) => ({ partition: 0, offset }))
+
 const recordsOf = ({ batches }: ScriptedPartition) =>
   batches.flatMap((batch) => [...records(batch)])
 
@@ -62,24 +64,12 @@ test('resending returns records to the topic in their header, with the same byte
   expect(parts(recordsOf(orders))).toEqual([first, third])
 })
 
-test('resending sends each match once, even to the topic that is read', async () => {
-  const { dead, resend } = await begin()
-  for (let i = 0; i < 20; i++) append(dead, [letter(`${i % 2 === 0 ? 'even' : 'odd'} ${i}`)])
-  const matching = { filter: { text: 'even' } }
-  const dry = await resend({ matching, to: { topic: 'dead' }, isDryRun: true })
-  expect(dry.sent).toEqual([{ topic: 'dead', count: 10 }])
-  expect(endOffset(dead)).toBe(20n)
-  const result = await resend({ matching, to: { topic: 'dead' } })
-  expect(result).toMatchObject({ sent: [{ topic: 'dead', count: 10 }], left: null })
-  expect(dead.values).toEqual(Array.from({ length: 10 }, (_, i) => `even ${2 * i}`))
-})
-
 test('resending duplicates no record if a response is lost', async () => {
   const { scripted, dead, orders, resend } = await begin()
   append(dead, [letter('a'), letter('b')])
   let requests = 0
   scripted.produceFault = () => (++requests === 1 ? { kind: 'lose-response' } : null)
-  const result = await resend({ matching: {} })
+  const result = await resend({ records: firstTwo })
   expect(result.sent).toEqual([{ topic: 'orders', count: 2 }])
   expect(orders.values).toEqual(['a', 'b'])
 })
@@ -102,7 +92,7 @@ test('after a failure, a second call sends only the remaining records', async ()
   const { scripted, dead, orders, resend } = await begin()
   append(dead, [letter('a'), letter('b')])
   scripted.produceFault = () => ({ kind: 'error', error: 'TOPIC_AUTHORIZATION_FAILED' })
-  const failed = await resend({ matching: {} })
+  const failed = await resend({ records: firstTwo })
   expect(failed).toMatchObject({ sent: [], uncertain: 0 })
   expect(failed.error).toContain('Not authorized to access topics: [orders]')
   append(dead, [letter('later')])
@@ -126,23 +116,6 @@ test('after a failed read, a second call sends only the remaining records', asyn
   scripted.fetchFault = () => null
   expect(await resend(failed.left!)).toMatchObject({ error: null, left: null })
   expect(orders.values).toEqual(['a', 'b', text, 'c'])
-})
-
-test('resending reports the records of a partition without a leader', async () => {
-  const { scripted, cluster } = await begin()
-  const [one, two] = scripted.addTopic('letters', [1, 1])
-  append(one!, [letter('a')])
-  append(two!, [letter('b')])
-  const resend = (request: ResendRequest) => play(scripted.clock, resendMessages(cluster, request))
-  scripted.move('letters', 1, -1)
-  const first = await resend({ topic: 'letters', matching: {} })
-  expect(first).toMatchObject({
-    sent: [{ topic: 'orders', count: 1 }],
-    problems: [expect.stringContaining('partition 1 has no leader and was skipped')],
-  })
-  scripted.move('letters', 1, 1)
-  const second = await resend(first.left!)
-  expect(second).toMatchObject({ sent: [{ topic: 'orders', count: 1 }], problems: [], left: null })
 })
 
 test('a record is produced with headers, and a tombstone without a value', async () => {

@@ -1,0 +1,50 @@
+/** A compacted topic refuses a record without a key, together with the rest of its batch. */
+
+import { describeConfigs } from '../../client/admin/configs.ts'
+import type { Cluster } from '../../client/cluster.ts'
+import { readRecords } from '../../inspect/messages/records-at.ts'
+import type { Match } from '../../inspect/messages/scan.ts'
+import type { Positions } from '../../inspect/messages/types.ts'
+import { KafkaError } from '../../protocol/errors.ts'
+import { UncommittedRecords } from './uncommitted.ts'
+
+const lookupMsMax = 5000
+
+interface Portion {
+  readonly topic: string
+  readonly topicId?: string | undefined
+  readonly records: Positions
+}
+
+/** A sentence that names a record which `target` would refuse for its missing key, or null. */
+export async function findMissingKey(
+  cluster: Cluster,
+  portions: Iterable<Portion>,
+  target: string,
+): Promise<string | null> {
+  for (const { topic, topicId, records } of portions) {
+    const uncommitted = new UncommittedRecords(cluster, { topic, topicId })
+    let keyless: Match | undefined
+    const check = async (matches: readonly Match[]) => {
+      keyless = (await uncommitted.leaveOut(matches.filter(({ keyStart }) => keyStart < 0)))[0]
+      return keyless === undefined
+    }
+    await readRecords(cluster, topic, records, check, topicId)
+    if (keyless === undefined) continue
+    if (!(await isKnownToCompact(cluster, target))) return null
+    return `Record ${keyless.partition}:${keyless.offset} of ${topic} has no key, which the compacted topic ${target} requires.`
+  }
+  return null
+}
+
+export const refuseMissingKey = (problem: string): KafkaError =>
+  new KafkaError('INVALID_RECORD', `${problem} Nothing was sent.`)
+
+/** A user may be allowed to write to a topic, but not to read its configs. */
+async function isKnownToCompact(cluster: Cluster, name: string): Promise<boolean> {
+  const resource = { type: 'topic', name } as const
+  const wanted = { names: ['cleanup.policy'], timeoutMs: lookupMsMax }
+  const result = (await describeConfigs(cluster, [resource], wanted)).get(resource)!
+  const policy = result.ok ? result.value.find(({ name }) => name === 'cleanup.policy') : undefined
+  return policy?.value?.includes('compact') ?? false
+}
