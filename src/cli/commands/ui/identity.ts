@@ -3,11 +3,15 @@
 import { createHash } from 'node:crypto'
 import { isDeepStrictEqual } from 'node:util'
 import type { Cluster } from '../../../client/cluster.ts'
+import { ToolError } from '../../../compat/tool-error.ts'
 import { findRealPath } from '../../../host/files.ts'
 import { type ConnectOptions, isLocalCluster } from '../../../inspect/connect-options.ts'
 import type { Watch } from '../../../inspect/watch/watch.ts'
 import type { Target } from '../../../ui/api.ts'
+import { findNamed, listRegistryUrls } from '../../connect/find-registry.ts'
+import { normalizeRegistryUrl } from '../../connect/registry-settings.ts'
 import { clusterNamed, type NamedCluster } from '../../connect/settings/named-clusters.ts'
+import type { TargetOptions } from '../../connect/target.ts'
 import { findHomeOption } from '../../local/local-command.ts'
 import type { Context } from '../../run/context.ts'
 import { type Machine, silent } from '../../run/machine.ts'
@@ -18,22 +22,26 @@ export const readProfile = (machine: Machine, options: ConnectOptions): NamedClu
 
 interface Opened {
   readonly context: Context
-  readonly options: ConnectOptions
+  readonly options: TargetOptions
   /** The profile with which the clients were opened. */
   readonly profile: NamedCluster | null
   readonly cluster: Cluster
   readonly watch: Watch
 }
 
+type Located = Omit<Target, 'clusterId'>
+
 export class ClusterIdentifier {
   readonly #opened: Opened
-  readonly #located: Omit<Target, 'clusterId'>
+  readonly #located: Located
+  readonly #registryUrls: readonly string[]
   /** The first ID that either client has heard. */
   #firstId = ''
 
   constructor(opened: Opened) {
     this.#opened = opened
-    this.#located = locate(opened)
+    this.#registryUrls = listConfiguredRegistry(opened) ?? []
+    this.#located = addRegistry(locate(opened), this.#registryUrls)
   }
 
   get target(): Target {
@@ -42,6 +50,9 @@ export class ClusterIdentifier {
 
   async isOutdated({ isChange }: { readonly isChange: boolean }): Promise<boolean> {
     const { context, options, profile, cluster } = this.#opened
+    // Each use of the registry reads the settings file again.
+    const registryUrls = listConfiguredRegistry(this.#opened) ?? this.#registryUrls
+    if (!isDeepStrictEqual(registryUrls, this.#registryUrls)) return true
     if (isLocalCluster(options)) return false
     if (!isDeepStrictEqual(readProfile(context.machine, options), profile)) return true
     if (isChange) await cluster.metadata([])
@@ -72,7 +83,7 @@ export class ClusterIdentifier {
   }
 }
 
-function locate({ context, options, profile }: Opened): Omit<Target, 'clusterId'> {
+function locate({ context, options, profile }: Opened): Located {
   if (isLocalCluster(options)) {
     const { root } = context.home
     const title = `local cluster in ${root}`
@@ -84,6 +95,27 @@ function locate({ context, options, profile }: Opened): Omit<Target, 'clusterId'
   }
   const { name, addresses, route } = profile
   return { title: `${name} (${addresses})`, location: digest([name, addresses, route]) }
+}
+
+/**
+ * The URLs without their logins. Empty for a local cluster's own registry, which may move to another
+ * broker or port. Null if the settings can't be read, which each use of the registry reports.
+ */
+function listConfiguredRegistry({ context: { machine }, options }: Opened): string[] | null {
+  try {
+    const named = findNamed(options, silent(machine))?.servers.map(({ url }) => url)
+    const urls = named ?? listRegistryUrls(machine.env.SCHEMA_REGISTRY_URL || undefined)
+    return urls.map(normalizeRegistryUrl).sort()
+  } catch (error) {
+    if (error instanceof ToolError) return null
+    throw error
+  }
+}
+
+function addRegistry(located: Located, urls: readonly string[]): Located {
+  if (urls.length === 0) return located
+  const title = `${located.title}, with the schema registry ${urls.join(',')}`
+  return { ...located, title, location: digest([located.location, urls]) }
 }
 
 /** A route may contain a proxy's password. */

@@ -20,7 +20,7 @@ import { openNamedCluster, withPlainErrors } from '../../connect/cluster.ts'
 import { findRegistryOfRecords, urlSetting } from '../../connect/find-registry.ts'
 import { openDecoder } from '../../connect/record-decoder.ts'
 import { findRegistryForWrites } from '../../connect/registry-owner.ts'
-import { clustersFile, readClusters } from '../../connect/settings/named-clusters.ts'
+import { clusterNamed, clustersFile, readClusters } from '../../connect/settings/named-clusters.ts'
 import type { TargetOptions } from '../../connect/target.ts'
 import { type FormatOptions, loadFormats } from '../../formatters/formats.ts'
 import { type Context, context as contextOf } from '../../run/context.ts'
@@ -102,7 +102,12 @@ export async function openOther(
   id: string,
   { readOnly = false, allowWrites = false }: Options,
 ): Promise<OpenCluster> {
-  const machine = silent(withoutStart(given))
+  const quiet = silent(withoutStart(given))
+  // Like `--registry`, the variable only applies to the cluster of the command line. A profile's
+  // own registry takes precedence anyway, and its settings may refer to the variable.
+  const { SCHEMA_REGISTRY_URL: _, ...env } = quiet.env
+  const hasRegistry = !isAbsolute(id) && clusterNamed(id, quiet).settings.has(urlSetting)
+  const machine = hasRegistry ? quiet : { ...quiet, env }
   if (!isAbsolute(id))
     return openCluster({ machine, host, home }, { cluster: id, readOnly, allowWrites })
   if (!knownRoots(host, home).includes(id)) throw refused(`no local cluster found in ${id}`)
