@@ -39,6 +39,9 @@ export function dismiss(notice: Notice | null): void {
   notices.value = notices.peek().filter((other) => other !== notice)
 }
 
+/** Rises when a change fails in front of the user. The cluster may differ from its preview then. */
+export const refusals = signal(0)
+
 interface Running {
   readonly title: string
   /** Set once nothing else on the page says that it runs. */
@@ -51,8 +54,11 @@ const explainFailure = (error: unknown): string =>
     ? `${messageOf(error)} If it received the request, the change may have been made.`
     : messageOf(error)
 
-/** Runs one change at a time for a component. */
-export function useAction() {
+/**
+ * Runs one change at a time for a component. With `failsInNotice`, an error outlasts a component
+ * that even a failed change may remove.
+ */
+export function useAction({ failsInNotice = false } = {}) {
   const [isRunning, setRunning] = useState(false)
   const [error, setError] = useState<string | null>(null)
   const current = useRef<Running | null>(null)
@@ -81,8 +87,10 @@ export function useAction() {
       else if (!isShown || (hasProblems && !staysOpen)) report(outcome)
       return isShown ? outcome : null
     } catch (cause) {
-      if (running.notice === null) setError(explainFailure(cause))
-      else notify({ text: `${title}: ${explainFailure(cause)}`, tone: 'failed' })
+      if (running.notice === null && !failsInNotice) {
+        setError(explainFailure(cause))
+        refusals.value++
+      } else notify({ text: `${title}: ${explainFailure(cause)}`, tone: 'failed' })
       return null
     } finally {
       dismiss(running.notice)

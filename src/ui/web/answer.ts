@@ -1,7 +1,9 @@
-import { useEffect, useState } from 'preact/hooks'
+import { useEffect, useRef, useState } from 'preact/hooks'
 import type { CallInput, CallName, CallValue } from '../calls.ts'
 import { toWire } from '../wire.ts'
+import { refusals } from './actions.ts'
 import { call, messageOf } from './server.ts'
+import { recoveries } from './state.ts'
 
 interface State<Value> {
   /** Undefined until the first answer, and after an error. */
@@ -10,6 +12,17 @@ interface State<Value> {
   /** The time of the answer. */
   readonly at: number
   readonly isAsking: boolean
+}
+
+/** Repeats a failed read when the cluster has come back, even if that was before the failure. */
+export function useRecovery(hasFailed: boolean, askAgain: () => void): void {
+  const count = recoveries.value
+  const used = useRef(count)
+  useEffect(() => {
+    if (!hasFailed || used.current === count) return
+    used.current = count
+    askAgain()
+  }, [hasFailed, count])
 }
 
 /** Sends a call, and again when its input changes. The last answer stays until the next one. */
@@ -32,22 +45,32 @@ export function useAnswer<Name extends CallName<'read'>>(name: Name, input: Call
       isCurrent = false
     }
   }, [name, toWire(input), round])
-  return { ...state, askAgain: () => setRound((before) => before + 1) }
+  const askAgain = () => setRound((before) => before + 1)
+  useRecovery(state.error !== null, askAgain)
+  return { ...state, askAgain }
+}
+
+interface PreviewOptions {
+  readonly delayMs?: number
+  /** What else the answer depends on. */
+  readonly basis?: unknown
+  /** Set if the input could mean something else after a refusal, unseen by the user. */
+  readonly isFinal?: boolean
 }
 
 /**
  * The answer for exactly this input, which a confirmation can carry. It is null while the call runs
- * or the input is null.
+ * or the input is null, and is renewed after a refusal.
  */
 export function usePreview<Name extends CallName<'read'>>(
   name: Name,
   input: CallInput<Name> | null,
-  { delayMs = 0 } = {},
+  { delayMs = 0, basis = null, isFinal = false }: PreviewOptions = {},
 ) {
   type Found = { readonly value?: CallValue<Name>; readonly error?: string }
   const [state, setState] = useState<Found & { readonly asked: string }>()
   const [round, setRound] = useState(0)
-  const asked = toWire([input, round])
+  const asked = toWire([input, round, basis, isFinal ? 0 : refusals.value])
   useEffect(() => {
     if (input === null) return
     let isCurrent = true
@@ -65,7 +88,9 @@ export function usePreview<Name extends CallName<'read'>>(
     }
   }, [asked])
   const { value = null, error = null } = state?.asked === asked ? state : {}
-  return { value, error, askAgain: () => setRound((before) => before + 1) }
+  const askAgain = () => setRound((before) => before + 1)
+  useRecovery(error !== null, askAgain)
+  return { value, error, askAgain }
 }
 
 /** Sends the call again after each answer. Give its component a `key` for each input. */

@@ -134,18 +134,16 @@ function Age({ at }: { at: number }) {
 }
 
 function StartCluster() {
-  const { isRunning, error, run } = useAction()
+  // The banner goes as soon as one broker answers, even if another has failed to start.
+  const { isRunning, run } = useAction({ failsInNotice: true })
   const { brokers } = cluster.value!
   const isPaused = brokers.length > 0 && brokers.every(({ state }) => state === 'paused')
   const title = isPaused ? 'Resume the cluster' : 'Start the cluster'
   const start = () => call('startCluster', null).then(() => ({ text: 'The cluster is running.' }))
   return (
-    <>
-      <button type="button" class="primary" disabled={isRunning} onClick={() => run(title, start)}>
-        {isRunning ? 'Starting …' : title}
-      </button>
-      {error !== null && <span class="error">{error}</span>}
-    </>
+    <button type="button" class="primary" disabled={isRunning} onClick={() => run(title, start)}>
+      {isRunning ? 'Starting …' : title}
+    </button>
   )
 }
 

@@ -27,6 +27,26 @@ export const trouble = signal<{
   readonly isOtherCluster?: boolean
 } | null>(null)
 
+/** Rises when the server, the cluster or a broker has come back, so a failed read may now work. */
+export const recoveries = signal(0)
+
+/** What answers calls, as far as the page knows. */
+let answering: readonly string[] = []
+effect(() => {
+  const shown = trouble.value === null ? cluster.value : null
+  const before = answering
+  answering =
+    shown === null
+      ? []
+      : [
+          'server',
+          ...(shown.isSilent ? [] : ['cluster']),
+          ...(shown.outage ? [] : ['quorum']),
+          ...shown.brokers.flatMap(({ id, state }) => (state === 'running' ? String(id) : [])),
+        ]
+  if (answering.some((part) => !before.includes(part))) recoveries.value = recoveries.peek() + 1
+})
+
 /** `randomUUID` does not exist in a page that came over the network without encryption. */
 const viewer = crypto.getRandomValues(new Uint32Array(4)).join('-')
 const retryMs = 1000

@@ -176,7 +176,9 @@ type ActionOptions = { readonly wanted: Wanted; readonly onClose: () => void }
 
 /** Fixes the records when the dialog opens. The page itself only holds the newest ones. */
 function useChoice(wanted: Wanted) {
-  const { value: choice, error } = usePreview('chooseGivenUp', wanted)
+  // After a rollback, the selected offsets would stand for other records.
+  const isFinal = wanted.ranges !== undefined
+  const { value: choice, error } = usePreview('chooseGivenUp', wanted, { isFinal })
   const count = countOf(choice?.ranges ?? [])
   const problems = [...(error === null ? [] : [error]), ...(choice?.missing ?? [])]
   return {
@@ -208,6 +210,9 @@ function Send({ wanted, onClose }: ActionOptions) {
       onClose={onClose}
       onAction={async () => {
         const sent = await call('sendGivenUp', { ...choice!, to, toId, allowsSameTopic })
+        // The field may have been edited meanwhile.
+        setText(to)
+        setAllowsSameTopic(allowsSameTopic)
         setResult(sent)
         return { ...describeOutcome(sentTexts(to, sent), sent), staysOpen: true }
       }}

@@ -3,6 +3,7 @@ import { useSignal } from '@preact/signals'
 import { useEffect, useState } from 'preact/hooks'
 import type { NewSchemaInput, SubjectView, Trial } from '../../api.ts'
 import { addressOf } from '../address.ts'
+import { useRecovery } from '../answer.ts'
 import { sentence } from '../format.ts'
 import { Dialog } from '../parts/dialog.tsx'
 import { plain } from '../plain.ts'
@@ -38,6 +39,7 @@ export function NewVersion({
   const [type, setType] = useState(known?.type ?? 'AVRO')
   const [text, setText] = useState(drafts.get(subject) ?? '')
   const [outcome, setOutcome] = useState<Outcome | null>(null)
+  const [round, setRound] = useState(0)
   const isAsking = useSignal(false)
   useEffect(() => {
     if (known === null) return
@@ -63,7 +65,8 @@ export function NewVersion({
       isCurrent = false
       clearTimeout(timer)
     }
-  }, [type, text, known])
+  }, [type, text, known, round])
+  useRecovery(outcome?.error !== undefined, () => setRound(round + 1))
   const isTried =
     outcome?.input.text === text && outcome.input.type === type && outcome.known === known
   const trial = outcome?.trial ?? null

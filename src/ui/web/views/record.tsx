@@ -1,6 +1,6 @@
 /** One record with all its parts. */
 import { useSignal } from '@preact/signals'
-import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
+import { useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { bytesText, plural } from '../../../base/format.ts'
 import type { Origin } from '../../../inspect/messages/dead-letter-formats.ts'
 import type { HeaderView, PartView } from '../../../inspect/messages/types.ts'
@@ -12,7 +12,6 @@ import { clockTime, dateTime, day } from '../format.ts'
 import { bytesOf, hexDump } from '../hex.ts'
 import { Facts } from '../parts/parts.tsx'
 import { plain, plainLines } from '../plain.ts'
-import { call, messageOf } from '../server.ts'
 import { hasGroupPage, mayChange } from '../state.ts'
 import { Produce } from './produce.tsx'
 import { describeTransaction } from './transaction-state.ts'
@@ -33,21 +32,19 @@ export function RecordPanel({
   onClose: () => void
   onProduced?: (() => void) | undefined
 }) {
-  const [record, setRecord] = useState<FullRecord | null>(null)
-  const [error, setError] = useState<string | null>(null)
+  const [, partition, offset] = /^(\d+)-(\d+)$/.exec(place) ?? ['', '0', '0']
+  // The panel stays with the topic that it was opened for.
+  const [input] = useState({
+    topic,
+    topicId,
+    partition: Number(partition),
+    offset: BigInt(offset!),
+    ...choice,
+  })
+  const { value: record = null, error } = useAnswer('record', input)
   const isProducing = useSignal(false)
   const parts = [record?.key, record?.value, ...(record?.headers ?? []).map(({ value }) => value)]
   const isCut = parts.some((part) => part?.isCut)
-  useEffect(() => {
-    const [, partition, offset] = /^(\d+)-(\d+)$/.exec(place) ?? ['', '0', '0']
-    call('record', {
-      topic,
-      topicId,
-      partition: Number(partition),
-      offset: BigInt(offset!),
-      ...choice,
-    }).then(setRecord, (cause) => setError(messageOf(cause)))
-  }, [])
   return (
     <aside
       class="record"

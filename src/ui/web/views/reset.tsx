@@ -1,5 +1,7 @@
 /** Moves the committed offsets of a group, after a look at what would change. */
 import { useSignal } from '@preact/signals'
+import { useEffect } from 'preact/hooks'
+import { compareNames } from '../../../base/compare-names.ts'
 import { exactText, plural } from '../../../base/format.ts'
 import type { GroupView } from '../../../inspect/types.ts'
 import type { Column } from '../../../inspect/watch/columns.ts'
@@ -11,6 +13,7 @@ import { Table } from '../parts/table.tsx'
 import { TimeField, timeInput } from '../parts/time-field.tsx'
 import { plain } from '../plain.ts'
 import { call } from '../server.ts'
+import { topics } from '../state.ts'
 
 const column = (
   title: string,
@@ -42,9 +45,10 @@ const values: { readonly [target in Target]?: { title: string; first: () => stri
 }
 
 const previewMs = 250
+const recheckMs = 2000
 
 export function ResetOffsets({
-  group: { id: group, topics },
+  group: { id: group, topics: ownTopics, members, state },
   onClose,
 }: {
   group: GroupView
@@ -56,9 +60,21 @@ export function ResetOffsets({
   const to = resetTarget(target.value, value.value)
   const request: ResetRequest | null =
     to === null ? null : { group, topic: topic.value || null, target: to }
-  const preview = usePreview('previewReset', request, { delayMs: previewMs })
+  const preview = usePreview('previewReset', request, {
+    delayMs: previewMs,
+    basis: [members, state],
+  })
   const field = values[target.value]
   const { refusal = null, rows = [], problems = [], effect } = preview.value ?? {}
+  // A member that came and went between two updates of the page changes neither figure.
+  const isDoubted = refusal !== null && members === 0
+  useEffect(() => {
+    if (!isDoubted) return
+    const timer = setTimeout(preview.askAgain, recheckMs)
+    return () => clearTimeout(timer)
+  }, [isDoubted])
+  const names = new Set([...ownTopics, ...topics.value.map(({ name }) => name).sort(compareNames)])
+  const nothing = topic.value === '' ? 'Nothing to reset. Choose a topic.' : 'Nothing to reset.'
   return (
     <Dialog
       title={`Reset offsets for ${plain(group)}`}
@@ -68,14 +84,8 @@ export function ResetOffsets({
       canAct={rows.length > 0 && refusal === null}
       onClose={onClose}
       onAction={async () => {
-        try {
-          await call('reset', preview.value!)
-          return { text: `Reset ${group}: it will ${effect}.` }
-        } catch (cause) {
-          // The group may have changed since the preview.
-          preview.askAgain()
-          throw cause
-        }
+        await call('reset', preview.value!)
+        return { text: `Reset ${group}: it will ${effect}.` }
       }}
     >
       <div class="fields">
@@ -118,7 +128,7 @@ export function ResetOffsets({
             }}
           >
             <option value="">all of the group's topics</option>
-            {topics.map((name) => (
+            {[...names].map((name) => (
               <option key={name}>{name}</option>
             ))}
           </select>
@@ -144,7 +154,7 @@ export function ResetOffsets({
           rows={rows}
           keyOf={(row) => `${row.topic} ${row.partition}`}
           rowsMax={10}
-          empty={<p class="quiet">{preview.value === null ? 'Loading …' : 'Nothing to reset.'}</p>}
+          empty={<p class="quiet">{preview.value === null ? 'Loading …' : nothing}</p>}
         />
       )}
       {rows.length > 0 && (

@@ -1,34 +1,18 @@
 /** The versions of a schema, and what has changed between two of them. */
-import { useEffect, useState } from 'preact/hooks'
-import type { Comparison, ReaderVerdict, SchemaInput, SchemaView, SubjectView } from '../../api.ts'
+import type { Comparison, ReaderVerdict, SchemaView, SubjectView } from '../../api.ts'
 import { addressOf, changeQuery, query } from '../address.ts'
+import { useAnswer } from '../answer.ts'
 import { sentence } from '../format.ts'
 import { plain, plainLines } from '../plain.ts'
-import { call, messageOf } from '../server.ts'
 import { Json } from './record.tsx'
 
 export function Versions({ known: { subject, versions } }: { known: SubjectView }) {
-  const [schema, setSchema] = useState<SchemaView | null>(null)
-  const [error, setError] = useState<string | null>(null)
   const newestFirst = versions.toReversed()
   const version = Number(query.value.get('version') ?? newestFirst[0])
   const chosen = Number(query.value.get('other'))
   const other = chosen === version ? null : chosen || null
-  useEffect(() => {
-    let isCurrent = true
-    const input: SchemaInput = { subject, version, ...(other !== null && { other }) }
-    call('schema', input).then(
-      (found) => {
-        if (!isCurrent) return
-        setError(null)
-        setSchema(found)
-      },
-      (cause) => isCurrent && setError(messageOf(cause)),
-    )
-    return () => {
-      isCurrent = false
-    }
-  }, [subject, version, other])
+  const input = { subject, version, ...(other !== null && { other }) }
+  const { value: schema = null, error } = useAnswer('schema', input)
   const choose = (name: string) => (event: preact.TargetedEvent<HTMLSelectElement>) =>
     changeQuery({ [name]: event.currentTarget.value })
   return (
