@@ -36,14 +36,14 @@ export interface ClusterChoice {
 
 /** Tells a cluster from one that has taken its URL, its profile's name or its address. */
 export interface ClusterIdentity {
-  /** A digest of the cluster's home, or else of its profile, addresses and route. */
+  /** A digest of the configured registry, and of the home or else the profile, addresses and route. */
   readonly location: string
   /** Empty until the cluster has answered, and for a home, whose ID changes with every reset. */
   readonly clusterId: string
 }
 
 export interface Target extends ClusterIdentity {
-  /** For dialogs: the cluster's name, with its home or addresses. */
+  /** For dialogs: the cluster's name, with its home or addresses, and any configured registry. */
   readonly title: string
   /** The `--home` that a suggested command needs. */
   readonly home?: string | undefined
@@ -110,8 +110,8 @@ export interface AddUserInput {
   readonly user: string
   /** Empty for a random one. */
   readonly password: string
-  /** Set if the dialog offered to add the user, so that nobody's password is replaced. */
-  readonly isNew: boolean
+  /** Whether the dialog offered to add the user, or to change a password. It does nothing else. */
+  readonly isNew?: boolean
 }
 
 export interface AddedUser {
@@ -276,6 +276,13 @@ export interface ProduceInput {
   readonly key: Written | null
   readonly value: Written | null
   readonly headers: readonly { readonly key: string; readonly value: Written | null }[]
+}
+
+export interface RegistryView {
+  /** Whether it's another local cluster's, which the command line doesn't name. */
+  readonly isBorrowed: boolean
+  /** Whether ACLs may keep subjects from this caller. */
+  readonly mayHide: boolean
 }
 
 /** A subject of the schema registry: a name, under which each change of a schema is a version. */

@@ -82,6 +82,7 @@ export interface CallTypes {
   sendGivenUp: Change<SendGivenUpRequest, SentGivenUp>
   forgetGivenUp: Change<GivenUpChoice, ForgottenGivenUp>
 
+  registry: Read<null, api.RegistryView>
   subjects: Read<api.SubjectsInput, readonly string[]>
   summaries: Read<api.SummariesInput, readonly api.SubjectView[]>
   schema: Read<api.SchemaInput, api.SchemaView>

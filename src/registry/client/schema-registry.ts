@@ -111,6 +111,11 @@ export class SchemaRegistry {
     return this.#servers.some(({ isBorrowed }) => isBorrowed)
   }
 
+  /** Only the owner of a local cluster is exempt from the ACLs that hide subjects. */
+  get mayHideSubjects(): boolean {
+    return this.#servers.some(({ getOwnerToken }) => !getOwnerToken?.())
+  }
+
   /** The Kafka cluster that stores the schemas. Null if the registry doesn't name one. */
   async getKafkaClusterId(): Promise<string | null> {
     const read: Read<{ id: unknown }> = (json) => ({

@@ -1,6 +1,7 @@
 /** Encodes what a user has typed with the schemas of a topic, as `jackdaw produce` does. */
 
 import { isDeepStrictEqual } from 'node:util'
+import { markBorrowed } from '../../base/borrowed-mark.ts'
 import { UserError } from '../../base/user-error.ts'
 import type { Header } from '../../protocol/batch/headers.ts'
 import { jsonLayout } from '../../record-json/json-layout.ts'
@@ -35,7 +36,7 @@ export async function readTopicSchemas(
       const text = /^[[{]/.test(json) ? jsonLayout(json, lineWidth).join('\n') : json
       return { message, text: json.startsWith('"') ? (JSON.parse(json) as string) : text }
     })
-    return { title: schema.title, examples }
+    return { title: markBorrowed(schema.title, registry.isBorrowed), examples }
   }
   return { key: describe('key'), value: describe('value') }
 }

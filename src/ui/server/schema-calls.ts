@@ -9,13 +9,22 @@ export type FindRegistry = (use: 'read' | 'write') => Promise<SchemaRegistry | n
 
 /** `advice` says how to give this cluster a registry. */
 export function schemaCalls(findRegistry: FindRegistry, advice: string) {
-  const schemas = async (use: 'read' | 'write' = 'read') => {
-    const { SchemaPages } = await import('./schema-pages.ts')
+  const requireRegistry = async (use: 'read' | 'write') => {
     const registry = await findRegistry(use)
-    if (registry !== null) return new SchemaPages(registry)
+    if (registry !== null) return registry
     throw new UserError(`no schema registry is configured for this cluster; ${advice}`)
   }
+  const schemas = async (use: 'read' | 'write' = 'read') => {
+    const { SchemaPages } = await import('./schema-pages.ts')
+    return new SchemaPages(await requireRegistry(use))
+  }
   return {
+    registry: {
+      async run() {
+        const { isBorrowed, mayHideSubjects: mayHide } = await requireRegistry('read')
+        return { isBorrowed, mayHide }
+      },
+    },
     subjects: { run: async (input) => (await schemas()).list(input) },
     summaries: { run: async (input) => (await schemas()).summarize(input) },
     schema: { run: async (input) => (await schemas()).read(input) },

@@ -50,7 +50,16 @@ test('a read-only console only runs calls that change nothing', () => {
       'previewReset',
     ],
     'previewSendBack',
-    ...['record', 'recordLines', 'rules', 'schema', 'settings', 'subjects', 'summaries'],
+    ...[
+      'record',
+      'recordLines',
+      'registry',
+      'rules',
+      'schema',
+      'settings',
+      'subjects',
+      'summaries',
+    ],
     ...['timeline', 'topicSchemas', 'trySchema', 'users', 'watch', 'why'],
   ])
 })

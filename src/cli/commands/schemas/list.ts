@@ -1,6 +1,7 @@
 /** `jackdaw schemas`: lists the subjects of a schema registry. */
 
 import { terminalText } from '../../../base/terminal-text.ts'
+import { describeNone } from '../../../inspect/hidden.ts'
 import { ranges, summarizeAll } from '../../../registry/client/versions.ts'
 import { findRegistry, type RegistryOptions } from '../../connect/find-registry.ts'
 import { jsonLine } from '../../output/json.ts'
@@ -16,9 +17,14 @@ export async function listSchemas(
   const subjects = await summarizeAll(registry, await registry.listSubjects())
   if (json) return machine.stdout.write(jsonLine(subjects.map(({ latestId: _, ...rest }) => rest)))
   if (subjects.length === 0) {
+    // Any name will do: the list is only empty if no subject at all is hidden.
+    const hidesSome =
+      registry.mayHideSubjects && (await registry.listHiddenTopics(['any'])).length > 0
     announceLine(
       { machine },
-      'the registry has no schemas; run "jackdaw schemas register FILE --subject NAME" to add one',
+      hidesSome
+        ? `the registry has ${describeNone('schemas', true)}`
+        : 'the registry has no schemas; run "jackdaw schemas register FILE --subject NAME" to add one',
     )
     return
   }

@@ -1,17 +1,20 @@
 /** The subjects of the schema registry: all of them, those of a topic, or one with its versions. */
 import { useSignal } from '@preact/signals'
 import { useEffect, useRef, useState } from 'preact/hooks'
-import { countText, plural } from '../../../base/format.ts'
+import { markBorrowed } from '../../../base/borrowed-mark.ts'
+import { capitalize, countText, plural } from '../../../base/format.ts'
+import { describeNone } from '../../../inspect/hidden.ts'
 import type { Column } from '../../../inspect/watch/columns.ts'
 import type { SubjectView } from '../../api.ts'
+import type { CallInput } from '../../calls.ts'
 import { addressOf, changeQuery, go, path, query } from '../address.ts'
-import { useAnswer } from '../answer.ts'
+import { useAnswer, useRecovery } from '../answer.ts'
 import { Dialog } from '../parts/dialog.tsx'
 import { Empty, Field, FilterField, Header, NameLink, Tabs } from '../parts/parts.tsx'
 import { Table } from '../parts/table.tsx'
 import { plain } from '../plain.ts'
 import { call } from '../server.ts'
-import { focus, mayChange } from '../state.ts'
+import { cluster, focus, mayChange } from '../state.ts'
 import { NewVersion } from './new-version.tsx'
 import { typeTitles } from './schema-words.tsx'
 import { SubjectActions } from './subject-actions.tsx'
@@ -49,14 +52,31 @@ export function Schemas() {
   return subject === undefined ? <Subjects /> : <Subject subject={subject} />
 }
 
+/** The subjects are null until it's also known whose registry they are from. */
+function useSubjects<Name extends 'subjects' | 'summaries'>(name: Name, input: CallInput<Name>) {
+  const answer = useAnswer(name, input)
+  const registry = useAnswer('registry', null)
+  // A repeated read may have reached another registry.
+  useEffect(() => {
+    if (answer.isAsking && answer.at !== 0) registry.askAgain()
+  }, [answer.isAsking])
+  return {
+    subjects: (registry.value && answer.value) ?? null,
+    error: answer.error ?? registry.error,
+    isBorrowed: registry.value?.isBorrowed === true,
+    mayHide: registry.value?.mayHide === true || cluster.value?.mayHide === true,
+    load: answer.askAgain,
+  }
+}
+
 function Subjects() {
-  const { value: subjects = null, error, askAgain: load } = useAnswer('subjects', {})
+  const { subjects, error, isBorrowed, mayHide, load } = useSubjects('subjects', {})
   const isNaming = useSignal(false)
   const text = (query.value.get('filter') ?? '').toLowerCase()
   const found = subjects?.filter((subject) => subject.toLowerCase().includes(text)) ?? []
   return (
     <>
-      <Header title="Schemas">
+      <Header title={markBorrowed('Schemas', isBorrowed)}>
         {subjects !== null && mayChange.value && (
           <button
             type="button"
@@ -83,7 +103,7 @@ function Subjects() {
             subjects={found}
             empty={
               text === '' ? (
-                <Empty title="No schemas yet.">
+                <Empty title={`${capitalize(describeNone('schemas', mayHide))}.`}>
                   <p>Producers that use a schema register it here automatically.</p>
                 </Empty>
               ) : (
@@ -114,15 +134,21 @@ function SubjectTable({
 }) {
   const [known, setKnown] = useState<ReadonlyMap<string, SubjectView>>(new Map())
   const asked = useRef(new Set<string>())
-  const show = (rows: readonly SubjectView[]) => {
-    const missing = rows.flatMap(({ subject }) => (asked.current.has(subject) ? [] : [subject]))
-    if (missing.length === 0) return
-    for (const each of missing) asked.current.add(each)
-    call('summaries', { subjects: missing }).then(
+  const [failed, setFailed] = useState<readonly string[]>([])
+  const ask = (names: readonly string[]) =>
+    call('summaries', { subjects: names }).then(
       (found) =>
         setKnown((all) => new Map([...all, ...found.map((each) => [each.subject, each] as const)])),
-      () => {},
+      () => setFailed((earlier) => [...earlier, ...names]),
     )
+  useRecovery(failed.length > 0, () => {
+    setFailed([])
+    void ask(failed)
+  })
+  const show = (rows: readonly SubjectView[]) => {
+    const missing = rows.flatMap(({ subject }) => (asked.current.has(subject) ? [] : [subject]))
+    for (const each of missing) asked.current.add(each)
+    if (missing.length > 0) void ask(missing)
   }
   return (
     <Table
@@ -178,18 +204,21 @@ function NameSubject({ onClose }: { onClose: () => void }) {
 }
 
 export function TopicSchemas({ topic }: { topic: string }) {
-  const { value: subjects = null, error, askAgain: load } = useAnswer('subjects', { topic })
+  const { subjects, error, isBorrowed, mayHide, load } = useSubjects('subjects', { topic })
   if (error !== null) return <NoRegistry reason={error} onRetry={load} />
   if (subjects === null) return null
   return (
-    <SubjectTable
-      subjects={subjects}
-      empty={
-        <Empty title="This topic has no schema.">
-          <a href={addressOf(['schemas', `${topic}-value`, 'new'])}>Add a value schema</a>
-        </Empty>
-      }
-    />
+    <>
+      {isBorrowed && <h2>{markBorrowed('Schemas', isBorrowed)}</h2>}
+      <SubjectTable
+        subjects={subjects}
+        empty={
+          <Empty title={`This topic has no schema${mayHide ? ', or you may not see it' : ''}.`}>
+            <a href={addressOf(['schemas', `${topic}-value`, 'new'])}>Add a value schema</a>
+          </Empty>
+        }
+      />
+    </>
   )
 }
 
@@ -199,16 +228,15 @@ const tabs = [
 ] as const
 
 function Subject({ subject }: { subject: string }) {
-  const {
-    value: subjects = null,
-    error,
-    askAgain: load,
-  } = useAnswer('summaries', { subjects: [subject] })
+  const { subjects, error, isBorrowed, load } = useSubjects('summaries', { subjects: [subject] })
   const [, , tab = 'versions'] = path.value
   const known = subjects?.[0] ?? null
   return (
     <>
-      <Header title={plain(subject)} parent={{ name: 'Schemas', path: 'schemas' }}>
+      <Header
+        title={markBorrowed(plain(subject), isBorrowed)}
+        parent={{ name: 'Schemas', path: 'schemas' }}
+      >
         {known !== null && (
           <span class="quiet">
             {typeTitles.get(known.type) ?? plain(known.type)} ·{' '}
