@@ -19,8 +19,12 @@ export function accessCalls(cluster: Cluster, local: LocalCluster | null) {
     addUser: {
       isChange: true,
       async run({ user, password: given, isNew }) {
-        if (isNew && (await readUsers(cluster)).some(({ name }) => name === user))
+        const exists = async () => (await readUsers(cluster)).some(({ name }) => name === user)
+        if (isNew && (await exists()))
           throw new UserError(`user ${user} was added meanwhile, so its password wasn't changed`)
+        // A script says neither.
+        if (isNew === false && !(await exists()))
+          throw new UserError(`user ${user} was removed meanwhile, so it wasn't added again`)
         const password = given === '' ? newPassword(cluster.settings.host.random) : given
         const brokers = local === null ? [] : answeringBrokers(local.host, local.home)
         await setPassword(cluster, { user, password, sockets: brokers.map(({ socket }) => socket) })

@@ -1,5 +1,5 @@
 /** Dialogs that add and remove users and ACLs. Each says what it will do. */
-import { useId, useState } from 'preact/hooks'
+import { useId, useRef, useState } from 'preact/hooks'
 import { plural } from '../../../base/format.ts'
 import {
   findHostWarning,
@@ -25,12 +25,22 @@ interface Adding {
   readonly onClose: () => void
 }
 
-export function AddUser({ users, onClose }: Adding) {
+/** `users` is null until the list has been read. */
+export function AddUser({
+  users,
+  onClose,
+}: {
+  users: readonly string[] | null
+  onClose: () => void
+}) {
+  // The button must not turn into "Change the password" under the pointer.
+  const known = useRef(users)
+  known.current ??= users
   const [name, setName] = useState('')
   const [password, setPassword] = useState('')
-  const [added, setAdded] = useState<AddedUser | null>(null)
+  const [added, setAdded] = useState<(AddedUser & { user: string }) | null>(null)
   const user = name.trim()
-  const exists = users.includes(user)
+  const exists = known.current?.includes(user) ?? false
   return (
     <Dialog
       title="Add a user"
@@ -41,7 +51,7 @@ export function AddUser({ users, onClose }: Adding) {
       onClose={onClose}
       onAction={async () => {
         const done = await call('addUser', { user, password, isNew: !exists })
-        setAdded(done)
+        setAdded({ ...done, user })
         const { madePassword, lacksListener } = done
         const made = madePassword === null ? '' : ` Copy it now: ${madePassword}`
         return {
@@ -51,7 +61,7 @@ export function AddUser({ users, onClose }: Adding) {
       }}
     >
       {added !== null ? (
-        <UserAdded user={user} added={added} />
+        <UserAdded user={added.user} added={added} />
       ) : (
         <>
           <TextField label="Name" value={name} onInput={setName} />

@@ -144,7 +144,9 @@ export function AccessPage() {
           empty={rules.value.length > 0 ? noneFits : <p class="quiet">No ACLs yet.</p>}
         />
       )}
-      {open?.kind === 'add-user' && <AddUser users={names} onClose={onClose} />}
+      {open?.kind === 'add-user' && (
+        <AddUser users={users.value === undefined ? null : names} onClose={onClose} />
+      )}
       {open?.kind === 'add-rules' && <AddRules users={names} onClose={onClose} />}
       {open?.kind === 'remove-user' && (
         <RemoveUser user={open.user} rules={rules.value ?? []} onClose={onClose} />
