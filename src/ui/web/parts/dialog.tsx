@@ -29,6 +29,13 @@ export interface DialogOptions {
 /** It names no cause, because a group also leaves the page while its coordinator moves. */
 const vanishedText = 'nothing was changed, because the page no longer shows what it was about.'
 
+/** The first half of a double click may have finished, or have put another button in its place. */
+function ignoreRepeatedClick(event: MouseEvent): void {
+  if (event.detail < 2) return
+  event.preventDefault()
+  event.stopPropagation()
+}
+
 export function Dialog(options: DialogOptions) {
   const { title, children, action, canAct = true, isDone = false, onAction } = options
   const id = useId()
@@ -108,9 +115,14 @@ export function Dialog(options: DialogOptions) {
             show the result.
           </p>
         )}
-        <footer>
+        <footer onClickCapture={ignoreRepeatedClick}>
           {isDone && options.again !== undefined && (
-            <button key="again" type="button" disabled={isRunning} onClick={() => void act()}>
+            <button
+              key="again"
+              type="button"
+              disabled={!canAct || isRunning}
+              onClick={({ currentTarget }) => currentTarget.form!.reportValidity() && void act()}
+            >
               {options.again}
             </button>
           )}

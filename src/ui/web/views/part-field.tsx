@@ -32,6 +32,8 @@ interface PartFieldOptions {
   readonly rows: number
   /** Whether it has the focus when its dialog opens. */
   readonly isFirst?: boolean
+  /** Whether a line break is more likely a habit of confirming a field. Shift-Enter still adds one. */
+  readonly isOneLine?: boolean
   readonly written: Written | null
   readonly schema: PartSchema | null
   readonly original: Original | null
@@ -40,7 +42,7 @@ interface PartFieldOptions {
 }
 
 export function PartField(options: PartFieldOptions) {
-  const { label, without, rows, written, schema, original, fault, onChange } = options
+  const { label, without, rows, isOneLine, written, schema, original, fault, onChange } = options
   const faultId = useId()
   const box = useRef<HTMLTextAreaElement>(null)
   useEffect(() => {
@@ -67,18 +69,24 @@ export function PartField(options: PartFieldOptions) {
     if (isEncoded) return (text === example?.text && original?.raw) || { text, isHex: false }
     return isHex || text === '' ? example : { ...example!, text }
   }
+  const lineCount = showIn('textarea', written?.text ?? '').split('\n').length
+  const isLaidOut = lineCount > 1 || (isEncoded && /^\s*[[{]/.test(written.text))
   return (
     <div class="part">
       <Field label={written?.isHex ? `${label} (hex)` : label}>
         <textarea
           ref={box}
           autofocus={options.isFirst}
-          rows={isEncoded ? Math.min(14, Math.max(rows, written.text.split('\n').length)) : rows}
+          rows={isEncoded || isOneLine ? Math.min(14, Math.max(rows, lineCount)) : rows}
           spellcheck={false}
           placeholder={written === null ? without : undefined}
           aria-invalid={fault !== null}
           aria-describedby={fault === null ? undefined : faultId}
           value={showIn('textarea', written?.text ?? '')}
+          onKeyDown={(event) => {
+            const isPlainEnter = event.key === 'Enter' && !event.shiftKey && !event.isComposing
+            if (isPlainEnter && isOneLine && !isLaidOut) event.preventDefault()
+          }}
           onInput={({ currentTarget: { value } }) =>
             onChange(editText('textarea', written ?? blank, value))
           }

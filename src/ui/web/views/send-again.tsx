@@ -46,19 +46,23 @@ export function SendAgain({
     <Dialog
       title={`Resend ${plural(chosen.records.length, 'record')}`}
       action={last === undefined ? 'Send' : 'Send the rest'}
+      canAct={!isPreviewed || (value !== null && value.error === null)}
       isDone={last?.left === null}
       onClose={onClose}
       onAction={async () => {
         const to = target === '' ? {} : { to: { topic: target } }
         const request: ResendRequest = last?.left ?? { ...chosen, ...to, targets }
         const result = await call('resend', request)
+        // The field may have been edited meanwhile.
+        setTarget(target)
         setResults([...results, result])
         onSent()
         const counts = result.sent.map(
           ({ topic, count }) => `${plural(count, 'record')} sent to ${topic}.`,
         )
         const faults = listFaults(result)
-        const text = [...counts, ...faults].join(' ') || 'No records were sent.'
+        const text =
+          [...counts, ...faults, ...describeLeft(result)].join(' ') || 'No records were sent.'
         return { text, hasProblems: faults.length > 0, staysOpen: true }
       }}
     >
@@ -80,6 +84,7 @@ export function SendAgain({
       {results.map((result, index) => (
         <Outcome key={index} result={result} />
       ))}
+      {last?.left && <p role="status">{describeLeft(last)}</p>}
     </Dialog>
   )
 }
@@ -138,6 +143,13 @@ function listFaults({
     ...(uncertain > 0 ? [`${countText(uncertain)} may or may not have been sent.`] : []),
     ...(error === null ? [] : [error]),
   ]
+}
+
+function describeLeft({ left }: ResendResult): string[] {
+  const count = left?.records?.length ?? 0
+  return count === 0
+    ? []
+    : [`${plural(count, 'record')} ${count === 1 ? 'is' : 'are'} left to send.`]
 }
 
 function Outcome({ result }: { result: ResendResult }) {
