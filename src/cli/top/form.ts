@@ -18,6 +18,7 @@ export class Form {
   #error: string | null = null
   #preview: readonly string[] = []
   #previewed = ''
+  #previewCount = 0
   #isSubmitting = false
 
   constructor(options: FormOptions, redraw: () => void) {
@@ -89,12 +90,13 @@ export class Form {
 
   #updatePreview(): void {
     const texts = this.#texts
-    const asked = JSON.stringify(texts)
+    const asked = JSON.stringify([texts, this.#options.readBasis?.()])
     if (this.#options.preview === undefined || asked === this.#previewed) return
     this.#previewed = asked
+    const number = ++this.#previewCount
     const show = (lines: readonly string[]) => {
       // The user has continued to type, so this preview is outdated.
-      if (asked !== this.#previewed) return
+      if (number !== this.#previewCount) return
       this.#preview = lines
       this.#redraw()
     }
@@ -102,6 +104,7 @@ export class Form {
   }
 
   draw(grid: Grid, { x, y, width, height }: Area): void {
+    this.#updatePreview()
     const { title, preview } = this.#options
     const extra = preview === undefined ? 0 : previewRows + 1
     const box = {

@@ -11,7 +11,7 @@ import {
 import type { Console, FormOptions } from './view.ts'
 
 /** Moves a group's offsets, after a preview of the changes. */
-export function resetForm({ cluster, clock }: Console, group: string): FormOptions {
+export function resetForm({ cluster, clock, watch }: Console, group: string): FormOptions {
   let seen: { readonly asked: string; readonly preview: ResetPreview } | null = null
   let previews = 0
   return {
@@ -25,10 +25,15 @@ export function resetForm({ cluster, clock }: Console, group: string): FormOptio
       },
       { name: 'topic', label: 'Topic', hint: "all of the group's topics" },
     ],
+    readBasis() {
+      const shown = watch.view.groups.find(({ id }) => id === group)
+      return [shown?.members, shown?.state]
+    },
     async preview(texts) {
+      seen = null
+      const number = ++previews
       const { to = '', topic = '' } = texts
       const target = targetOf(to.trim(), clock.now())
-      const number = ++previews
       const preview = await previewReset(cluster, { group, topic: topic.trim() || null, target })
       // Ignore the response if a later request has been sent.
       if (number === previews) seen = { asked: JSON.stringify(texts), preview }

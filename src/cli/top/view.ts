@@ -120,4 +120,6 @@ export interface FormOptions {
    * of a text.
    */
   preview?(texts: FieldTexts): Promise<readonly string[]>
+  /** What else the preview depends on. It's renewed when this changes. */
+  readBasis?(): unknown
 }
