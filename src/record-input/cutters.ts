@@ -1,6 +1,6 @@
 /** The cutter for each framing, with the checks that its reading needs. */
 import { doubtQuotedField, QuotedBreakWatch } from './csv/quoted-breaks.ts'
-import type { OnDoubt } from './doubt.ts'
+import type { IsFlowing, OnDoubt } from './doubt.ts'
 import { doubtArchive, EncodingAdvice } from './encodings.ts'
 import { JsonCutter } from './json-cutter.ts'
 import { KeySeparator } from './key-separator.ts'
@@ -17,6 +17,7 @@ export function createCutter(
   options: InputOptions,
   onDoubt: OnDoubt,
   advice = new EncodingAdvice(),
+  isFlowing: IsFlowing = () => false,
 ): Cutter {
   if (reading.framing === 'whole' || reading.framing === 'csv') return packedCutter
   const { meaning, key, reason, table = null } = reading
@@ -36,6 +37,7 @@ export function createCutter(
     new ValuesOnly(cutter, {
       requiresUtf8: options.encoding !== 'bytes' && !replaces,
       rejectsRecords: reason === 'content',
+      isFlowing,
       onDoubt,
       advice,
     })
@@ -48,5 +50,5 @@ export function createCutter(
   const { lineArrays } = reading
   if (meaning !== 'value') return new JsonCutter({ lineArrays, isRecords: true })
   const isStrict = reason === 'content' && lineArrays === 'all'
-  return check(new JsonCutter({ lineArrays, isStrict, onDoubt, advice }))
+  return check(new JsonCutter({ lineArrays, isStrict, isFlowing, onDoubt, advice }))
 }

@@ -1,6 +1,6 @@
 /** Recognizes the format of the input by its first item. */
 import { plainWord } from '../base/shell-word.ts'
-import { JsonSyntax, skipBlanks } from '../record-json/json-syntax.ts'
+import { invalid, JsonSyntax, skipBlanks } from '../record-json/json-syntax.ts'
 import { isJson } from '../record-json/json-text.ts'
 import { classifyObject, listMemberNames } from '../record-json/object-kind.ts'
 import { DocumentCutter } from './document-cutter.ts'
@@ -19,6 +19,7 @@ export type Detected = {
 }
 
 const text: Detected = { items: 'text', isLines: true }
+const list: Detected = { items: 'list', isLines: false }
 const records: Detected = { items: 'record', isLines: true }
 
 /** Null if that takes more input than `head`. */
@@ -49,7 +50,17 @@ export function detectFormat(head: Buffer, isComplete: boolean): Detected | null
   const isOpen = line === '[' || (line.endsWith(',') && isJson(`${line}0]`))
   if (!isOpen && !isJson(line)) return text
   if (!isOpen && /\S/.test(head.toString('latin1', lineEnd, lineEnd + beginningBytes))) return text
-  return isComplete ? { items: 'list', isLines: false } : null
+  if (isComplete) return list
+  return isOpen ? detectOpenList(head, start) : null
+}
+
+/** A stream may never end, so this only waits until its first array has ended or is invalid. */
+function detectOpenList(head: Buffer, start: number): Detected | null {
+  const end = new JsonSyntax().read(head, start, head.lastIndexOf(0x0a, examinedBytesMax) + 1)
+  if (end !== invalid) return end < 0 ? null : list
+  // A log may begin with an array as `console.log` prints it. A larger sample isn't from a log.
+  const isPrinted = /^\[\s*(\{\s*)?[a-z_$']/i.test(head.toString('latin1', start, start + 1024))
+  return isPrinted && head.length < examinedBytesMax ? text : list
 }
 
 const beginningBytes = 64 * 1024

@@ -9,6 +9,7 @@ export type DoubtKind =
   | 'format'
   | 'header'
   | 'ignored field'
+  | 'indented text'
   | 'no records'
   | 'no value'
   | 'own JSON'
@@ -53,6 +54,14 @@ export type Doubt = {
 export interface Refusal {
   readonly level: 'refusal'
   readonly line: number
+  /** Whether the lines would be stored as they are. That is no reason to end a flowing input. */
+  readonly isLossless?: boolean
 }
 
 export type OnDoubt = (doubt: Doubt) => void
+
+/**
+ * Whether the lines are typed, or come from a pipe whose checks are over. Stopping would then lose
+ * the lines that follow, and break the program that writes them.
+ */
+export type IsFlowing = () => boolean

@@ -4,7 +4,8 @@
  * are, so a log may have any brackets.
  *
  * That takes holding the lines of JSON until it ends. The documents that open the input are passed
- * on as they arrive instead, so they may have any size, and a fault in them is an error.
+ * on as they arrive instead, so they may have any size, and a fault in them is an error. In a flowing
+ * input, they end before the first one that is seen to be faulty.
  */
 import { findUnbalancedLine } from '../protocol/batch/engine/engine.ts'
 import {
@@ -14,12 +15,11 @@ import {
   JsonSyntax,
   openBrace,
   openBracket,
-  quote,
   skipBlanks,
   unfinished,
 } from '../record-json/json-syntax.ts'
 import { DocumentCutter } from './document-cutter.ts'
-import type { OnDoubt } from './doubt.ts'
+import type { IsFlowing, OnDoubt } from './doubt.ts'
 import type { EncodingAdvice } from './encodings.ts'
 import type { KeySeparator } from './key-separator.ts'
 import { limitJsonBytes, rejectLongInput } from './limits.ts'
@@ -38,6 +38,7 @@ export interface JsonOptions {
   readonly isStrict?: boolean
   /** Set if the JSON may follow a key. Blank lines are then kept, and so is indentation. */
   readonly separator?: KeySeparator
+  readonly isFlowing?: IsFlowing | undefined
   readonly onDoubt?: OnDoubt
   readonly advice?: EncodingAdvice
 }
@@ -46,12 +47,15 @@ export interface JsonOptions {
 const openingBytesMax = 256
 /** A longer line that opens an array is passed on without a look at its end. */
 const shortLineBytesMax = 64 * 1024
+/** How much of a document a flowing input holds to see whether it's valid. */
+const validatedBytesMax = 64 * 1024
 const opensAnywhere = /^[ \t]*([\n\r]|\{[ \t]*[\n\r]\s*"|\[[ \t]*[\n\r]\s*["\d[\]{-])/
 const opensArray = {
   'of objects': /^[ \t]*\[\s*\{\s*["}]/,
   all: /^[ \t]*\[\s*(["\d[\]-]|\{\s*["}])/,
 }
 const mayOpen = /^[ \t]*(\[\s*)?(\{\s*)?$/
+const newline = 10
 const carriageReturn = 13
 const closeBracket = 0x5d
 
@@ -82,7 +86,7 @@ export class JsonCutter implements Cutter {
   }
 
   clone(): JsonCutter {
-    const copy = new JsonCutter(this.#options)
+    const copy = new JsonCutter({ ...this.#options, isFlowing: undefined })
     copy.#cutter = this.#cutter.clone()
     copy.#undecided = this.#undecided
     copy.#syntax = this.#syntax.clone()
@@ -128,9 +132,12 @@ export class JsonCutter implements Cutter {
   /** Returns what follows the documents, if they end in this chunk. */
   *#cutDocuments(cutter: DocumentCutter, chunk: Uint8Array): Generator<CutLines, Uint8Array> {
     const bytes = this.#undecided.length === 0 ? chunk : Buffer.concat([this.#undecided, chunk])
-    const at = yield* cutter.push(bytes, (_, at) => this.#opensDocument(bytes, at) === true)
+    const isFlowing = this.#options.isFlowing?.()
+    const continues = (at: number) =>
+      this.#opensDocument(bytes, at) && (!isFlowing || this.#isValidDocument(bytes, at))
+    const at = yield* cutter.push(bytes, (_, at) => continues(at) === true)
     const rest = bytes.subarray(at)
-    const hasEnded = rest.length > 0 && this.#opensDocument(bytes, at) === false
+    const hasEnded = rest.length > 0 && continues(at) === false
     this.#undecided = new Uint8Array(hasEnded ? [] : rest)
     if (!hasEnded) return rest.subarray(0, 0)
     this.#cutter = new LineCutter({ replaces: false, firstLine: cutter.line })
@@ -149,11 +156,25 @@ export class JsonCutter implements Cutter {
     return size < openingBytesMax && mayOpen.test(text) ? null : false
   }
 
+  /** Whether the line is blank, or starts a document that no text follows. Null if unknown. */
+  #isValidDocument(bytes: Uint8Array, at: number): boolean | null {
+    const start = skipSpaces(bytes, at)
+    if (!isOpening(bytes[start])) return true
+    const end = this.#syntax.reset().read(bytes, start, bytes.length)
+    if (end >= 0) {
+      const next = bytes[skipSpaces(bytes, end)]
+      return next === undefined || isBlank(next) || isOpening(next)
+    }
+    // The last line may only be invalid because it's cut off.
+    if (end === invalid && bytes.includes(newline, this.#syntax.position)) return false
+    return bytes.length - at > validatedBytesMax ? true : null
+  }
+
   /** Whether the end of the first line has arrived, and that line can't be a part of JSON. */
   #isInvalidLine(bytes: Uint8Array): boolean {
     const end = bytes
       .subarray(0, shortLineBytesMax)
-      .findIndex((byte) => byte === 10 || byte === carriageReturn)
+      .findIndex((byte) => byte === newline || byte === carriageReturn)
     return end >= 0 && !this.#needsRegrouping(bytes, skipBlanks(bytes, 0, end), end)
   }
 
@@ -257,7 +278,7 @@ export class JsonCutter implements Cutter {
 
   #takeLine(piece: Piece, endsWithReturn: boolean, pieces: Piece[]): void {
     if (this.#held !== null && this.#continue(this.#held, piece, pieces)) return
-    this.#release(pieces)
+    this.#release(pieces, piece)
     const { bytes } = piece
     const start = this.#findJson(bytes, 0, bytes.length)
     if (start < 0 || !this.#needsRegrouping(bytes, start, bytes.length))
@@ -271,10 +292,7 @@ export class JsonCutter implements Cutter {
   /** Returns false if the line can't be a part of the JSON. */
   #continue(held: Held, piece: Piece, pieces: Piece[]): boolean {
     const result = this.#read(piece.bytes, 0, piece.bytes.length, !held.hasKey)
-    if (result === invalid) {
-      this.#doubt([...held.lines.slice(0, 2), piece])
-      return false
-    }
+    if (result === invalid) return false
     held.lines.push(piece)
     held.size += piece.bytes.length + 1
     if (result !== unfinished) this.#split(held, pieces)
@@ -295,11 +313,11 @@ export class JsonCutter implements Cutter {
     this.#options.onDoubt?.({ kind: 'empty array', problem, advice })
   }
 
-  /** Passes on the lines of JSON that never ended. */
-  #release(pieces: Piece[]): void {
+  /** Passes on the lines of JSON that never ended. `next` is the line that has broken it. */
+  #release(pieces: Piece[], ...next: Piece[]): void {
     const lines = this.#held?.lines ?? []
     this.#held = null
-    this.#doubt(lines)
+    this.#doubt([...lines.slice(0, 3), ...next])
     for (const piece of lines) this.#addLine(piece, pieces)
   }
 
@@ -308,24 +326,38 @@ export class JsonCutter implements Cutter {
     if (start >= 0) pieces.push({ bytes: bytes.subarray(start), line })
   }
 
-  /** A stray bracket is text, but one before a member or an object was meant as JSON. */
-  #doubt([first, second]: readonly Piece[]): void {
-    if (first === undefined || second === undefined) return
-    const opening = first.bytes.findLast((byte) => !isBlank(byte))
-    const next = second.bytes.toString('latin1', 0, 1024)
-    const isMeant =
-      opening === openBracket
-        ? /^\s+\{/.test(next)
-        : second.bytes[skipBlanks(second.bytes, 0, next.length)] === quote && /"\s*:/.test(next)
-    if (!isMeant) return
-    this.#options.onDoubt?.({
-      kind: 'broken JSON',
-      level: 'refusal',
-      line: first.line,
-      problem: `the JSON that starts on line ${first.line} is not valid, so each of its lines becomes a record`,
-      advice: 'Correct the JSON, or use --input plain to write each line as it is.',
-    })
+  /**
+   * A stray bracket is text, but one before a quoted member name was meant as JSON. An array of
+   * objects without one may be what `console.log` prints.
+   */
+  #doubt([first, ...later]: readonly Piece[]): void {
+    if (first === undefined || later.length === 0) return
+    const { line, bytes } = first
+    const next = later.map((piece) => piece.bytes.toString('latin1', 0, 1024)).join('\n')
+    const isArray = bytes.findLast((byte) => !isBlank(byte)) === openBracket
+    if (isArray && !/^[ \t]+\{/.test(next)) return
+    const result = 'so each of its lines becomes a record'
+    const plain = 'use --input plain to write each line as it is.'
+    if ((isArray ? /^\s+\{\s*(?=").*"[ \t]*:/ : /^[ \t]*(?=").*"[ \t]*:/).test(next)) {
+      this.#options.onDoubt?.({
+        kind: 'broken JSON',
+        level: 'refusal',
+        isLossless: true,
+        line,
+        problem: `the JSON that starts on line ${line} is not valid, ${result}`,
+        advice: `Correct the JSON, or ${plain}`,
+      })
+    } else if (isArray) {
+      const problem = `the array that starts on line ${line} is not JSON, ${result}`
+      this.#options.onDoubt?.({ kind: 'indented text', problem, advice: `Print JSON, or ${plain}` })
+    }
   }
+}
+
+function skipSpaces(bytes: Uint8Array, from: number): number {
+  let at = from
+  while (bytes[at] === 0x20 || bytes[at] === 0x09) at++
+  return at
 }
 
 const isOpening = (byte: number | undefined): boolean => byte === openBrace || byte === openBracket

@@ -113,6 +113,7 @@ export class KeySeparator {
     return {
       kind: 'separator in JSON',
       level: 'refusal',
+      isLossless: true,
       line,
       problem: `line ${line} has the key separator "${this.text}" only inside JSON, so it has no key`,
       advice: `Use --key-field FIELD instead of the separator to take keys from the JSON, or add ${confirmation} to write it without a key.`,

@@ -7,7 +7,7 @@ import { readKcatJson } from '../record-json/kcat-json.ts'
 import { convertParts } from './converted-parts.ts'
 import type { CreateFormatter } from './csv/row-cutter.ts'
 import { createCutter } from './cutters.ts'
-import type { OnDoubt } from './doubt.ts'
+import type { IsFlowing, OnDoubt } from './doubt.ts'
 import { EncodingAdvice } from './encodings.ts'
 import { rejectRecord } from './input-error.ts'
 import { JsonParts } from './json-parts.ts'
@@ -42,6 +42,7 @@ export interface ParserSetup {
   readonly options: InputOptions
   readonly topic: string
   readonly onDoubt: OnDoubt
+  readonly isFlowing?: IsFlowing
   readonly schema?: SchemaSteps | undefined
   /** The reader of Kafka's or Confluent's tool, if its options are set. */
   readonly lineParts?: Parts | LateParts | undefined
@@ -87,9 +88,9 @@ export function createEncodingAdvice({ reading, options, lineParts }: ParserSetu
 }
 
 async function loadCutter(setup: ParserSetup): Promise<Cutter> {
-  const { reading, options, onDoubt, schema } = setup
+  const { reading, options, onDoubt, isFlowing, schema } = setup
   const advice = createEncodingAdvice(setup)
-  if (reading.framing !== 'csv') return createCutter(reading, options, onDoubt, advice)
+  if (reading.framing !== 'csv') return createCutter(reading, options, onDoubt, advice, isFlowing)
   const { table } = reading
   if (!table) return noRows
   const { RowCutter } = await import('./csv/row-cutter.ts')

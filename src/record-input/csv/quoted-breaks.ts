@@ -5,7 +5,6 @@ import { quote } from '../../record-json/json-syntax.ts'
 import type { Doubt } from '../doubt.ts'
 import type { KeySource } from '../options.ts'
 import type { CutLines, Cutter } from '../parts.ts'
-import { groupPieces, joinPieces, type Piece, readPieces } from '../pieces.ts'
 import { delimiters, type Table } from './table.ts'
 
 /** Names the options for both readings of lines that may be CSV. */
@@ -18,7 +17,7 @@ export function doubtQuotedField(
   const column = plainWord(table?.header[0] || 'COLUMN')
   const keys = key.kind === 'separator' ? ` --key-field ${column} instead of the separator` : ''
   const advice = `Use --input csv${keys} to write each row as a JSON object, or --input plain to write each line as it is.`
-  return { kind: 'CSV', level: 'refusal', line, problem, advice }
+  return { kind: 'CSV', level: 'refusal', isLossless: true, line, problem, advice }
 }
 
 /** A quote that stays open for more lines is taken for a stray one. */
@@ -39,8 +38,8 @@ interface OpenRow {
 
 /**
  * A quote in a log rarely starts a field, and is then rarely closed at the end of a field in a row
- * of the usual width. `onBreak` is called once, with the first line of such a row. Until a row of
- * a table is closed, its lines are held back, so that none of them has been sent by then.
+ * of the usual width. `onBreak` is called once, when such a row is closed, with its first line. That
+ * line may have been passed on long before.
  */
 export class QuotedBreakWatch implements Cutter {
   readonly #cutter: Cutter
@@ -48,7 +47,6 @@ export class QuotedBreakWatch implements Cutter {
   #open: OpenRow[] = []
   /** The last lines before the current ones. */
   #context: string[] = []
-  #held: Piece[] = []
 
   constructor(cutter: Cutter, onBreak: (line: number) => void) {
     this.#cutter = cutter
@@ -60,7 +58,6 @@ export class QuotedBreakWatch implements Cutter {
     copy.#onBreak = this.#onBreak
     copy.#open = this.#open.map((row) => ({ ...row }))
     copy.#context = this.#context
-    copy.#held = [...this.#held]
     return copy
   }
 
@@ -71,21 +68,14 @@ export class QuotedBreakWatch implements Cutter {
   *push(chunk: Uint8Array): Generator<CutLines> {
     for (const lines of this.#cutter.push(chunk)) {
       this.#watch(lines)
-      const open = this.#open.find(({ expected }) => expected !== null && expected > 1)
-      if (open === undefined && this.#held.length === 0) yield lines
-      else {
-        const pieces = [...this.#held, ...readPieces(lines)]
-        this.#held = open ? pieces.splice(open.line - pieces[0]!.line) : []
-        yield* groupPieces(pieces)
-      }
+      yield lines
     }
   }
 
   finish(): CutLines | null {
     const last = this.#cutter.finish()
     if (last !== null) this.#watch(last)
-    if (this.#held.length === 0) return last
-    return joinPieces([...this.#held.splice(0), ...readPieces(last)])
+    return last
   }
 
   #watch(lines: CutLines): void {

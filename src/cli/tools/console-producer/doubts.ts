@@ -1,15 +1,16 @@
 import { ToolError } from '../../../compat/tool-error.ts'
-import type { Doubt, DoubtKind, OnDoubt, Refusal } from '../../../record-input/doubt.ts'
+import type { Doubt, DoubtKind, IsFlowing, OnDoubt, Refusal } from '../../../record-input/doubt.ts'
 import { AdvisedInputError, rejectWithAdvice } from '../../../record-input/input-error.ts'
 import type { Stage } from '../../../record-input/stages.ts'
 import { isKafkaScript } from '../../run/audience.ts'
 import type { Invocation } from '../../run/invocation.ts'
 import { applies } from '../../run/terminal-rules.ts'
 import type { ConsoleProducerOption } from './declaration.ts'
+import type { ProducePlan } from './plan.ts'
 
 /**
  * Reports evidence that the input is misread. Strong evidence stops the write, except in a script
- * that runs `console-producer`.
+ * that runs `console-producer`. It only stops a flowing input if data would be lost.
  */
 export class Doubts {
   readonly #invocation: Invocation<ConsoleProducerOption>
@@ -17,10 +18,14 @@ export class Doubts {
   readonly #listeners = new Map<DoubtKind, () => void>()
   /** The one with the lowest line. */
   #refusal: (Doubt & Refusal) | null = null
+  #isFlowing: boolean
 
-  constructor(invocation: Invocation<ConsoleProducerOption>) {
+  constructor(invocation: Invocation<ConsoleProducerOption>, { isTyped }: ProducePlan) {
     this.#invocation = invocation
+    this.#isFlowing = isTyped
   }
+
+  readonly isFlowing: IsFlowing = () => this.#isFlowing
 
   readonly raise: OnDoubt = (doubt) => {
     const { kind, level } = doubt
@@ -32,9 +37,13 @@ export class Doubts {
     if (known !== undefined && known.level !== 'hint' && known.level !== 'remark') return
     this.#raised.set(kind, doubt)
     this.#listeners.get(kind)?.()
-    if (doubt.level === 'refusal' && applies('refuseEarly', this.#invocation.machine)) {
+    if (doubt.level === 'refusal' && this.#stopsWrite(doubt)) {
       if (doubt.line < (this.#refusal?.line ?? Infinity)) this.#refusal = doubt
     } else if (level === undefined || level === 'refusal') this.warn(doubt)
+  }
+
+  #stopsWrite({ isLossless }: Refusal): boolean {
+    return applies('refuseEarly', this.#invocation.machine) && !(isLossless && this.#isFlowing)
   }
 
   /** Calls back if there is a doubt of this kind, now or later. */
@@ -51,8 +60,9 @@ export class Doubts {
     return [...this.#raised.values()].filter((doubt) => doubt.level === level)
   }
 
-  /** Call this before anything is created or sent. */
+  /** Ends the checks. Call this before anything is created or sent. */
   settle(): void {
+    this.#isFlowing = !this.#invocation.machine.stdin.sizeBytes
     if (this.#refusal === null) return
     const { problem, advice } = this.#refusal
     this.#keepQuotes(problem, advice)
@@ -65,7 +75,9 @@ export class Doubts {
     const { line, problem, advice } = this.#refusal
     const count = lines.subarray(0, taken.slices.count).findIndex((number) => number >= line)
     if (count < 0) return taken
-    const fault = rejectWithAdvice(`${problem}. Stopped before that line.`, advice)
+    // The evidence may only be complete once the refused line has been sent.
+    const place = lines[count] === line ? 'that line' : `line ${lines[count]}`
+    const fault = rejectWithAdvice(`${problem}. Stopped before ${place}.`, advice)
     return { ...taken, slices: { ...taken.slices, count }, fault }
   }
 

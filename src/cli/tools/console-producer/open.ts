@@ -61,7 +61,7 @@ export async function open(
   const given = request.origin === 'stream' ? null : listGivenValues(invocation, findBytesMax)
   checkArgumentText(invocation)
   const lineReader = await prepareLineReader(invocation)
-  const doubts = new Doubts(invocation)
+  const doubts = new Doubts(invocation, plan)
   const reader = await InputReader.create({ plan, invocation, doubts })
   const ledger: WriteLedger = new WriteLedger(topic, () => producer.listUnconfirmed())
   const display: Job['display'] = { progress: null }
@@ -94,7 +94,8 @@ export async function open(
   const recordBytesMax = findBytesMax()
   const { reading, input, readAt } = await reader.open(given, recordBytesMax)
   const { lineParts } = lineReader
-  const setup = { reading, options: request, topic, onDoubt: doubts.raise, lineParts }
+  const { raise: onDoubt, isFlowing } = doubts
+  const setup = { reading, options: request, topic, onDoubt, isFlowing, lineParts }
   const hasSchema = request.hasSchema === true || lineReader.ensurePaired !== undefined
   const job = { plan, invocation, wait, recordBytesMax, hasSchema, isBufferSized: sized.memory }
   const { source, register } = request.hasSchema

@@ -533,12 +533,12 @@ test('the advice for a fault after sending has begun is printed once', async () 
 })
 
 test.each([[[11, 100]], [[11, 1]]])(
-  'once sending has begun, a refusal stops before its line, in chunks of %j bytes',
+  'once sending has begun, a quoted line break only causes a warning, in chunks of %j bytes',
   async (sizes) => {
     const chunkSizes = [sizes[0]!, ...Array<number>(csv.length).fill(sizes[1]!)]
     const { code, records, said } = await run('--sync', csv, { chunkSizes })
-    expect([code, show(records)]).toEqual([1, ['id,comment']])
-    expect(said).toMatch(/line 2 ends inside a quoted CSV field.*Wrote 1 record/s)
+    expect([code, show(records)]).toEqual([0, csv.trimEnd().split('\n')])
+    expect(said).toContain('line 2 ends inside a quoted CSV field')
   },
 )
 
