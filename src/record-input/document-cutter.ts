@@ -75,6 +75,10 @@ export class DocumentCutter {
     return copy
   }
 
+  countOpenLines(): number {
+    return this.#isInRecord ? this.#line - this.#recordLine : 0
+  }
+
   ensureFits(recordBytesMax: number): void {
     if (this.#restBytes > limitJsonBytes(recordBytesMax))
       throw rejectLongInput(`The object that starts on line ${this.#recordLine}`)

@@ -95,6 +95,11 @@ export class JsonCutter implements Cutter {
     return copy
   }
 
+  countOpenLines(): number {
+    const undecided = this.#undecided.filter((byte) => byte === newline).length
+    return undecided + (this.#held?.lines.length ?? 0) + (this.#cutter.countOpenLines?.() ?? 0)
+  }
+
   ensureFits(recordBytesMax: number): void {
     const bytesMax = limitJsonBytes(recordBytesMax)
     const isExact = this.#options.separator !== undefined || this.#cutter instanceof DocumentCutter

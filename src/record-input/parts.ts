@@ -10,6 +10,8 @@ export interface Cutter {
   push(chunk: Uint8Array): Generator<CutLines>
   /** Returns the last record if the input ended without a line end. */
   finish(): CutLines | null
+  /** The number of complete lines in the unfinished record. Absent if each line is a record. */
+  countOpenLines?(): number
   /** Throws if the unfinished record is certain to exceed this size. It may be endless. */
   ensureFits(recordBytesMax: number): void
   /**

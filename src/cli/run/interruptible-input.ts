@@ -18,14 +18,20 @@ const setupMsMax = 10_000
 export class Interrupted extends Error {
   /** Whether some of the input can't be sent: a rest that was never read, or half a record. */
   readonly hasRest: boolean
+  /** The complete lines of that half. */
+  readonly openLineCount: number
 
-  constructor({ hasRest }: { hasRest: boolean }) {
+  constructor({ hasRest, openLineCount = 0 }: { hasRest: boolean; openLineCount?: number }) {
     super('Stopped before the end of the input')
     this.hasRest = hasRest
+    this.openLineCount = openLineCount
   }
 
   /** Returns a copy whose `hasRest` also counts an unfinished record in the cutter. */
   after(cutter: Cutter): Interrupted {
+    const openLineCount = this.openLineCount + (cutter.countOpenLines?.() ?? 0)
+    // `finish` would take these lines for broken JSON.
+    if (openLineCount > 0) return new Interrupted({ hasRest: true, openLineCount })
     try {
       return new Interrupted({ hasRest: this.hasRest || cutter.finish() !== null })
     } catch {

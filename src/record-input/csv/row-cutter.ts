@@ -90,6 +90,10 @@ export class RowCutter implements Cutter {
     return copy
   }
 
+  countOpenLines(): number {
+    return countLines(Buffer.concat(this.#rest.parts).toString('latin1'), this.#table.newline)
+  }
+
   ensureFits(recordBytesMax: number): void {
     if (this.#rest.size <= limitJsonBytes(recordBytesMax)) return
     throw this.#rest.isOpen

@@ -97,6 +97,7 @@ function relay(first: Cutter, bytes: number, rest: Cutter): Cutter {
       if (size < chunk.length) yield* rest.push(chunk.subarray(size))
     },
     finish: () => current().finish(),
+    countOpenLines: () => current().countOpenLines?.() ?? 0,
     ensureFits: (recordBytesMax) => current().ensureFits(recordBytesMax),
     clone: () => relay(first.clone(), left, rest.clone()),
   }

@@ -10,6 +10,7 @@ import { limitJsonBytes, rejectLongInput } from '../../../record-input/limits.ts
 import type { InputOptions } from '../../../record-input/options.ts'
 import { RecordPacker } from '../../../record-input/packed-records.ts'
 import { chooseReading, isValuePerLine, type Reading } from '../../../record-input/reading.ts'
+import { Interrupted } from '../../run/interruptible-input.ts'
 import type { Invocation } from '../../run/invocation.ts'
 import type { ConsoleProducerOption } from './declaration.ts'
 import { type Doubts, rejectInput } from './doubts.ts'
@@ -99,13 +100,13 @@ export class InputReader {
     for (let wanted = sampleBytesMin; ; ) {
       const head = decode(await ahead.hold(isHasty ? 0 : wanted))
       const bytes = Buffer.concat(head.chunks)
-      const isComplete = head.isComplete || bytes.length > sampleBytesMax
+      const choose = (isComplete: boolean) =>
+        chooseReading(plan.input, { bytes, isComplete, isFile: ahead.isFile }, doubts.raise)
       try {
-        const reading = chooseReading(
-          plan.input,
-          { bytes, isComplete, isFile: ahead.isFile },
-          doubts.raise,
-        )
+        const reading =
+          choose(head.isComplete || bytes.length > sampleBytesMax) ??
+          // After a signal, the lines that have arrived are all there is to decide on.
+          (head.cause instanceof Interrupted ? unlessRejected(() => choose(true)) : null)
         if (reading !== null) return reading
         if (head.cause !== undefined) throw rejectInput(head.cause)
         const bytesMax = Math.max(limitJsonBytes(recordBytesMax), isHasty ? 0 : heldBytesMax)
@@ -165,6 +166,15 @@ export class InputReader {
     }
     const input = new LookAhead(replayChunks([packer.take().source]), invocation.machine.clock)
     return { reading, input }
+  }
+}
+
+function unlessRejected(choose: () => Reading | null): Reading | null {
+  try {
+    return choose()
+  } catch (error) {
+    if (isException(error)) return null
+    throw error
   }
 }
 

@@ -60,7 +60,7 @@ test('a signal ends the wait at once, and the rest is not sent', async () => {
   await code
   expect(partition.values).toEqual(['1'])
   expect(err()).toBe(
-    "jackdaw produce: Stopped before the end of the input; the rest wasn't sent. Wrote 1 record to t-0 at offset 0.\n",
+    "jackdaw produce: Stopped before the end of the input; the rest wasn't sent. Wrote 1 record to t-0 at offset 0. The unsent input includes 4 more records.\n",
   )
 })
 
