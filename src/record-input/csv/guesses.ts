@@ -2,8 +2,10 @@
 import { plural } from '../../base/format.ts'
 import { plainWord } from '../../base/shell-word.ts'
 import type { OnDoubt } from '../doubt.ts'
+import { rejectWithAdvice } from '../input-error.ts'
 import type { InputOptions } from '../options.ts'
-import { isAboveNumbers, isNumber, isSpaced, measureWidth, type Table } from './table.ts'
+import { countLines } from './skip-lines.ts'
+import { isAboveNumbers, isExact, isNumber, isSpaced, measureWidth, type Table } from './table.ts'
 
 export function doubtTable(table: Table, options: InputOptions, onDoubt: OnDoubt): void {
   const { header, rows, firstLine, firstFullLine, titleCount, delimiter, otherDelimiter } = table
@@ -30,6 +32,11 @@ export function doubtTable(table: Table, options: InputOptions, onDoubt: OnDoubt
     })
   }
   if (columns !== undefined) return
+  const columnNames = isExact(options) ? header : header.slice(0, measureWidth(header))
+  const belowWidth = measureWidth(rows[0] ?? [])
+  const isUsable =
+    new Set(columnNames).size === columnNames.length && columnNames.length >= belowWidth
+  if (!isUsable && header.length >= belowWidth) refuseTitle(table)
   /** False if the header doesn't look like data. `advice` says how to read it as a row. */
   const doubtHeader = (cells: Table, details: string, advice: string): boolean => {
     // A line may have been skipped by someone who meant to skip the header, but not with 0.
@@ -77,13 +84,31 @@ export function doubtTable(table: Table, options: InputOptions, onDoubt: OnDoubt
       advice: `Add ${skip} to confirm that, or --skip-lines ${firstLine} to skip it.`,
     })
   }
-  if (rows.length > 2 && isAboveNumbers(rows[0]!, rows.slice(1))) {
+  if (isUsable && rows.length > 2 && isAboveNumbers(rows[0]!, rows.slice(1))) {
     onDoubt({
       kind: 'second header',
       problem: 'the row below the header becomes a record, but looks like units or a second header',
       advice: `If it is not data, add --skip-lines ${firstLine + 1} and name the columns with --columns.`,
     })
   }
+}
+
+/**
+ * Throws if the row below a line that can't be the header looks like one. A spreadsheet pads a title
+ * or the labels of merged cells to the width of its table.
+ */
+function refuseTitle(table: Table): void {
+  const { header, firstLine, newline } = table
+  const [next = [], ...rows] = table.rows
+  const names = next.slice(0, measureWidth(next))
+  if (names.length < 2 || new Set(['', ...names]).size <= names.length) return
+  const hasGaps = measureWidth(header) < names.length || header.slice(0, names.length).includes('')
+  const isLikely = hasGaps || isAboveNumbers(names, rows) || names.some(isUsualName)
+  if (!isLikely || rows.length === 0 || weighDataAsHeader({ header: names, rows }) !== null) return
+  throw rejectWithAdvice(
+    `Line ${firstLine} can't be the header, because it doesn't give each column a name of its own`,
+    `If it is a title above the columns ${listNames(names)}, add --skip-lines ${firstLine + countLines(header.join(), newline)}.`,
+  )
 }
 
 const namesShownMax = 12
@@ -144,6 +169,13 @@ export function findSeparator(lines: readonly string[]): string | undefined {
 const usualName =
   /(^|[^a-z])(id|key|name|title|type|kind|code|date|time|city|country|state|status|text|value|label|category|description|comment|email|url|user|first|last|from|to|source|target)s?($|[^a-z])/i
 
+/** Whether a cell has nothing but usual names, such as `Name` or `user_id`. */
+const isUsualName = (text: string): boolean =>
+  text
+    .trim()
+    .split(/[ _.-]|(?<=[a-z])(?=[A-Z])/)
+    .every((word) => /^[a-z]+$/i.test(word) && usualName.test(word))
+
 const isYear = (cell: string): boolean => /^(19|20)\d\d$/.test(cell.trim())
 
 function hasUsualName(header: readonly string[]): boolean {
@@ -155,11 +187,17 @@ function hasUsualName(header: readonly string[]): boolean {
 }
 
 /** How strongly the header resembles the rows below it. Null if it doesn't. */
-function weighDataAsHeader({ header, rows }: Table): 'strong' | 'weak' | null {
+function weighDataAsHeader({
+  header,
+  rows,
+}: Pick<Table, 'header' | 'rows'>): 'strong' | 'weak' | null {
   const listColumn = (column: number) =>
     rows.map((cells) => cells[column]?.trim() ?? '').filter((text) => text !== '')
   const cells = header.map((text, column) => ({ text: text.trim(), below: listColumn(column) }))
-  if (cells.some(({ text, below }) => isValue(text, below))) return 'strong'
+  // Beside a usual name, a code such as ICD10 is more likely a name too.
+  const hasName = cells.some(({ text, below }) => isUsualName(text) && !below.includes(text))
+  const mayBeName = (text: string) => hasName && /^\p{L}+[ _-]?\d[\w.]*$/u.test(text)
+  if (cells.some(({ text, below }) => isValue(text, below) && !mayBeName(text))) return 'strong'
   // A name such as sha256 resembles a few codes by chance.
   if (cells.some(({ text, below }) => countLikeCodes(text, below) > 0)) return 'weak'
   if (rows.length < 2 || hasUsualName(header)) return null

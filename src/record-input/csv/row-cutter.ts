@@ -229,14 +229,16 @@ export class RowCutter implements Cutter {
 
   #nameColumns(names: readonly string[]): Columns {
     const { options, createFormatter = formatStrings } = this.#given
-    const { delimiter, newline, firstLine } = this.#table
+    const { delimiter, newline, firstLine, rows } = this.#table
     const seen = new Set<string>()
     const twice = names.find((name) => seen.size === seen.add(name).size)
     if (twice !== undefined) {
       const which = twice === '' ? 'without a name' : `named ${JSON.stringify(twice)}`
+      const width = Math.max(names.length, ...rows.map(measureWidth))
+      const asTitle = twice === '' ? ` If it is a title, only add --skip-lines ${firstLine}.` : ''
       throw rejectWithAdvice(
         `The header on line ${firstLine} has several columns ${which}`,
-        `If that line is data, add ${describeColumns(names.length)}. If it is a header, add --skip-lines ${firstLine} as well.`,
+        `If that line is data, add ${describeColumns(width)}. If it is a header, add --skip-lines ${firstLine} as well.${asTitle}`,
       )
     }
     const keyColumn = options.key.kind === 'field' ? findColumn(names, options.key.name) : -1
