@@ -5,8 +5,8 @@ import { UserError } from '../base/user-error.ts'
 import { findKeyPartition } from '../client/producer/key-partition.ts'
 import { readBinaryFile } from '../host/files.ts'
 import { createCutter } from '../record-input/cutters.ts'
-import { invalidJson } from '../record-input/detect.ts'
 import { AdvisedInputError, rejectRecord } from '../record-input/input-error.ts'
+import { describeInvalidJson } from '../record-input/invalid-json.ts'
 import type { InputOptions } from '../record-input/options.ts'
 import { listPieces } from '../record-input/pieces.ts'
 import { chooseReading, type Reading } from '../record-input/reading.ts'
@@ -146,7 +146,8 @@ function refuseBrokenJson(input: string): void {
     .filter(({ text }) => text.trim() !== '')
   const { text, line } = lines[0] ?? { text: '0', line: 1 }
   if (isJson(text)) return
-  if (/^\s*(\{|\[\s*\{)/.test(text)) throw invalidJson()
+  if (/^\s*(\{|\[\s*\{)/.test(text))
+    throw new UserError(describeInvalidJson(Buffer.from(text), line)!)
   if (lines.filter((piece) => listMemberNames(piece.text) !== null).length > lines.length / 2) {
     throw new UserError(`Line ${line} isn't JSON, unlike most lines; remove it, or move it down`)
   }

@@ -5,6 +5,7 @@ import { isJson } from '../record-json/json-text.ts'
 import { classifyObject, listMemberNames } from '../record-json/object-kind.ts'
 import { DocumentCutter } from './document-cutter.ts'
 import type { Doubt } from './doubt.ts'
+import { describeInvalidJson } from './invalid-json.ts'
 import type { KeySource } from './options.ts'
 import { refuseJsonAfterText } from './preamble.ts'
 import { kafkaException } from './reader.ts'
@@ -45,7 +46,8 @@ export function detectFormat(head: Buffer, isComplete: boolean): Detected | null
     return detectObjects(head, isComplete)
   }
   // An attempt at JSON, such as a Python dict, shouldn't be taken for text without a word.
-  if (/^\{\s*'?(key|value)'?\s*:/.test(line)) throw invalidJson()
+  if (/^\{\s*'?(key|value)'?\s*:/.test(line))
+    throw kafkaException(describeInvalidJson(head.subarray(0, lineEnd), 1)!)
   if (first === '{') return text
   const isOpen = line === '[' || (line.endsWith(',') && isJson(`${line}0]`))
   if (!isOpen && !isJson(line)) return text
@@ -87,15 +89,12 @@ function detectObjects(head: Buffer, isComplete: boolean): Detected | null {
     cutter.finish()
     return records
   }
-  const firstObject = Buffer.from(
-    first.source.subarray(first.bounds[0], first.bounds[1]),
-  ).toString()
+  const bytes = Buffer.from(first.source.subarray(first.bounds[0], first.bounds[1]))
+  const firstObject = bytes.toString()
   const names = listMemberNames(firstObject)
-  if (names === null) throw invalidJson()
+  if (names === null) throw kafkaException(describeInvalidJson(bytes, first.numbers[0]!)!)
   return { items: classify(names), isLines: false, firstObject }
 }
-
-export const invalidJson = () => kafkaException('The input starts like JSON, but is not valid JSON')
 
 /** The advice for a first line that is two JSON texts around a separator. */
 export function adviseKeySeparator(head: Buffer): string | undefined {

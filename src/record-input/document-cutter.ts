@@ -4,6 +4,7 @@ import { windowSize } from '../protocol/batch/engine/engine.ts'
 import { isBlank, openBrace, openBracket, quote } from '../record-json/json-syntax.ts'
 import { isJson, withoutBlanks } from '../record-json/json-text.ts'
 import { EncodingAdvice } from './encodings.ts'
+import { describeInvalidJson } from './invalid-json.ts'
 import { limitJsonBytes, rejectLongInput } from './limits.ts'
 import type { CutLines } from './parts.ts'
 import { kafkaException } from './reader.ts'
@@ -226,7 +227,7 @@ export class DocumentCutter {
     // Latin-1 keeps every byte, and only JSON's ASCII matters here.
     const json = piece.toString('latin1')
     this.#elementCount++
-    if (!isJson(json)) throw kafkaException(`Line ${this.#recordLine} is not valid JSON`)
+    if (!isJson(json)) throw kafkaException(describeInvalidJson(piece, this.#recordLine)!)
     if (!json.startsWith('"')) {
       const isIndented = json.startsWith('[') || (this.#arrayLine > 0 && /[\n\r]/.test(json))
       return isIndented ? piece.write(withoutBlanks(json), 'latin1') : piece.length

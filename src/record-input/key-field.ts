@@ -16,6 +16,7 @@ import {
 import { withoutBlanks } from '../record-json/json-text.ts'
 import { EncodingAdvice } from './encodings.ts'
 import { rejectWithAdvice } from './input-error.ts'
+import { describeInvalidJson } from './invalid-json.ts'
 import { type Part, packEach, RecordPacker } from './packed-records.ts'
 import { kafkaException } from './reader.ts'
 import { readPart, type Stage } from './stages.ts'
@@ -161,7 +162,10 @@ const readText = (source: Uint8Array, start: number, end: number): string =>
   Buffer.from(source.buffer, source.byteOffset + start, end - start).toString()
 
 function rejectMissing(field: string, line: number, value: Buffer | null): ToolError {
-  const names = fieldPaths([value?.toString() ?? '']).map((path) => path.replace(/^\$\./, ''))
+  const text = value?.toString() ?? ''
+  const fault = /^\s*(\[\s*)?\{/.test(text) ? describeInvalidJson(value!, line) : null
+  if (fault !== null) return rejectWithAdvice(fault)
+  const names = fieldPaths([text]).map((path) => path.replace(/^\$\./, ''))
   if (names.length === 0) {
     return rejectWithAdvice(`Line ${line} is not a JSON object with the field "${field}"`)
   }

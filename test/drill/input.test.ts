@@ -83,7 +83,7 @@ describe('readInput', () => {
       `// orders\n[\n${records.join(',\n')}\n]`,
       /Line 2 starts a JSON document.*around the JSON$/,
     ],
-    ["Python's dicts", "{'id': 1}\n".repeat(10), /starts like JSON/],
+    ["Python's dicts", "{'id': 1}\n".repeat(10), /Line 1 is not valid JSON: found "'id'"/],
     ['commas after the records', records.join(',\n'), /line 1: Unexpected/],
     ['an array with a trailing comma', `[${records.join(',\n')},]`, /Line 10 .*found "]"/],
     ['a comment', `// exported today\n${lines}`, /Line 1 isn't JSON, unlike most lines/],

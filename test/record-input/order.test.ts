@@ -99,6 +99,6 @@ test('a broken opening document is an error, without a promise to keep its lines
   expect(await parse('{\n "a": oops\n}\n{"b":1}\n', { format: 'values' })).toEqual({
     records: [],
     doubts: [],
-    fault: 'Line 1 is not valid JSON',
+    fault: `Line 2 is not valid JSON: found "oops" after '"a":'`,
   })
 })
