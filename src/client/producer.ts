@@ -269,6 +269,12 @@ export class ProducerTopic {
     return this.#partitions.queues.length
   }
 
+  /** Makes the partitioner's choice for a record, for a caller that needs to know it. */
+  choosePartition(key: Uint8Array): number {
+    this.#producer.updatePartitions()
+    return this.#partitioner.choosePartition(this.#partitions, key)
+  }
+
   /** `timestamp` is in milliseconds. The partitioner chooses if `partition` is null. */
   append(
     timestamp: number,

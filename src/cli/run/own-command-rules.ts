@@ -11,6 +11,8 @@ export const ownCommandRules = {
   checkInput: '`produce` checks the start of its input before it sends the first record',
   refuseInvalidText:
     '`produce` refuses lines and arguments that aren’t UTF-8, instead of storing U+FFFD',
+  findDeletedKeys:
+    '`produce` sends the tombstones of its input to the partitions that have their keys’ values',
   drainPipe: '`produce` sends what is already in a pipe when it gets a signal',
   keepCodecProperty:
     '`produce` obeys `--command-property compression.type=…`, unless you pass `--compression-codec`',

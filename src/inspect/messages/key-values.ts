@@ -1,4 +1,5 @@
-/** Finds the partitions in which a key currently has a value. */
+/** Finds the partitions in which keys have values. */
+import type { KeyIndex } from '../../base/key-index.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import type { TopicIdentity } from '../../client/deleted-topic.ts'
 import { readOffsets } from '../../client/read-committed.ts'
@@ -12,14 +13,17 @@ import { nextOffset } from './windows.ts'
 
 const bytesMax = { partition: 4 * 1024 * 1024, request: 16 * 1024 * 1024 }
 
+/** `key` is a number in the index. `isCurrent` is false if a tombstone follows its last value. */
+type OnValue = (key: number, partition: number, isCurrent: boolean) => void
+
 /**
- * Calls back for each partition whose last record with the key isn't a tombstone, once it has been
- * read to its end. Aborted records don't count, and those of open transactions do.
+ * Reads each partition once. At its end, calls back for each key that has a value in it. Aborted
+ * records don't count, and those of open transactions do.
  */
 export async function findKeyValues(
   cluster: Cluster,
-  { topic, topicId, partitions, key }: TopicIdentity & { partitions: number[]; key: Uint8Array },
-  onValue: (partition: number) => void,
+  { topic, topicId, partitions, keys }: TopicIdentity & { partitions: number[]; keys: KeyIndex },
+  onValue: OnValue,
 ): Promise<void> {
   const [starts, ends] = await Promise.all([
     readOffsets(cluster, { topic, partitions }, 'earliest', 'read_uncommitted'),
@@ -28,7 +32,7 @@ export async function findKeyValues(
   // A read_committed fetch would end at the first open transaction.
   const reader = new TopicReader(cluster, topic, { topicId, isCommittedOnly: false })
   let left = [...starts]
-    .map(([partition, offset]) => ({ partition, offset, history: new KeyHistory(key) }))
+    .map(([partition, offset]) => ({ partition, offset, history: new KeyHistory(keys) }))
     .filter(({ partition, offset }) => offset < ends.get(partition)!)
   while (left.length > 0) {
     const share = Math.ceil(Math.min(bytesMax.partition, bytesMax.request / left.length))
@@ -43,58 +47,88 @@ export async function findKeyValues(
         history.add(answer.bytes, offset)
         at.offset = nextOffset(answer.bytes)
       } else if (answer?.isFirst) at.offset = end
-      if (at.offset >= end && history.hasValue) onValue(partition)
+      if (at.offset < end) continue
+      for (const [key, { hasValue, hadValue }] of history.finish())
+        if (hadValue) onValue(key, partition, hasValue)
     }
     left = left.filter(({ partition, offset }) => offset < ends.get(partition)!)
   }
 }
 
-/** The records of a key in one partition that may still turn out to be its last. */
+/** What some records say about a key. */
+interface KeyState {
+  /** Orders the last of them among the partition's other records. */
+  readonly position: number
+  /** Whether the last one has a value. */
+  readonly hasValue: boolean
+  /** Whether any of them has one. */
+  readonly hadValue: boolean
+}
+
+type KeyStates = Map<number, KeyState>
+
+function mergeState(states: KeyStates, key: number, added: KeyState): void {
+  const known = states.get(key) ?? added
+  const { position, hasValue } = known.position > added.position ? known : added
+  states.set(key, { position, hasValue, hadValue: known.hadValue || added.hadValue })
+}
+
+/** The records of the keys in one partition. */
 class KeyHistory {
-  readonly #key: Buffer
+  readonly #index: KeyIndex
   readonly #cursor = new RecordCursor()
-  /** `producerId` is null unless the record's transaction is open. */
-  #records: { producerId: bigint | null; readonly hasValue: boolean }[] = []
+  readonly #settled: KeyStates = new Map()
+  /** The open transactions, by producer ID. */
+  readonly #open = new Map<bigint, KeyStates>()
+  #position = 0
 
-  constructor(key: Uint8Array) {
-    this.#key = Buffer.from(key)
-  }
-
-  get hasValue(): boolean {
-    return this.#records.at(-1)?.hasValue ?? false
+  constructor(index: KeyIndex) {
+    this.#index = index
   }
 
   /** The first batch may begin before `from`. */
   add(batches: Uint8Array, from: bigint): void {
+    const { keys } = this.#index
     for (const at of layout.batches(batches)) {
       const isTransactional =
         layout.magicOf(batches, at) >= 2 && layout.isTransactional(batches, at)
       const producerId = isTransactional ? layout.producerIdOf(batches, at) : null
       const cursor = this.#cursor.open(batches, at)
       if (isTransactional && layout.isControl(batches, at)) {
-        if (cursor.next()) this.#endTransaction(producerId!, recordKey(cursor)!)
+        if (cursor.next())
+          this.#endTransaction(producerId!, controlTypeOf(recordKey(cursor)!) === 'ABORT')
         continue
       }
       const { buffer, byteOffset } = cursor.bytes
       const bytes = Buffer.from(buffer, byteOffset, cursor.end)
-      if (!bytes.includes(this.#key, cursor.position)) continue
+      if (keys.length === 1 && !bytes.includes(keys[0]!, cursor.position)) continue
       while (cursor.next()) {
         const { keyStart, keyEnd, valueStart } = cursor
-        const isKey = keyStart >= 0 && this.#key.compare(bytes, keyStart, keyEnd) === 0
-        if (!isKey || cursor.offset() < from) continue
-        const earlier = this.#records.filter((record) => record.producerId !== producerId)
-        this.#records = [...earlier, { producerId, hasValue: valueStart >= 0 }]
+        const key = keyStart < 0 ? -1 : this.#index.find(bytes, keyStart, keyEnd)
+        if (key < 0 || cursor.offset() < from) continue
+        const hasValue = valueStart >= 0
+        const state = { position: this.#position++, hasValue, hadValue: hasValue }
+        mergeState(this.#findStates(producerId), key, state)
       }
     }
   }
 
-  #endTransaction(producerId: bigint, marker: Uint8Array): void {
-    const index = this.#records.findIndex((record) => record.producerId === producerId)
-    if (index < 0) return
-    if (controlTypeOf(marker) === 'ABORT') this.#records.splice(index, 1)
-    else {
-      this.#records[index]!.producerId = null
-      this.#records.splice(0, index)
-    }
+  /** Takes the open transactions for committed ones. */
+  finish(): ReadonlyMap<number, KeyState> {
+    for (const producerId of this.#open.keys()) this.#endTransaction(producerId, false)
+    return this.#settled
+  }
+
+  #findStates(producerId: bigint | null): KeyStates {
+    if (producerId === null) return this.#settled
+    if (!this.#open.has(producerId)) this.#open.set(producerId, new Map())
+    return this.#open.get(producerId)!
+  }
+
+  #endTransaction(producerId: bigint, isAborted: boolean): void {
+    const states = this.#open.get(producerId)
+    this.#open.delete(producerId)
+    if (states === undefined || isAborted) return
+    for (const [key, state] of states) mergeState(this.#settled, key, state)
   }
 }

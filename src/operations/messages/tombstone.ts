@@ -1,115 +1,192 @@
 /**
- * Sends a single tombstone to the partition that has its key's value. Clients hash keys in
- * different ways, and adding partitions moves keys, so only the records tell where that is.
+ * Sends tombstones to the partitions that have their keys' values. Clients hash keys in different
+ * ways, and adding partitions moves keys, so only the records tell where that is.
  */
+import { deferred } from '../../base/deferred.ts'
 import { durationText } from '../../base/duration.ts'
 import { joinSome } from '../../base/format.ts'
+import { groupBy } from '../../base/group-by.ts'
+import { KeyIndex } from '../../base/key-index.ts'
 import { describeConfigs } from '../../client/admin/configs.ts'
 import { Cluster } from '../../client/cluster.ts'
 import type { TopicIdentity } from '../../client/deleted-topic.ts'
 import { findKeyPartition } from '../../client/producer/key-partition.ts'
 import { within } from '../../client/within.ts'
 import { findKeyValues } from '../../inspect/messages/key-values.ts'
-import { KafkaError } from '../../protocol/errors.ts'
+import { ignoreKafkaError, KafkaError } from '../../protocol/errors.ts'
 
 const lookupMsMax = 5000
 
-export interface Tombstone extends TopicIdentity {
+interface Topic extends TopicIdentity {
   readonly partitionCount: number
-  readonly key: Uint8Array
+}
+
+/** Where a key has a value. */
+export interface KeyValues {
+  /** In ascending order. A Streams changelog may have one key in several. */
+  readonly partitions: readonly number[]
+  /** Why there may be others. Null if the partitioner's partition is among them. */
+  readonly failure: KafkaError | null
 }
 
 export interface TombstoneRoute {
   /** Null leaves the choice to the partitioner. */
   readonly partition: number | null
   /** Call this after the write. It waits for the rest of the lookup. */
-  report(writtenTo: number): Promise<TombstoneReport>
+  report(writtenTo: number): Promise<{ readonly problem: string | null }>
 }
 
-export interface TombstoneReport {
-  /** A clause that says where the key keeps a value, or that this is unknown. */
-  readonly problem: string | null
-  /** The partitions that keep a value. A Streams changelog may have one key in several. */
-  readonly keptIn: readonly number[]
-  /** Whether the whole topic was read, and had no value for the key. */
-  readonly isAbsent: boolean
-}
-
-/** Null if the topic has one partition or isn't compacted, and for a user who may only write. */
+/** For a single tombstone. Null if `KeyLookup.start` has no lookup for it. */
 export async function routeTombstone(
   client: Cluster,
-  tombstone: Tombstone,
+  { key, ...topic }: Topic & { readonly key: Uint8Array },
 ): Promise<TombstoneRoute | null> {
-  const { topic, partitionCount, key } = tombstone
-  if (partitionCount < 2) return null
-  const usual = findKeyPartition(client.settings.partitioning, partitionCount, key)
-  const lookup = new Lookup(client, tombstone, usual)
-  await Promise.race([lookup.foundUsual, lookup.failure])
-  const { found } = lookup
-  const isUsual = usual !== null && found.includes(usual)
-  const failure = isUsual ? null : await lookup.failure
-  const isWriteOnly = lookup.isCompacted === null && failure?.error === 'TOPIC_AUTHORIZATION_FAILED'
-  if (lookup.isCompacted === false || isWriteOnly) return null
+  const keys = new KeyIndex()
+  keys.add(key)
+  const lookup = await KeyLookup.start(client, topic, keys)
+  if (lookup === null) return null
   return {
-    partition: isUsual ? usual : failure === null && found.length === 1 ? found[0]! : null,
+    partition: lookup.findRoute(0),
     async report(writtenTo) {
-      await lookup.failure
-      const keptIn = found.filter((partition) => partition !== writtenTo).sort((a, b) => a - b)
-      const kept = `partition${keptIn.length > 1 ? 's' : ''} ${joinSome(keptIn.map(String))}`
-      const faults = [
-        keptIn.length > 0 && `its key keeps a value in ${kept}`,
-        failure !== null &&
-          `its key may have a value in another partition, because the lookup didn't finish: ${failure.message.replace(/\.$/, '')}`,
-      ].filter(Boolean)
-      const place = `the tombstone went to partition ${writtenTo} of ${topic}`
-      const problem = faults.length === 0 ? null : `${place}, but ${faults.join(', and ')}`
-      return { problem, keptIn, isAbsent: failure === null && found.length === 0 }
+      await lookup.ended
+      const { partitions, failure } = lookup.findValues(0)
+      const kept = { partitions: partitions.filter((other) => other !== writtenTo), failure }
+      return { problem: describeMiss(topic.topic, writtenTo, kept) }
     },
   }
 }
 
-/** Reads the partitioner's partition first, and then the others. */
-class Lookup {
-  /** Null while that's unknown. A user may be allowed to read a topic, but not its configs. */
-  isCompacted: boolean | null = null
-  /** The partitions with a value, so far. */
-  readonly found: number[] = []
-  /** Resolves if the partitioner's partition has a value. */
-  readonly foundUsual: Promise<void>
-  /** Resolves at the end of the lookup, with null if it's complete. */
-  readonly failure: Promise<KafkaError | null>
-  #onUsual = () => {}
+/** A clause that says where a single tombstone's key keeps a value, or that this is unknown. */
+export function describeMiss(topic: string, writtenTo: number, kept: KeyValues): string | null {
+  const { partitions, failure } = kept
+  const faults = [
+    partitions.length > 0 && `its key keeps a value in ${namePartitions(partitions)}`,
+    failure !== null &&
+      `its key may have a value in another partition, because ${describeFailure(failure)}`,
+  ].filter(Boolean)
+  const place = `the tombstone went to partition ${writtenTo} of ${topic}`
+  return faults.length === 0 ? null : `${place}, but ${faults.join(', and ')}`
+}
 
-  constructor({ settings }: Cluster, tombstone: Tombstone, usual: number | null) {
-    this.foundUsual = new Promise((resolve) => {
-      this.#onUsual = resolve
-    })
+export const namePartitions = (partitions: readonly number[]): string =>
+  `partition${partitions.length > 1 ? 's' : ''} ${joinSome(partitions.map(String))}`
+
+export const describeFailure = ({ message }: KafkaError): string =>
+  `the lookup didn't finish: ${message.replace(/\.$/, '')}`
+
+/** What has been found of a key so far. */
+interface Places {
+  /** The partitioner's partition. */
+  readonly usual: number | null
+  readonly current: number[]
+  /** The partitions with a deleted value that compaction hasn't removed yet. */
+  readonly older: number[]
+}
+
+const hasUsualValue = ({ usual, current }: Places): boolean =>
+  usual !== null && current.includes(usual)
+
+const isDenial = (error: KafkaError | null): boolean =>
+  error?.error === 'TOPIC_AUTHORIZATION_FAILED'
+
+/** Reads each partition once for all keys, the partitioner's partitions first. */
+export class KeyLookup {
+  readonly ended: Promise<void>
+  /** By the numbers of the keys. */
+  readonly #places: readonly Places[]
+  /** Resolves if every key has a value in the partitioner's partition. */
+  readonly #foundUsual = deferred<void>()
+  #isNeeded = true
+  #failure: KafkaError | null = null
+
+  /**
+   * Resolves once the routes are known. Null if the topic has one partition or isn't compacted, and
+   * for a user who may not read it.
+   */
+  static async start(client: Cluster, topic: Topic, keys: KeyIndex): Promise<KeyLookup | null> {
+    if (topic.partitionCount < 2) return null
+    const lookup = new KeyLookup(client, topic, keys)
+    await Promise.race([lookup.#foundUsual.promise, lookup.ended])
+    return lookup.#isNeeded && !isDenial(lookup.#failure) ? lookup : null
+  }
+
+  private constructor(client: Cluster, topic: Topic, index: KeyIndex) {
+    const { settings } = client
+    this.#places = index.keys.map((key) => ({
+      usual: findKeyPartition(settings.partitioning, topic.partitionCount, key),
+      current: [],
+      older: [],
+    }))
     // The write mustn't wait behind a late fetch, and closing this client ends the lookup.
     const cluster = new Cluster({ ...settings, isReadOnly: true, warn: () => {} })
-    const late = new KafkaError('REQUEST_TIMED_OUT', `it took over ${durationText(lookupMsMax)}`)
-    this.failure = within(settings.host.clock, lookupMsMax, this.#read(cluster, tombstone, usual))
-      .then(
-        ({ ended }) => (ended ? null : late),
-        (error) => {
-          if (error instanceof KafkaError) return error
-          throw error
-        },
+    const read = (partitions: number[]) => {
+      // A broker that is down mustn't hide the values that the others have.
+      const byLeader = groupBy(partitions, (at) => client.leaderOf(topic.topic, at)?.id)
+      const reads = [...byLeader.values()].map((some) =>
+        this.#readPartitions(cluster, { ...topic, partitions: some, keys: index }),
       )
+      return Promise.all(reads)
+    }
+    const reading = this.#readTopic(cluster, topic, read)
+    this.ended = within(settings.host.clock, lookupMsMax, reading)
+      .then(({ ended }) => {
+        if (ended) return
+        const text = `it took over ${durationText(lookupMsMax)}`
+        this.#failure ??= new KafkaError('REQUEST_TIMED_OUT', text)
+      })
       .finally(() => cluster.close())
   }
 
-  async #read(cluster: Cluster, tombstone: Tombstone, usual: number | null): Promise<void> {
-    const resource = { type: 'topic', name: tombstone.topic } as const
-    const configs = await describeConfigs(cluster, [resource], { names: ['cleanup.policy'] })
-    const result = configs.get(resource)
-    const policy = result?.ok && result.value.find(({ name }) => name === 'cleanup.policy')?.value
-    if (policy) this.isCompacted = policy.includes('compact')
-    if (this.isCompacted === false) return
-    const read = (partitions: number[]) =>
-      findKeyValues(cluster, { ...tombstone, partitions }, (at) => this.found.push(at))
-    if (usual !== null) await read([usual])
-    if (this.found.length > 0) this.#onUsual()
-    const all = Array.from({ length: tombstone.partitionCount }, (_, partition) => partition)
-    await read(all.filter((partition) => partition !== usual))
+  /** The partition for a key's tombstone. Null leaves the choice to the partitioner. */
+  findRoute(key: number): number | null {
+    const places = this.#places[key]!
+    if (hasUsualValue(places)) return places.usual
+    // Compaction may need a second tombstone. An earlier one may have missed, so only values count.
+    const found = places.current.length > 0 ? places.current : places.older
+    return this.#failure === null && found.length === 1 ? found[0]! : null
   }
+
+  /** Call this once the lookup has ended. */
+  findValues(key: number): KeyValues {
+    const places = this.#places[key]!
+    const partitions = places.current.toSorted((a, b) => a - b)
+    return { partitions, failure: hasUsualValue(places) ? null : this.#failure }
+  }
+
+  async #readTopic(
+    cluster: Cluster,
+    { topic, partitionCount }: Topic,
+    read: (partitions: number[]) => Promise<unknown>,
+  ): Promise<void> {
+    // A user may be allowed to read a topic, but not its configs.
+    this.#isNeeded = (await readPolicy(cluster, topic))?.includes('compact') ?? true
+    if (!this.#isNeeded) return
+    const usual = new Set(this.#places.flatMap((places) => places.usual ?? []))
+    await read([...usual])
+    if (this.#places.every(hasUsualValue)) this.#foundUsual.resolve()
+    const all = Array.from({ length: partitionCount }, (_, partition) => partition)
+    if (this.#failure === null) await read(all.filter((other) => !usual.has(other)))
+  }
+
+  async #readPartitions(
+    cluster: Cluster,
+    wanted: Parameters<typeof findKeyValues>[1],
+  ): Promise<void> {
+    try {
+      await findKeyValues(cluster, wanted, (key, partition, isCurrent) => {
+        this.#places[key]![isCurrent ? 'current' : 'older'].push(partition)
+      })
+    } catch (error) {
+      if (!(error instanceof KafkaError)) throw error
+      this.#failure ??= error
+    }
+  }
+}
+
+async function readPolicy(cluster: Cluster, name: string): Promise<string | undefined> {
+  const resource = { type: 'topic', name } as const
+  const names = ['cleanup.policy']
+  const configs = await describeConfigs(cluster, [resource], { names }).catch(ignoreKafkaError)
+  const result = configs?.get(resource)
+  return (result?.ok && result.value.find((entry) => entry.name === names[0])?.value) || undefined
 }

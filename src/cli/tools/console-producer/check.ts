@@ -1,6 +1,7 @@
 /** The second step of a producer: finds mistakes before a topic is created or a record is sent. */
 import { isException } from '../../../compat/exceptions.ts'
 import { heldBytesMax, LookAhead } from '../../../host/look-ahead.ts'
+import type { Taken } from '../../../record-input/parts.ts'
 import { Interrupted } from '../../run/interruptible-input.ts'
 import { suggest } from '../../run/invocation.ts'
 import { rejectInput } from './doubts.ts'
@@ -9,10 +10,19 @@ import { isEmptyTopic } from './key-layout.ts'
 import type { Job } from './open.ts'
 import { planPartitions, RecordCheck } from './preflight.ts'
 import type { Source } from './source.ts'
+import { CheckedTombstones, looksUpKeys } from './tombstone-keys.ts'
 
-export interface Checked {
+interface CheckedSource {
   /** It still has all records, whatever the checks have read. */
   readonly source: Source
+  /** Whether they have read all of it. */
+  readonly isWhole: boolean
+  /** Absent if they have read nothing. */
+  readonly records?: RecordCheck
+  readonly tombstones: CheckedTombstones
+}
+
+export interface Checked extends Omit<CheckedSource, 'records'> {
   /** Whether the input names partitions, and the topic is known to have no records yet. */
   readonly isEmpty: boolean
   /** Set if the topic needs more partitions than a new one gets by default. */
@@ -24,10 +34,8 @@ export interface Checked {
 export async function check(job: Job): Promise<Checked> {
   const { plan, invocation, wait, doubts } = job
   const { partition } = plan
-  const { source, highestPartition } =
-    plan.checksInput && !plan.isTyped
-      ? await checkSource(job)
-      : { source: job.source, highestPartition: -1 }
+  const { records, ...checked } = await checkSource(job)
+  const highestPartition = records?.highestPartition ?? -1
   const planCreation: Checked['planCreation'] = (warn) =>
     planPartitions({
       wait,
@@ -40,34 +48,43 @@ export async function check(job: Job): Promise<Checked> {
   const createTopic = await planCreation(invocation.presentation.warn)
   const isEmpty = partition === undefined && highestPartition >= 0 && (await isEmptyTopic(wait))
   doubts.settle()
-  source.review?.()
-  return { source, isEmpty, createTopic, planCreation }
+  checked.source.review?.()
+  return { ...checked, isEmpty, createTopic, planCreation }
 }
 
 /** Parses as much of the input as can be held back. */
-async function checkSource(job: Job): Promise<{ source: Source; highestPartition: number }> {
+async function checkSource(job: Job): Promise<CheckedSource> {
   const { plan, invocation, source, producer, doubts } = job
   const { input, cutter, parts, held } = source
-  const unchecked = { source, highestPartition: -1 }
-  if ('isLate' in parts) return unchecked
-  const createCheck = async () =>
-    new RecordCheck({
+  const tombstones = new CheckedTombstones()
+  const unchecked = { source, isWhole: false, tombstones }
+  if (!plan.checksInput || plan.isTyped || 'isLate' in parts) return unchecked
+  const createCheck = async () => {
+    const topic = await job.readRules()
+    const records = new RecordCheck({
       limits: producer.settings,
-      topic: await job.readRules(),
+      topic,
       now: invocation.machine.clock.now(),
       suggest: (words) => suggest(words, invocation),
     })
+    const needsKeys = looksUpKeys(job) && topic.isCompacted !== false
+    const take = (taken: Taken) => {
+      records.take(taken)
+      if (needsKeys) tombstones.take(taken)
+    }
+    return { records, take }
+  }
   if (!(input instanceof LookAhead)) {
     if (!held?.length) return unchecked
-    const check = await createCheck()
-    for (const group of held) check.take(group.take(0, group.count))
-    return { source, highestPartition: check.highestPartition }
+    const { records, take } = await createCheck()
+    for (const group of held) take(group.take(0, group.count))
+    return { source, isWhole: true, records, tombstones }
   }
   if (!input.hasBytes) ensureReadable(await input.hold(0))
   // An empty input needs no broker.
   if (!input.hasBytes) return unchecked
-  const check = await createCheck()
-  const head = new CheckedHead({ cutter, parts, readAt: job.readAt }, (taken) => check.take(taken))
+  const { records, take } = await createCheck()
+  const head = new CheckedHead({ cutter, parts, readAt: job.readAt }, take)
   try {
     const end = await input.handOver(limitHead(plan), (chunk) => head.push(chunk))
     ensureReadable(end)
@@ -78,8 +95,8 @@ async function checkSource(job: Job): Promise<{ source: Source; highestPartition
     throw isException(error) ? doubts.reject(error) : error
   }
   input.putBack(head.chunks)
-  const { highestPartition } = check
-  return { source: { ...source, cutter: head.createCutter(), held: head.groups }, highestPartition }
+  const rest = { ...source, cutter: head.createCutter(), held: head.groups }
+  return { source: rest, isWhole: head.isFinished, records, tombstones }
 }
 
 function limitHead({ isSync, rate }: Job['plan']): number {

@@ -52,6 +52,11 @@ export class CheckedHead {
     return this.#file ?? this.#chunks
   }
 
+  /** Whether this is the whole input. */
+  get isFinished(): boolean {
+    return this.#isFinished
+  }
+
   /** The cutter for the input that follows `groups`. */
   createCutter(): Cutter {
     if (this.#isFinished) return this.#fork ?? packedCutter

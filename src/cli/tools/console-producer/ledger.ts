@@ -66,9 +66,8 @@ export class WriteLedger {
     return `${stored}, and nothing after ${reached === intact ? 'it' : `record ${reached}`}.`
   }
 
-  /** Null before the first delivery. */
-  get lastPartition(): number | null {
-    return this.#lastDelivery?.partition ?? null
+  get hasDelivered(): boolean {
+    return this.#lastDelivery !== null
   }
 
   /** The counts if the process ended now. They leave out input that the producer hasn't got. */

@@ -58,7 +58,7 @@ export class RecordCheck {
       if (batchBytes > topic.batchBytesMax)
         throw rejectForTopic(recordCount + i + 1, batchBytes, rules)
     }
-    for (let i = 0; topic.needsKey && i < count; i++) {
+    for (let i = 0; topic.isCompacted && i < count; i++) {
       if (spans[i * spanWidth]! < 0) throw rejectKeyless(recordCount + i + 1, topic)
     }
     for (let i = 0; timestamps !== undefined && i < count; i++) {

@@ -27,9 +27,9 @@ export class SchemaHints {
     )
   }
 
-  /** A script only gets a hint if its tombstone may have had no value to delete. */
+  /** A script only gets a hint if a tombstone may have had no value to delete. */
   async show({ mayKeyBeAbsent }: { mayKeyBeAbsent: boolean }): Promise<void> {
-    if (mayKeyBeAbsent && listTextSides(this.#job).includes('key'))
+    if (mayKeyBeAbsent && listTextSides(this.#job, { hasTombstones: true }).includes('key'))
       this.#asking ??= ask(this.#job, ['key'])
     if (this.#asking === null) return
     const { lookup, describe } = await this.#asking
@@ -49,8 +49,14 @@ async function ask({ plan: { topic }, invocation }: Job, sides: readonly Side[])
   return { lookup, describe: (side: Side) => describeSubject(topic, side) }
 }
 
-/** The sides that a person has typed or passed as arguments, and that nothing encodes. */
-function listTextSides({ plan, hasSchema, invocation: { options, machine } }: Job): Side[] {
+/**
+ * The sides that a person has typed or passed as arguments, and that nothing encodes. The keys of
+ * piped tombstones count too, except in whole records, which may be encoded already.
+ */
+function listTextSides(
+  { plan, reading, hasSchema, invocation: { options, machine } }: Job,
+  { hasTombstones } = { hasTombstones: false },
+): Side[] {
   const { origin, key, keyFormat, valueFormat } = plan.input
   if (readerOptions.some((name) => options.has(name))) return []
   const isTyped = plan.isTyped && isOwnCommand(machine) && !options.has('input')
@@ -58,8 +64,9 @@ function listTextSides({ plan, hasSchema, invocation: { options, machine } }: Jo
   // Either schema option also encodes the other side, and hexadecimal may be encoded already.
   const isText = (format: FormatName | undefined) =>
     format === undefined ? !hasSchema : format !== 'hex'
+  const hasLineKeys = isGiven || (hasTombstones && reading.meaning === 'value')
   const has = {
-    key: (key.kind === 'fixed' || (isGiven && key.kind !== 'none')) && isText(keyFormat),
+    key: (key.kind === 'fixed' || (hasLineKeys && key.kind !== 'none')) && isText(keyFormat),
     value: isGiven && !options.has('no-value') && isText(valueFormat),
   }
   return (['key', 'value'] as const).filter((side) => has[side])

@@ -10,7 +10,8 @@ export type TopicRules = {
   /** If not, these are the rules that it will get. */
   readonly exists: boolean
   readonly batchBytesMax: number
-  readonly needsKey: boolean
+  /** Null if it's unknown. */
+  readonly isCompacted: boolean | null
   /** How far a timestamp may be from the current time. */
   readonly beforeMaxMs: number
   readonly afterMaxMs: number
@@ -46,7 +47,7 @@ export async function readTopicRules(wait: FirstWait): Promise<TopicRules> {
     topic,
     exists,
     batchBytesMax: readLimit('max.message.bytes'),
-    needsKey: policy.includes('compact'),
+    isCompacted: configs.has('cleanup.policy') ? policy.includes('compact') : null,
     beforeMaxMs: readLimit('message.timestamp.before.max.ms', keepsTimestamps),
     afterMaxMs: readLimit('message.timestamp.after.max.ms', keepsTimestamps),
     retentionMs: readLimit('retention.ms', keepsTimestamps && policy.includes('delete')),

@@ -1,0 +1,51 @@
+/** Collects the keys of the tombstones that the checks see, so that one lookup serves them all. */
+import { KeyIndex } from '../../../base/key-index.ts'
+import { spanWidth } from '../../../protocol/batch/spans.ts'
+import type { HeldGroup } from '../../../record-input/groups.ts'
+import type { Taken } from '../../../record-input/parts.ts'
+import { follows } from '../../run/own-command-rules.ts'
+import type { Job } from './open.ts'
+
+export const lookedUpKeysMax = 100_000
+
+/** `console-producer` only looks up a tombstone in its arguments, which Kafka's tool doesn't take. */
+export const looksUpKeys = ({ plan, invocation }: Job): boolean =>
+  plan.partition === undefined &&
+  (plan.input.origin === 'argument' || follows('findDeletedKeys', invocation.machine))
+
+/** The index of the next tombstone that has a key and no partition, or the number of records. */
+export function findTombstone(
+  { slices: { spans, count }, partitions }: Taken,
+  from: number,
+): number {
+  for (let i = from; i < count; i++) {
+    const at = i * spanWidth
+    if (spans[at + 2]! < 0 && spans[at]! >= 0 && (partitions?.[i] ?? -1) < 0) return i
+  }
+  return count
+}
+
+export class CheckedTombstones {
+  /** Null until the first tombstone. */
+  index: KeyIndex | null = null
+  /** The number of records that were examined, with or without a value. */
+  recordCount = 0
+
+  take(taken: Taken): void {
+    const { source, spans, count } = taken.slices
+    this.recordCount += count
+    for (let i = findTombstone(taken, 0); i < count; i = findTombstone(taken, i + 1)) {
+      this.index ??= new KeyIndex()
+      if (this.index.keys.length === lookedUpKeysMax) return
+      this.index.add(source, spans[i * spanWidth], spans[i * spanWidth + 1])
+    }
+  }
+
+  /** The same tombstones with their present keys. */
+  retake(groups: readonly HeldGroup[]): CheckedTombstones {
+    if (this.index === null) return this
+    const again = new CheckedTombstones()
+    for (const group of groups) again.take(group.take(0, group.count))
+    return again
+  }
+}

@@ -1,0 +1,84 @@
+/** Random inputs of values and tombstones, for keys that other clients have placed. */
+import { expect, test } from 'vitest'
+import { SeededRandom } from '../../sim/random.ts'
+import { SimulatedCluster } from './cluster.ts'
+import { Shell } from './shell.ts'
+
+const keys = Array.from({ length: 24 }, (_, index) => `cust-${index}`)
+const partitioners = ['consistent_random', 'murmur2_random']
+
+async function startShell() {
+  const shell = new Shell(await SimulatedCluster.start(1, {}))
+  const produce = (topic: string, pieces: string, options = '') =>
+    shell.run(`feed ${pieces} | jackdaw produce ${topic} -K : -Z ${options}`.trimEnd())
+  return { shell, produce }
+}
+
+/** The partitions in which each key's last record has a value. */
+async function findValues(shell: Shell, topic: string) {
+  const partitions = new Map(keys.map((key) => [key, new Set<string>()]))
+  for (const line of await shell.run(`jackdaw consume ${topic} -e -q -f '%k %p %S\\n'`)) {
+    const [key, partition, size] = line.split(' ')
+    partitions.get(key!)?.[size === '-1' ? 'delete' : 'add'](partition!)
+  }
+  return partitions
+}
+
+const formatLines = (lines: readonly string[]) => `'${lines.map((line) => `${line}\\n`).join('')}'`
+
+test('each key whose last line is a tombstone loses its values, or is counted in the warning', async () => {
+  const { shell, produce } = await startShell()
+  const outcomes = new Set<string>()
+  for (let seed = 1; seed <= 15; seed++) {
+    const random = new SeededRandom(seed)
+    const below = (limit: number) => Math.floor(random.number() * limit)
+    const listLines = (count: number, tombstoneShare: number) =>
+      Array.from({ length: count }, () => {
+        return `${keys[below(keys.length)]}:${random.number() < tombstoneShare ? '' : 'v'}`
+      })
+    const topic = `t${seed}`
+    let partitionCount = 2 + below(5)
+    await shell.run(`jackdaw topics create ${topic} -p ${partitionCount} -c cleanup.policy=compact`)
+    for (let round = below(3); round >= 0; round--) {
+      const options = `-p -1 --command-property partitioner=${partitioners[below(2)]}`
+      expect(await produce(topic, formatLines(listLines(12, 0.2)), options)).toEqual([])
+      if (below(2) === 0) continue
+      partitionCount += 1 + below(3)
+      await shell.run(`jackdaw topics alter ${topic} -p ${partitionCount} --yes`)
+    }
+
+    const before = await findValues(shell, topic)
+    const lines = listLines(1 + below(40), 0.7)
+    const [warning = ''] = await produce(topic, formatLines(lines))
+    const after = await findValues(shell, topic)
+    const context = `seed ${seed}: ${lines.join(' ')}\n${warning}`
+    const deleted = keys.filter(
+      (key) => lines.findLast((line) => line.startsWith(`${key}:`)) === `${key}:`,
+    )
+    const kept = deleted.filter((key) => after.get(key)!.size > 0)
+    const [, count = 0, named] = /(\d+) keys? may keep a value.*?"(.*?)"/.exec(warning) ?? []
+    expect(Number(count), context).toBe(kept.length)
+    if (kept.length > 0) expect(kept, context).toContain(named)
+    else expect(warning, context).toBe('')
+    // A warning is no excuse if the key had one place, and its first line was a tombstone.
+    for (const key of kept) {
+      const isUpdatedFirst = lines.find((line) => line.startsWith(`${key}:`)) !== `${key}:`
+      expect(isUpdatedFirst || before.get(key)!.size > 1, `${key}, ${context}`).toBe(true)
+    }
+    outcomes.add(kept.length > 0 ? 'warning' : 'silence')
+  }
+  expect(outcomes).toEqual(new Set(['warning', 'silence']))
+})
+
+test('the keys beyond the first 100,000 are counted in the warning', async () => {
+  const { shell, produce } = await startShell()
+  await shell.run('jackdaw topics create t -p 2 -c cleanup.policy=compact')
+  await produce('t', formatLines(['cust-0:v', 'cust-1:v', 'cust-3:v']), '-p 0')
+  await produce('t', formatLines(['cust-2:v']), '-p 1')
+  const output = await produce('t', `4*'cust-%d:\\n' 99998*'k%d:\\n'`)
+  expect(output.slice(0, 2)).toEqual([
+    '! jackdaw produce: up to 2 keys may keep a value in t, such as the key "k99996" on line 100001; the lookup takes at most 100,000 keys',
+    '! Split the input into parts of at most 100,000 deleted keys.',
+  ])
+  expect(await shell.run('jackdaw consume t --latest-per-key -q')).toEqual([])
+})
