@@ -11,6 +11,8 @@ export const ownCommandRules = {
   checkInput: '`produce` checks the start of its input before it sends the first record',
   refuseInvalidText:
     '`produce` refuses lines and arguments that aren’t UTF-8, instead of storing U+FFFD',
+  refuseExpired:
+    '`produce` refuses an import into an empty topic if the default retention would delete it at once',
   findDeletedKeys:
     '`produce` sends the tombstones of its input to the partitions that have their keys’ values',
   drainPipe: '`produce` sends what is already in a pipe when it gets a signal',

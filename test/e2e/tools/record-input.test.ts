@@ -228,7 +228,7 @@ test.each([
   [
     'records that retention deletes',
     piped,
-    '{"value":1,"timestamp":1700000000000}',
+    '{"value":0}\n{"value":1,"timestamp":1700000000000}',
     'retention.ms=-1',
   ],
   ['a separator that no line has', `${piped} -K,`, 'a;1\nb;2\n', "did you mean -K';'?"],
@@ -312,7 +312,7 @@ test('produce sends the lines of a stream that has not ended', async () => {
   const running = session.start('jackdaw produce stream --timeout 0', { keepStdinOpen: true })
   running.child.stdin!.write('a\n')
   await session.until('jackdaw consume stream -e', (stdout) => stdout.includes('"a"'))
-  running.child.stdin!.end('b\n{"value":1}\n')
+  running.child.stdin!.end(Buffer.from('b\n\xe4\n', 'latin1'))
   expect((await running.finished).stderr.toString()).toMatch(/Line 3.*Wrote 2 records/s)
   expect(await readTopic('stream')).toEqual(values('a', 'b'))
 })

@@ -4,9 +4,10 @@ import { heldBytesMax, LookAhead } from '../../../host/look-ahead.ts'
 import type { Taken } from '../../../record-input/parts.ts'
 import { Interrupted } from '../../run/interruptible-input.ts'
 import { suggest } from '../../run/invocation.ts'
+import { follows } from '../../run/own-command-rules.ts'
 import { rejectInput } from './doubts.ts'
+import { isEmptyTopic } from './empty-topic.ts'
 import { CheckedHead, pacedHeadBytes } from './head.ts'
-import { isEmptyTopic } from './key-layout.ts'
 import type { Job } from './open.ts'
 import { planPartitions, RecordCheck } from './preflight.ts'
 import type { Source } from './source.ts'
@@ -36,6 +37,12 @@ export async function check(job: Job): Promise<Checked> {
   const { partition } = plan
   const { records, ...checked } = await checkSource(job)
   const highestPartition = records?.highestPartition ?? -1
+  doubts.settle()
+  const expiry = follows('refuseExpired', invocation.machine) && records?.findExpiry(checked)
+  if (expiry) {
+    const { refuseExpiredImport } = await import('./expired-import.ts')
+    await refuseExpiredImport(job, expiry, partition ?? highestPartition)
+  }
   const planCreation: Checked['planCreation'] = (warn) =>
     planPartitions({
       wait,
@@ -47,7 +54,6 @@ export async function check(job: Job): Promise<Checked> {
     })
   const createTopic = await planCreation(invocation.presentation.warn)
   const isEmpty = partition === undefined && highestPartition >= 0 && (await isEmptyTopic(wait))
-  doubts.settle()
   checked.source.review?.()
   return { ...checked, isEmpty, createTopic, planCreation }
 }

@@ -2,11 +2,9 @@
 import { plural } from '../../../base/format.ts'
 import { partitionByCrc32 } from '../../../base/key-hashes.ts'
 import { partitionForKey } from '../../../base/murmur2.ts'
-import { listOffsets } from '../../../client/admin/offsets.ts'
 import { findKeyPartition } from '../../../client/producer/key-partition.ts'
 import type { ProducerSettings } from '../../../client/producer/settings.ts'
 import { type Slices, spanWidth } from '../../../protocol/batch/spans.ts'
-import type { FirstWait } from './first-wait.ts'
 
 const shownKeyBytes = 40
 
@@ -53,14 +51,4 @@ export class KeyLayoutWarning {
       )
     }
   }
-}
-
-/** True for a missing topic, and false if the user may not find out. */
-export async function isEmptyTopic(wait: FirstWait): Promise<boolean> {
-  const { cluster, topic } = wait
-  const { partitions = [] } = (await wait.findTopic()) ?? {}
-  if (partitions.some(({ leaderId }) => leaderId < 0)) return false
-  const asked = partitions.map((_, partition) => ({ topic, partition, spec: 'latest' as const }))
-  const ends = await wait.tryCall((limit) => listOffsets(cluster, asked, limit))
-  return ends !== null && [...ends.values()].every((end) => end.ok && end.value.offset === 0n)
 }

@@ -19,7 +19,7 @@ import type { FirstWait } from './first-wait.ts'
 import type { TopicRules } from './topic-rules.ts'
 
 /** The most partitions to create for an input. A higher number is probably a mistake. */
-const createdPartitionsMax = 1000
+export const createdPartitionsMax = 1000
 
 type SizeLimits = Parameters<typeof sizeError>[1]
 
@@ -30,12 +30,20 @@ type Rules = {
   readonly suggest: Suggest
 }
 
+/** The record whose timestamp shows that retention would delete an import. */
+export interface Expiry {
+  readonly record: 'first' | 'newest'
+  readonly timestamp: number
+}
+
 /** Checks records against the limits of the producer and of the topic. */
 export class RecordCheck {
   /** The highest partition that the records name, or −1. */
   highestPartition = -1
   readonly #rules: Rules
   #recordCount = 0
+  /** A record without a timestamp gets the current time. */
+  #times: { first: number; newest: number } | null = null
 
   constructor(rules: Rules) {
     this.#rules = rules
@@ -67,10 +75,33 @@ export class RecordCheck {
         throw rejectTimestamp(recordCount + i + 1, timestamp, rules)
       }
     }
+    this.#noteTimes(slices)
     this.#recordCount += count
     if (fault !== undefined) throw fault
     for (let i = 0; partitions !== null && i < count; i++)
       this.highestPartition = Math.max(this.highestPartition, partitions[i]!)
+  }
+
+  /**
+   * Null unless the default retention would delete records at once, if they were the topic's first.
+   * An old record survives in a segment with a recent one, but a segment only spans `segment.ms`.
+   */
+  findExpiry({ isWhole }: { isWhole: boolean }): Expiry | null {
+    const { topic, now } = this.#rules
+    if (this.#times === null || topic.hasOwnRetention) return null
+    const { first, newest } = this.#times
+    if (isWhole && now - newest > topic.retentionMs) return { record: 'newest', timestamp: newest }
+    const isAlone = now - first > topic.retentionMs + topic.segmentMs
+    return isAlone ? { record: 'first', timestamp: first } : null
+  }
+
+  #noteTimes({ timestamps, count }: Slices): void {
+    if (count === 0) return
+    const { now } = this.#rules
+    const readTime = (i: number) => ((timestamps?.[i] ?? -1) < 0 ? now : timestamps![i]!)
+    this.#times ??= { first: readTime(0), newest: readTime(0) }
+    for (let i = 0; i < count && this.#times.newest < now; i++)
+      this.#times.newest = Math.max(this.#times.newest, readTime(i))
   }
 }
 

@@ -17,14 +17,23 @@ export type TopicRules = {
   readonly afterMaxMs: number
   /** The age of a timestamp at which the broker deletes its record. */
   readonly retentionMs: number
+  /** Whether `retention.ms` is set on the topic itself. */
+  readonly hasOwnRetention: boolean
+  /** How much time the records of one segment may span. Retention deletes whole segments. */
+  readonly segmentMs: number
+  /** How many partitions a missing topic will get. */
+  readonly defaultPartitionCount: number
 }
 
-type Configs = ReadonlyMap<string, string | null>
+interface Described extends Partial<Pick<TopicRules, 'hasOwnRetention' | 'defaultPartitionCount'>> {
+  readonly configs: ReadonlyMap<string, string | null>
+}
 
 const names = [
   'max.message.bytes',
   'cleanup.policy',
   'retention.ms',
+  'segment.ms',
   'message.timestamp.type',
   'message.timestamp.before.max.ms',
   'message.timestamp.after.max.ms',
@@ -35,8 +44,8 @@ export async function readTopicRules(wait: FirstWait): Promise<TopicRules> {
   const { cluster, topic } = wait
   const exists = (await wait.findTopic()) !== null
   const read = exists ? readConfigs : readDefaults
-  const configs: Configs =
-    (await wait.tryCall(({ timeoutMs }) => read(cluster, topic, timeoutMs))) ?? new Map()
+  const described = await wait.tryCall(({ timeoutMs }) => read(cluster, topic, timeoutMs))
+  const configs: Described['configs'] = described?.configs ?? new Map()
   const readLimit = (name: string, applies = true) => {
     const limit = Number(configs.get(name) || -1)
     return applies && limit >= 0 ? limit : Number.POSITIVE_INFINITY
@@ -51,17 +60,26 @@ export async function readTopicRules(wait: FirstWait): Promise<TopicRules> {
     beforeMaxMs: readLimit('message.timestamp.before.max.ms', keepsTimestamps),
     afterMaxMs: readLimit('message.timestamp.after.max.ms', keepsTimestamps),
     retentionMs: readLimit('retention.ms', keepsTimestamps && policy.includes('delete')),
+    hasOwnRetention: described?.hasOwnRetention ?? false,
+    segmentMs: readLimit('segment.ms'),
+    defaultPartitionCount: described?.defaultPartitionCount ?? 1,
   }
 }
 
-async function readConfigs(cluster: Cluster, name: string, timeoutMs: number): Promise<Configs> {
+async function readConfigs(cluster: Cluster, name: string, timeoutMs: number): Promise<Described> {
   const resource = { type: 'topic', name } as const
   const result = (await describeConfigs(cluster, [resource], { names, timeoutMs })).get(resource)
-  return new Map(result?.ok ? result.value.map((entry) => [entry.name, entry.value]) : [])
+  const entries = result?.ok ? result.value : []
+  const retention = entries.find((entry) => entry.name === 'retention.ms')
+  return {
+    configs: new Map(entries.map((entry) => [entry.name, entry.value])),
+    hasOwnRetention: retention?.source === 'DYNAMIC_TOPIC_CONFIG',
+  }
 }
 
-async function readDefaults(cluster: Cluster, name: string, timeoutMs: number): Promise<Configs> {
+async function readDefaults(cluster: Cluster, name: string, timeoutMs: number): Promise<Described> {
   const results = await createTopics(cluster, [{ name }], { validateOnly: true, timeoutMs })
   const result = results.get(name)!
-  return result.ok ? result.value.configs : new Map()
+  if (!result.ok) return { configs: new Map() }
+  return { configs: result.value.configs, defaultPartitionCount: result.value.partitions ?? 1 }
 }
