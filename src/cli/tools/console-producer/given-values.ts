@@ -1,7 +1,7 @@
 /** The values of `--value`, `--no-value`, `--file` and `jackdaw produce TOPIC VALUE`. */
 import { plainWord } from '../../../base/shell-word.ts'
 import { refused, ToolError } from '../../../compat/tool-error.ts'
-import { isFile, readSmallFile } from '../../../host/files.ts'
+import { isFile, isNamedPipe, readSmallFile, unlessUnreadable } from '../../../host/files.ts'
 import { rejectLongInput } from '../../../record-input/limits.ts'
 import type { Options } from '../../options/options.ts'
 import { isForPerson } from '../../run/audience.ts'
@@ -49,6 +49,12 @@ export function listGivenValues(
     return files.map((path) => ({ path, bytes: readValueFile(path, findFileBytesMax()) }))
   }
   ensureInputFits(options, values)
+  const pipe = words.find(isPipePath)
+  if (pipe !== undefined) {
+    throw new ToolError(`${plainWord(pipe)} is the path of a pipe or an open file, not a value`, {
+      hint: 'To write its lines, pipe them in without this argument. Put --file before it to write them as one record, or --value to write the path itself.',
+    })
+  }
   if (words.length > 0 && words.every(isFile)) {
     const file = plainWord(words[0]!)
     const choices = `--file ${file} to write it as one record, < ${file} to write its lines, or --value ${file} to write its name`
@@ -74,6 +80,11 @@ export function listGivenValues(
   }
   return [{ bytes: isEmpty ? null : Buffer.from(values[0]!) }]
 }
+
+/** For `<(…)`, bash passes `/dev/fd/N`, and zsh may pass `/proc/self/fd/N`. */
+const isPipePath = (word: string): boolean =>
+  /^\/(dev\/stdin|(dev|proc\/self)\/fd\/\d+)$/.test(word) ||
+  unlessUnreadable(() => isNamedPipe(word)) === true
 
 /** Node.js decodes arguments as UTF-8, so other bytes are lost by now. */
 export function checkArgumentText({
