@@ -14,6 +14,9 @@ const peekMs = 20
 /** How long drained input waits for a cluster that hasn't responded yet. */
 const setupMsMax = 10_000
 
+/** Enough for the fields before the value of a first record. */
+const startBytesMax = 64 * 1024
+
 /** The error with which the input ends after a signal. */
 export class Interrupted extends Error {
   /** Whether some of the input can't be sent: a rest that was never read, or half a record. */
@@ -55,6 +58,8 @@ type Take = Parameters<Input['start']>[0]
 export class InterruptibleInput implements Input {
   readonly isTerminal: boolean
   signal: Signal | null = null
+  /** A copy of the first bytes of a pipe. */
+  pipeStart = Buffer.alloc(0)
   readonly #input: Input
   readonly #clock: Clock
   readonly #drains: boolean
@@ -155,6 +160,9 @@ export class InterruptibleInput implements Input {
 
   #takeChunk(bytes: Uint8Array): void {
     if (this.#ending !== null) return
+    const wantedBytes = this.isFile || this.isTerminal ? 0 : startBytesMax - this.pipeStart.length
+    if (wantedBytes > 0)
+      this.pipeStart = Buffer.concat([this.pipeStart, bytes.subarray(0, wantedBytes)])
     if (this.isAbandoned) return this.#cut()
     this.#hasBytes = true
     this.#endsWithLine = bytes.at(-1) === 10

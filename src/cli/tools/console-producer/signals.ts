@@ -5,13 +5,14 @@ import type { Input } from '../../../host/stdio.ts'
 import { rejectTruncatedLines } from '../../../host/typed-input.ts'
 import { describeError } from '../../../protocol/describe-error.ts'
 import { shows } from '../../output/display.ts'
-import { isKafkaScript } from '../../run/audience.ts'
+import { isKafkaScript, isOwnCommand } from '../../run/audience.ts'
 import { InterruptibleInput } from '../../run/interruptible-input.ts'
 import type { Invocation } from '../../run/invocation.ts'
 import { exitCodeOf } from '../../run/machine.ts'
 import { applies } from '../../run/terminal-rules.ts'
 import type { ConsoleProducerOption } from './declaration.ts'
 import { type Feed, nothingSent } from './feed.ts'
+import { describeGroupLoss } from './group-note.ts'
 import type { ProducePlan } from './plan.ts'
 
 /** Longer than a pipe is drained, and shorter than the ten seconds that `docker stop` waits. */
@@ -43,10 +44,16 @@ export class Signals {
   async handle(runSteps: () => Promise<number>): Promise<number> {
     const { stdin } = this
     const { machine } = this.invocation
-    machine.onSignal((signal) => {
-      stdin.interrupt(signal)
-      machine.clock.schedule(silenceMsMax, this.#reportUnconfirmed)
-    }, this.#reportStop)
+    machine.onSignal(
+      (signal) => {
+        stdin.interrupt(signal)
+        machine.clock.schedule(silenceMsMax, this.#reportUnconfirmed)
+      },
+      () => {
+        this.#reportStop()
+        this.noteGroup()
+      },
+    )
     try {
       const code = await runSteps()
       return stdin.signal === null ? code : exitCodeOf[stdin.signal]
@@ -64,6 +71,18 @@ export class Signals {
     const result = await this.stdin.awaitSetup(step)
     if (result === null) throw new Abandoned()
     return result
+  }
+
+  /** Null unless a group may have committed records that the write leaves unsent. */
+  findGroupNote(): ReturnType<typeof describeGroupLoss> {
+    const isLoss = isOwnCommand(this.invocation.machine) && (this.feed?.hasUnwritten ?? true)
+    return isLoss ? describeGroupLoss(this.stdin.pipeStart) : null
+  }
+
+  /** Call this last. */
+  noteGroup(): void {
+    const note = this.findGroupNote()
+    if (note !== null) this.invocation.presentation.warn(...note)
   }
 
   readonly #reportUnconfirmed = (): void => {
