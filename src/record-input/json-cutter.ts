@@ -151,11 +151,12 @@ export class JsonCutter implements Cutter {
 
   /** Whether the line is blank, or opens indented JSON or an array to split. Null if unknown. */
   #opensDocument(bytes: Uint8Array, at: number): boolean | null {
+    const { lineArrays, isStrict } = this.#options
+    if (isStrict && isOpening(bytes[skipSpaces(bytes, at)])) return true
     const { buffer, byteOffset, length } = bytes
     const size = Math.min(length - at, openingBytesMax)
     const text = Buffer.from(buffer, byteOffset + at, size).toString('latin1')
-    const { lineArrays, isStrict } = this.#options
-    if (opensAnywhere.test(text) || (isStrict && /^[ \t]*[[{]/.test(text))) return true
+    if (opensAnywhere.test(text)) return true
     if (lineArrays !== 'none' && opensArray[lineArrays].test(text))
       return lineArrays === 'all' || !this.#isInvalidLine(bytes.subarray(at))
     return size < openingBytesMax && mayOpen.test(text) ? null : false
