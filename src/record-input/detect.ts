@@ -24,7 +24,7 @@ const list: Detected = { items: 'list', isLines: false }
 const records: Detected = { items: 'record', isLines: true }
 
 /** Null if that takes more input than `head`. */
-export function detectFormat(head: Buffer, isComplete: boolean): Detected | null {
+export function detectFormat(head: Buffer, isComplete: boolean, isTyped = false): Detected | null {
   const start = head.findIndex((byte) => !' \t\r\n'.includes(String.fromCharCode(byte)))
   if (start < 0) return isComplete ? records : null
   const first = String.fromCharCode(head[start]!)
@@ -41,6 +41,8 @@ export function detectFormat(head: Buffer, isComplete: boolean): Detected | null
   const line = head.toString('utf8', start, lineEnd).trim()
   const names = listMemberNames(line)
   if (names !== null) return { items: classify(names), isLines: true, firstObject: line }
+  // Only the end of the input would show that this array is all of it.
+  if (isTyped && isJson(line) && first === '[') return text
   if (!isComplete && /^(\[\s*\{?|\{|\[\s*\])\s*$/.test(beginning)) return null
   if (/^(\[\s*\{\s*("|\}|$)|\{\s*["}]|\[\s*\]\s*([[{]|$))/.test(beginning)) {
     return detectObjects(head, isComplete)

@@ -43,6 +43,8 @@ export interface Sample {
   readonly bytes: Buffer
   readonly isComplete: boolean
   readonly isFile: boolean
+  /** A typed line mustn't wait for the next one to show what it is. */
+  readonly isTyped?: boolean
 }
 
 /** Expands `\t` and `\xNN` in a separator, as kcat does. */

@@ -87,14 +87,14 @@ function chooseTextReading(
   const values = { framing: 'json', meaning: 'value', key } as const
   if (format === 'values') {
     const isList = /^\s*\[(?!\s*\{)/.test(sample.bytes.toString('latin1', 0, 4096))
-    const isAlone = isList && isDocument(sample)
+    const isAlone = isList && !sample.isTyped && isDocument(sample)
     if (isAlone === null) return null
     const lineArrays = isAlone ? 'all' : 'of objects'
     doubtStart(sample, lineArrays, onDoubt)
     return { ...values, lineArrays, reason: 'option' }
   }
 
-  const detected = detectFormat(sample.bytes, sample.isComplete)
+  const detected = detectFormat(sample.bytes, sample.isComplete, sample.isTyped)
   if (detected === null) return null
   const { items, isLines, firstObject } = detected
   if ((items === 'record' || items === 'kcat') && sample.bytes.length > 0) {

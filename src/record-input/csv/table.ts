@@ -48,7 +48,8 @@ export function sampleTable(sample: Sample, options: InputOptions): Table | null
     const below = findTable(text, { ...options, delimiter }, titleRowsMax)!
     if (below.titleCount >= sampleRows - 2 && isRegular(below)) table = below
   }
-  const rowsMin = table.header.length > 1 || columns !== undefined ? 1 : singleColumnLinesMin
+  const needsOneRow = table.header.length > 1 || columns !== undefined || sample.isTyped
+  const rowsMin = needsOneRow ? 1 : singleColumnLinesMin
   const isCertain = sample.isComplete || sample.bytes.length >= tableBytesMax
   return isCertain || table.rows.length >= rowsMin ? table : undefined
 }

@@ -101,7 +101,11 @@ export class InputReader {
       const head = decode(await ahead.hold(isHasty ? 0 : wanted))
       const bytes = Buffer.concat(head.chunks)
       const choose = (isComplete: boolean) =>
-        chooseReading(plan.input, { bytes, isComplete, isFile: ahead.isFile }, doubts.raise)
+        chooseReading(
+          plan.input,
+          { bytes, isComplete, isFile: ahead.isFile, isTyped: plan.isTyped },
+          doubts.raise,
+        )
       try {
         const reading =
           choose(head.isComplete || bytes.length > sampleBytesMax) ??
