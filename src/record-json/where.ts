@@ -11,14 +11,8 @@
  * matches.
  */
 
-import { memoizeLast } from '../base/memoize-last.ts'
 import { momentForms, parseMoment, spellsDate } from '../base/moment.ts'
-import { FieldPath, findField, type Range } from '../protocol/batch/engine/engine.ts'
-import { recordHeaders, recordKey, recordValue } from '../protocol/batch/reader.ts'
 import { type Matcher, matchesText } from './json-escapes.ts'
-import { pathSteps, sourceAt, valueAt } from './json-path.ts'
-import { openBrace, openBracket, skipBlanks } from './json-syntax.ts'
-import { withoutBlanks } from './json-text.ts'
 import type { RecordView } from './record-view.ts'
 import {
   AmbiguousAmount,
@@ -27,6 +21,16 @@ import {
   type Order,
   readAmount,
 } from './where-amounts.ts'
+import {
+  type Candidate,
+  compileField,
+  type Field,
+  integer,
+  missing,
+  numberOf,
+  numeric,
+  textOf,
+} from './where-fields.ts'
 import { refuseMistakes } from './where-mistakes.ts'
 import {
   type Comparison,
@@ -40,17 +44,6 @@ export { ConditionError }
 
 /** Without `comma`, it throws an AmbiguousAmount or an UnreadableTime rather than guess. */
 export type Condition = (record: RecordView, comma?: Comma) => boolean
-
-/** An integer above 2^53 is a bigint, because a number would round it. */
-type Candidate = string | number | boolean | bigint | null | Container
-/** A JSON object or array. Its text is only needed for some operators. */
-type Container = { readonly text: () => string }
-/** The values of a field: none, one, or several for headers. */
-type Field = (record: RecordView) => readonly Candidate[]
-
-/** The values of a field that is missing from a JSON object. They equal a bare `null`. */
-const missing: readonly Candidate[] = []
-const none: readonly Candidate[] = []
 
 export type Given = {
   readonly now: number
@@ -270,120 +263,6 @@ function orderNumbers(candidate: Candidate, one: number, wanted: string, other: 
     : 0
 }
 
-function compileField(name: string): Field {
-  switch (name) {
-    case 'key':
-      return ({ cursor }) => [partText(recordKey(cursor))]
-    case 'value':
-      return ({ cursor }) => [partText(recordValue(cursor))]
-    case 'partition':
-      return ({ partition }) => [partition]
-    case 'offset':
-      return ({ cursor }) => [cursor.offset()]
-    case 'timestamp':
-      return ({ cursor }) => [cursor.timestamp()]
-  }
-  if (name.startsWith('$')) return jsonField(pathSteps(name)!)
-  const header = name.slice(name.indexOf('.') + 1)
-  return ({ cursor }) =>
-    recordHeaders(cursor)
-      .filter(({ key }) => key === header)
-      .map(({ value }) => partText(value))
-}
-
-/** Returns nothing if the path does not exist or the value is not JSON. */
-function jsonField(steps: readonly string[]): Field {
-  const path = new FieldPath(steps)
-  const parseField = compileParsedField(steps)
-  const range = { start: 0, end: 0 }
-  return (record) => {
-    const { bytes, valueStart, valueEnd } = record.cursor
-    if (valueStart < 0) return none
-    const first = bytes[skipBlanks(bytes, valueStart, valueEnd)]
-    if (first !== openBrace && first !== openBracket)
-      return steps.length === 0 ? parseField(record) : none
-    const search = findField(record.cursor, path, range)
-    if (search === 'unusual') return parseField(record)
-    if (search === 'absent')
-      return canHaveField(first === openBrace ? {} : [], steps[0]) ? missing : none
-    const small = readSmallInteger(bytes, range)
-    if (small >= 0) return [small]
-    const json = (Buffer.isBuffer(bytes) ? bytes : bufferOf(bytes)).toString(
-      'utf8',
-      range.start,
-      range.end,
-    )
-    const value: unknown = JSON.parse(json)
-    const whole =
-      typeof value === 'object' && value !== null ? partText(recordValue(record.cursor))! : json
-    return [toCandidate(value, whole, () => json)]
-  }
-}
-
-/** Negative unless the JSON is a few digits, which need neither a string nor a parser. */
-function readSmallInteger(bytes: Uint8Array, { start, end }: Range): number {
-  let value = end - start > 9 ? -1 : 0
-  for (let at = start; at < end && value >= 0; at++) {
-    const digit = bytes[at]! - 0x30
-    value = digit >= 0 && digit <= 9 ? value * 10 + digit : -1
-  }
-  return value
-}
-
-/** Like `jsonField`, but parses the whole value, whatever it is. */
-export function compileParsedField(steps: readonly string[]): Field {
-  return ({ cursor }) => {
-    const value = recordValue(cursor)
-    if (value === null) return []
-    const json = bufferOf(value).toString()
-    const root = parseJson(json)
-    const at = valueAt(root, steps)
-    if (at === undefined) return canHaveField(root, steps[0]) ? missing : []
-    return [toCandidate(at, json, () => sourceAt(json, steps))]
-  }
-}
-
-/** `json` is the JSON around the value, and `readSource` returns that of the value itself. */
-function toCandidate(value: unknown, json: string, readSource: () => string): Candidate {
-  if (mayBeRounded(value, json)) return exactly(readSource())
-  if (typeof value !== 'object' || value === null) return value as Candidate
-  return { text: () => stringify(value) ?? withoutBlanks(readSource()) }
-}
-
-const canHaveField = (root: unknown, name = ''): boolean =>
-  typeof root === 'object' && root !== null && (!Array.isArray(root) || /^\d+$/.test(name))
-
-/** Null if the value is nested too deeply: `JSON.stringify` is recursive, unlike `JSON.parse`. */
-function stringify(value: object): string | null {
-  try {
-    return JSON.stringify(value)
-  } catch (error) {
-    if (error instanceof RangeError) return null
-    throw error
-  }
-}
-
-/** The comparisons of a condition read the same value one after the other. */
-const parseJson = memoizeLast((json: string): unknown => {
-  try {
-    return JSON.parse(json)
-  } catch {
-    return undefined
-  }
-})
-
-const longNumber = /\d{16}/
-
-const mayBeRounded = (value: unknown, json: string): boolean =>
-  typeof value === 'number'
-    ? Number.isInteger(value) && !Number.isSafeInteger(value)
-    : typeof value === 'object' && value !== null && longNumber.test(json)
-
-const integer = /^[-+]?\d+$/
-
-const exactly = (json: string): Candidate =>
-  integer.test(json) ? BigInt(json) : numeric.test(json) ? Number(json) : withoutBlanks(json)
-
 /** Throws a ConditionError that names `origin`, where the expression was given. */
 export function compilePattern(
   source: string,
@@ -395,23 +274,6 @@ export function compilePattern(
   } catch (cause) {
     throw new ConditionError(`${(cause as Error).message} (in "${origin}")`, { cause })
   }
-}
-
-const bufferOf = (bytes: Uint8Array): Buffer =>
-  Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
-
-const partText = (part: Uint8Array | null): string | null =>
-  part === null ? null : bufferOf(part).toString()
-
-const textOf = (candidate: Candidate): string =>
-  typeof candidate === 'object' && candidate !== null ? candidate.text() : String(candidate)
-
-const numeric = /^[-+]?(\d+(\.\d*)?|\.\d+)(e[-+]?\d+)?$/i
-
-function numberOf(candidate: Candidate): number | null {
-  if (typeof candidate === 'number') return candidate
-  if (typeof candidate === 'bigint') return Number(candidate)
-  return typeof candidate === 'string' && numeric.test(candidate) ? Number(candidate) : null
 }
 
 function compare<T extends string | bigint>(one: T, other: T): number {

@@ -8,7 +8,8 @@ import { joinPieces } from '../../src/record-input/pieces.ts'
 import { readPart } from '../../src/record-input/stages.ts'
 import { valueParts } from '../../src/record-input/value-parts.ts'
 import type { RecordView } from '../../src/record-json/record-view.ts'
-import { compileComparison, compileParsedField } from '../../src/record-json/where.ts'
+import { compileComparison } from '../../src/record-json/where.ts'
+import { compileParsedField } from '../../src/record-json/where-fields.ts'
 import type { Comparison } from '../../src/record-json/where-syntax.ts'
 
 const name = fc.constantFrom(
