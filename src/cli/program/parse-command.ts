@@ -10,6 +10,7 @@ import {
   type Values,
 } from '../options/command.ts'
 import { rejectEmptyName } from '../options/empty-values.ts'
+import { describeRepeat } from '../options/repeats.ts'
 import { jsonOptions } from '../options/shared-options.ts'
 import {
   isSafeguard,
@@ -37,8 +38,10 @@ export function parseCommand(parent: Command, words: readonly string[]): ParsedC
   const values: Values = {}
   /** What the user typed for each option and argument that is present. */
   const typed = new Map<string, string>()
+  /** The options that take one value, and have got different ones. */
+  const repeated: string[] = []
   const parser = createParser(command)
-  for (const option of options) addOption(parser, option, { values, typed })
+  for (const option of options) addOption(parser, option, { values, typed, repeated })
   const known = indexCommandOptions(command)
   const swallowed = listSwallowed(rest, (spelling) => known.get(spelling), command)
   // In a line that is invalid anyway, any swallowed option is the likely cause.
@@ -61,7 +64,8 @@ export function parseCommand(parent: Command, words: readonly string[]): ParsedC
     if (parser.args[index] !== undefined) typed.set(key, `the argument "${parser.args[index]}"`)
   }
   refuseEmptyTopic(command, values)
-  const problem = findProblem(options, typed)
+  const problem =
+    repeated[0] === undefined ? findProblem(options, typed) : describeRepeat(repeated[0])
   if (problem !== null) throw blame(new UserError(problem, { hint }))
   if (options.includes(jsonOptions[1]!)) values.json ??= isJson(values.output)
   return { command, title, values, spellings: typed }
@@ -118,7 +122,7 @@ function createParser({ name, arguments: args = [], passesThrough, group }: Comm
 function addOption(
   parser: Commander,
   option: CommandOption,
-  { values, typed }: { values: Values; typed: Map<string, string> },
+  { values, typed, repeated }: { values: Values; typed: Map<string, string>; repeated: string[] },
 ): void {
   const name = optionName(option)
   const main = new Option(option.flags)
@@ -129,8 +133,10 @@ function addOption(
     ...(option.aliases ?? []).map((alias) => new Option(alias + argument)),
   ]) {
     parser.addOption(declared).on(`option:${declared.name()}`, (value: string | undefined) => {
-      typed.set(name, declared.long ?? declared.short!)
       const isList = option.repeatable || main.variadic
+      if (!isList && typed.has(name) && value !== undefined && value !== values[key])
+        repeated.push(name)
+      typed.set(name, declared.long ?? declared.short!)
       values[key] = isList ? [...(values[key] ?? []), value] : (value ?? !main.negate)
     })
   }

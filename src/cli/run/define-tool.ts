@@ -6,8 +6,9 @@ import type { OptionName, ToolDeclaration } from '../options/declare.ts'
 import { rejectEmptyHome, rejectEmptyName } from '../options/empty-values.ts'
 import type { Options } from '../options/options.ts'
 import { parse } from '../options/parse.ts'
+import { refuseRepeats } from '../options/repeats.ts'
 import { printsVersion } from '../options/version.ts'
-import { hasOnlyKafkaWords, namesSource } from './audience.ts'
+import { hasOnlyKafkaWords, isOwnCommand, namesSource } from './audience.ts'
 import { reportIneffective } from './ineffective.ts'
 import { createInvocation, type LazyInvocation } from './invocation.ts'
 import type { Machine } from './machine.ts'
@@ -44,6 +45,7 @@ export function defineTool<Declaration extends ToolDeclaration, Plan = void>(
     const parsed = parser(declaration, machine)
     if (typeof parsed === 'number') return parsed
     refuseEmptyValues(parsed.options, machine)
+    if (isOwnCommand(machine)) refuseRepeats(parsed.options, firstWinsOptions)
     const options = parsed.options as Options<Declared<Declaration>>
     const invocation = createInvocation(
       declaration.name,
@@ -77,6 +79,9 @@ export function defineTool<Declaration extends ToolDeclaration, Plan = void>(
     },
   }
 }
+
+/** Kafka's tools use the first value of these, and ignore any other. */
+const firstWinsOptions = ['to-offset', 'to-datetime', 'from-file'] as const
 
 /** Kafka's tools have no `--home`, but each has its own result for an empty topic name. */
 function refuseEmptyValues(options: Options, machine: Machine): void {

@@ -220,6 +220,7 @@ test.each([
   ['status --output table', { json: false }],
   ['apply f --dry-run', { file: 'f', plan: true }],
   ['find t --since 5m --where a --where b', { topic: 't', from: '5m', where: ['a', 'b'] }],
+  ['find t --oldest -k a --oldest --key=a', { oldest: true, key: 'a' }],
   ['graduate --to a b --yes', { to: ['a', 'b'], yes: true }],
   ['start --registry --no-registry 1 2', { registry: false, ids: ['1', '2'] }],
   ['schemas --registry show show s', { registry: 'show', subject: 's' }],
@@ -231,6 +232,39 @@ test.each([
   const [name, ...words] = line.split(' ')
   const command = commands.find((candidate) => candidate.name === name)!
   expect(!isShorthand(command) && parseCommand(command, words).values).toMatchObject(expected)
+})
+
+describe('an option that takes one value', () => {
+  const rows = all.flatMap(({ command }) =>
+    isShorthand(command)
+      ? []
+      : listOptions(command)
+          .filter(({ flags, repeatable }) => /<[^.]*>$/.test(flags) && !repeatable)
+          .map((option) => ({ command, option })),
+  )
+  const findRefusal = ({ command, option }: (typeof rows)[number], second: string) => {
+    const names = (command.arguments ?? []).filter(({ syntax }) => syntax.startsWith('<'))
+    const words = [optionName(option), 'text', option.aliases?.[0] ?? optionName(option), second]
+    try {
+      parseCommand(command, [...words, ...names.map(() => 'name')])
+      return ''
+    } catch (error) {
+      return (error as Error).message
+    }
+  }
+  const listNames = (second: string, isRefused: boolean) =>
+    rows
+      .filter((row) => findRefusal(row, second).includes('takes one value') === isRefused)
+      .map(({ command, option }) => `${command.name} ${option.flags}`)
+
+  test('refuses two different ones in every command, also through an alias', () => {
+    expect(rows.length).toBeGreaterThan(100)
+    expect(listNames('other', false)).toEqual([])
+  })
+
+  test('accepts the same one twice in every command', () => {
+    expect(listNames('text', true)).toEqual([])
+  })
 })
 
 test('an error names an option the way the user typed it', async () => {

@@ -179,6 +179,14 @@ test.each([
   ['groups rm billing --dry-run', /would report: delete doesn't support --dry-run/],
   ['tail orders -g billing', /would report: --tail can't be used with -g/],
   ['consume t --contains a -K: -D,', /would report: Found multiple arguments/],
+  [
+    'groups reset g --to-datetime 2027-01-04 --to 2027-01-05',
+    /would report: --to-datetime takes one/,
+  ],
+  [
+    'consumer-groups --reset-offsets --group g --to-offset 1 --to 5',
+    /would report: --to-offset takes one/,
+  ],
   ['count orders -g billing', /with a group it commits/],
   ['peek orders -g billing', /with a group it commits/],
   ['cat orders -X group.id=billing', /with a group it commits/],

@@ -11,6 +11,7 @@ import {
   parseWhere,
 } from '../../../../record-json/where.ts'
 import type { Options } from '../../../options/options.ts'
+import { refuseRepeats } from '../../../options/repeats.ts'
 import { parseBoundary } from '../../../time/moment.ts'
 import type { ConsoleConsumerOption } from '../declaration.ts'
 
@@ -20,10 +21,13 @@ export function parseFilters(
   { random, ...given }: Omit<Given, 'name'> & { random: () => number },
 ): Filter[] {
   const { now } = given
+  refuseRepeats(options, ['sample'])
   const parseEach = (option: Filter['option'], parse: (text: string) => Condition): Filter[] =>
-    options
-      .all(option)
-      .map((text) => ({ option, values: [text], test: parseOrRefuse(() => parse(text)) }))
+    [...new Set(options.all(option))].map((text) => ({
+      option,
+      values: [text],
+      test: parseOrRefuse(() => parse(text)),
+    }))
   const keys = options.all('key')
   const parsers: Record<FilterName, (option: FilterName) => Filter[]> = {
     key: (option) => (keys.length === 0 ? [] : [{ option, values: keys, test: matchKeys(keys) }]),
