@@ -136,6 +136,8 @@ function repeat(part: Part, min: number, max: number): Part {
     first: min > 0 ? part.first : null,
     cost(length) {
       const { ways, steps } = part.cost(length)
+      // An optional part is tried once, and then left out.
+      if (min === 0 && max === 1) return { ways: ways + 1, steps: steps + 1 }
       // Beyond the minimum, a repetition that consumes nothing ends the loop.
       const count = Math.min(max, min + length)
       const paths = ways ** count
