@@ -1,7 +1,5 @@
 /** Amounts with separators, such as `1,250.75` and `12,5`, in the orders of `--where`. */
-import { UserError } from '../base/user-error.ts'
-import type { RecordView } from './record-view.ts'
-import type { Comparison } from './where-syntax.ts'
+import { type Comparison, rewrite } from './where-syntax.ts'
 
 /** What the comma in an amount such as `12,000` stands for. */
 export type Comma = 'thousands' | 'decimal'
@@ -11,9 +9,13 @@ export type Readings = { readonly [comma in Comma]: string }
 
 /** Commas group by three, or by two before the last three as in India. Spaces and apostrophes too. */
 const withPoint =
-  /^[-+]?[1-9](?:\d{0,2}([,'\u2019 \xa0\u202f])\d{3}(?:\1\d{3})*|\d?(?:,\d\d)+,\d{3})(?:\.\d+)?$/
+  /^[-+]?[1-9](?:\d{0,2}([,\x27\u2019 \xa0\u202f])\d{3}(?:\1\d{3})*|\d?(?:,\d\d)+,\d{3})(?:\.\d+)?$/
 /** Dots only group in front of a decimal comma, so versions and IP addresses stay text. */
-const withComma = /^[-+]?(?:\d+|[1-9]\d{0,2}([.'\u2019 \xa0\u202f])\d{3}(?:\1\d{3})*),\d+$/
+const withComma =
+  /^[-+]?(?:\d+|[1-9]\d{0,2}(?<s>[.\x27\u2019 \xa0\u202f])\d{3}(?:\k<s>\d{3})*),\d+$/
+
+/** Advice joins their sources in this order, and a user puts that between apostrophes. */
+export const amountPatterns = [withPoint, withComma]
 
 /** Null unless the text is an amount with separators. */
 export function readAmount(text: string): Readings | null {
@@ -23,46 +25,30 @@ export function readAmount(text: string): Readings | null {
   return either === null ? null : { thousands: either, decimal: decimal ?? either }
 }
 
-/** Whether a record meets the conditions depends on how an amount in it is read. */
-export class AmbiguousAmount extends UserError {
-  override name = 'AmbiguousAmount'
-
-  constructor(field: string, amount: string, record: RecordView, advice: string) {
-    const { thousands, decimal } = readAmount(amount)!
-    const place = `offset ${record.cursor.offset()} of partition ${record.partition} of ${record.topic}`
-    super(
-      `${field} is "${amount}" at ${place}, and the result depends on whether that means ${thousands} or ${Number(decimal)}\n${advice}`,
-    )
-  }
-}
-
-/** A comparison of the condition, and whether an amount meets it. */
-export interface Order extends Comparison {
-  readonly fits: (amount: string, comma: Comma) => boolean
+/** A comparison of the condition, whose `test` is true if an amount meets it. */
+interface Order extends Comparison {
+  readonly test: (amount: string, comma: Comma) => unknown
 }
 
 /** The condition `text` for each meaning of the comma, with a pattern that settles each order. */
 export function adviseOnAmounts(text: string, orders: readonly Order[]): string {
-  const rewrite = (comma: Comma): string =>
-    // From right to left, so that a replacement doesn't move the other comparisons.
-    orders.toReversed().reduce((condition, order) => {
-      const [before, after] = [condition.slice(0, order.start), condition.slice(order.end)]
-      const source = text.slice(order.start, order.end).trimEnd()
+  const settle = (comma: Comma): string =>
+    rewrite(text, orders, (order, source) => {
       const addition = settleOrder(order, comma)
-      if (addition === null) return condition
-      const isAlone = (before + after).trim() === ''
-      return isAlone ? source + addition : `${before}(${source}${addition})${after}`
-    }, text)
+      if (addition === null) return source
+      return source === text.trim() ? source + addition : `(${source}${addition})`
+    })
   return [
     'If the comma separates thousands, use this condition:',
-    `  ${rewrite('thousands')}`,
+    `  ${settle('thousands')}`,
     "If it's a decimal comma, use this one:",
-    `  ${rewrite('decimal')}`,
+    `  ${settle('decimal')}`,
   ].join('\n')
 }
 
 /** Null if both readings of every amount give the same answer. */
-function settleOrder({ field, fits }: Order, comma: Comma): string | null {
+function settleOrder({ field, test }: Order, comma: Comma): string | null {
+  const fits = (amount: string, reading: Comma) => test(amount, reading) === true
   // The amounts whose readings disagree are a range that includes one of these.
   const disputed = ['1,000', '999,999', '-1,000', '-999,999'].find(
     (amount) => fits(amount, 'thousands') !== fits(amount, 'decimal'),

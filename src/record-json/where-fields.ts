@@ -33,10 +33,10 @@ export function compileField(name: string): Field {
   }
   if (name.startsWith('$')) return jsonField(pathSteps(name)!)
   const header = name.slice(name.indexOf('.') + 1)
-  return ({ cursor }) =>
-    recordHeaders(cursor)
-      .filter(({ key }) => key === header)
-      .map(({ value }) => partText(value))
+  return ({ cursor }) => {
+    const found = recordHeaders(cursor).filter(({ key }) => key === header)
+    return found.map(({ value }) => partText(value))
+  }
 }
 
 /** Returns nothing if the path does not exist or the value is not JSON. */
@@ -56,11 +56,8 @@ function jsonField(steps: readonly string[]): Field {
       return canHaveField(first === openBrace ? {} : [], steps[0]) ? missing : none
     const small = readSmallInteger(bytes, range)
     if (small >= 0) return [small]
-    const json = (Buffer.isBuffer(bytes) ? bytes : bufferOf(bytes)).toString(
-      'utf8',
-      range.start,
-      range.end,
-    )
+    const buffer = Buffer.isBuffer(bytes) ? bytes : bufferOf(bytes)
+    const json = buffer.toString('utf8', range.start, range.end)
     const value: unknown = JSON.parse(json)
     const whole =
       typeof value === 'object' && value !== null ? partText(recordValue(record.cursor))! : json
@@ -141,10 +138,4 @@ const partText = (part: Uint8Array | null): string | null =>
 export const textOf = (candidate: Candidate): string =>
   typeof candidate === 'object' && candidate !== null ? candidate.text() : String(candidate)
 
-export const numeric = /^[-+]?(\d+(\.\d*)?|\.\d+)(e[-+]?\d+)?$/i
-
-export function numberOf(candidate: Candidate): number | null {
-  if (typeof candidate === 'number') return candidate
-  if (typeof candidate === 'bigint') return Number(candidate)
-  return typeof candidate === 'string' && numeric.test(candidate) ? Number(candidate) : null
-}
+export const numeric = /^[-+]?(\d+(\.\d*)?|\.\d+)([eE][-+]?\d+)?$/

@@ -5,7 +5,7 @@
 import { parseMoment } from '../base/moment.ts'
 import { bareName } from './json-path.ts'
 import { type Comparison, type Expression, tryParseExpression } from './where-syntax.ts'
-import { compileTimeOrder } from './where-times.ts'
+import { parseWantedTime } from './where-times.ts'
 
 /**
  * Regular expressions for the bytes as Latin-1, all of which match if a record meets the condition.
@@ -30,7 +30,7 @@ function listHints(expression: Expression): string[] {
 /** A time equals its other spellings, except in a key. */
 function findHint(comparison: Comparison): string | null {
   const { field, operator, wanted } = comparison
-  const isTime = operator === '=' && field !== 'key' && compileTimeOrder(wanted, 0) !== null
+  const isTime = operator === '=' && field !== 'key' && parseWantedTime(wanted, 0) !== null
   if (!isTime) return findLiteralHint(comparison)
   if (!/^\d+$/.test(wanted)) return findLiteralHint({ ...comparison, operator: undefined })
   // Such digits are usually an ID, and keep a narrow hint. A zone shifts the date by a day at most.
@@ -44,7 +44,7 @@ function findHint(comparison: Comparison): string | null {
 
 function findLiteralHint({ field, operator, wanted }: Comparison): string | null {
   if (operator?.startsWith('!') === true) return null
-  // A null key, value or header equals `null`, and so does a missing field. None has any bytes.
+  // A null key, value or header equals `null`, and so does a missing one. None has any bytes.
   if (operator === '=' && wanted === 'null') return null
   if (field.startsWith('$')) return jsonHint(field, operator, wanted)
   if (!/^(?:key|value|headers?\..*)$/s.test(field)) return null

@@ -2,7 +2,7 @@
  * Refuses the bare values of `--where` that were probably meant as something else. Compared as
  * text, they would make `=` match nothing and `!=` everything.
  */
-import { type Comparison, ConditionError, pathStep } from './where-syntax.ts'
+import { type Comparison, ConditionError, isOrder, pathStep } from './where-syntax.ts'
 
 const wholePath = new RegExp(String.raw`^\$(?=\.[\p{L}_@]|\[["'])(?:${pathStep})+$`, 'u')
 
@@ -20,6 +20,9 @@ const unfinished = /^(?:[-+]?\d[\d.]*|"[^"]*"|'[^']*')\s+(and|or|&&|\|\|)(?:\s+(
 const strayCondition =
   /(?:\s(?:and|or)\b|[&|,;])(?:[\s(!]|not\b){0,20}(?:\$\.[a-z_]|\.[\w-]+\s*[=!<>~])/i
 
+/** What an empty shell variable leaves of `key>$A and key<$B`. */
+const lacksValue = /^(?:(?:and|or)\s|&&|\|\|).*[=<>~$]|(?:\s(?:and|or)\s|&&|\|\|).*[=<>~]$/is
+
 const quoteIt = 'to compare with the whole text, put it in double quotes'
 
 /** `text` is the whole condition, and `name` the option that takes it. Throws a ConditionError. */
@@ -30,12 +33,14 @@ export function refuseMistakes(comparison: Comparison, text: string, name: strin
   if (isPath) refuseAmbiguousValue(comparison, text, name)
   if (operator.endsWith('~')) return
   const [, joiner, rest = ''] = unfinished.exec(wanted) ?? []
-  if (joiner !== undefined && (/[<>]/.test(operator) || (isPath && /[=<>~]/.test(rest)))) {
+  if (joiner !== undefined && (isOrder(comparison) || (isPath && /[=<>~]/.test(rest)))) {
     throw new ConditionError(
       `${name} needs a complete comparison after "${joiner}", such as $.status<300` +
         `${rest === '' ? '' : `, not "${rest}"`}; ${quoteIt}`,
     )
   }
+  if (isOrder(comparison) && lacksValue.test(wanted))
+    throw new ConditionError(`${name} lacks a value in "${text.trim()}"; ${quoteIt}`)
   const stray = wanted.search(strayCondition)
   if (stray >= 0) {
     throw new ConditionError(

@@ -87,6 +87,21 @@ export const listComparisons = (expression: Expression): Comparison[] =>
 export const listFields = (text: string): string[] =>
   listComparisons(parseExpression(text, '')).map(({ field }) => field)
 
+export const isOrder = ({ operator }: Comparison): boolean => /[<>]/.test(operator ?? '')
+
+/** The condition with other text in place of these comparisons, which are in its order. */
+export const rewrite = <Part extends Comparison>(
+  text: string,
+  comparisons: readonly Part[],
+  replace: (comparison: Part, source: string) => string,
+): string =>
+  // From right to left, so that a replacement doesn't move the other comparisons.
+  comparisons.reduceRight((condition, comparison) => {
+    const { start, end } = comparison
+    const replacement = replace(comparison, text.slice(start, end).trimEnd())
+    return condition.slice(0, start) + replacement + condition.slice(end)
+  }, text)
+
 class Parser {
   readonly #text: string
   readonly #name: string

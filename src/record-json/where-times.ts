@@ -1,8 +1,14 @@
-/** Orders the ISO 8601 times in records against the value of a `--where` condition. */
-import { isCalendarDay, momentForms, parseMoment } from '../base/moment.ts'
-import { UserError } from '../base/user-error.ts'
+/**
+ * Orders the ISO 8601 dates and times in records against the value of a `--where` condition. A time
+ * without a zone is local, on either side.
+ */
+import { memoizeLast } from '../base/memoize-last.ts'
+import { isCalendarDay, momentText, parseMoment } from '../base/moment.ts'
+import { type Comparison, listComparisons, tryParseExpression } from './where-syntax.ts'
 
 interface Time {
+  /** A month or a day stands for its first moment. */
+  readonly unit: 'month' | 'day' | 'time'
   /** The date and the time of day as they're written, in seconds since 1970-01-01T00:00. */
   readonly clockSeconds: number
   /** All digits after the seconds, without trailing zeros, so that they're ordered as text. */
@@ -11,50 +17,111 @@ interface Time {
   readonly zoneSeconds: number | null
 }
 
-/** Negative if the text is an earlier time than the condition's. Null if it's no time. */
-export type TimeOrder = (text: string) => number | null
+/** The value of a condition. */
+interface WantedTime extends Time {
+  readonly epochSeconds: number
+  /** False for an age or an epoch, which has neither a clock time nor a zone of its own. */
+  readonly hasClock: boolean
+}
 
-/**
- * Null unless `wanted` is a time. A date or time without a zone is compared with the clock time
- * that the record spells. Any other is an instant, against which a time without a zone is local.
- * A plain date is its midnight, in the zone of `wanted` if that spells a date.
- */
-export function compileTimeOrder(wanted: string, now: number): TimeOrder | null {
-  const other = parseIsoTime(wanted) ?? parseTypedTime(wanted, now)
-  if (other === null) return null
-  const orderTime = compileOrder(other, other.zoneSeconds !== null)
-  const orderDate = /^\d{4}-|^\d{8}T/.test(wanted) ? compileOrder(other, false) : orderTime
-  const isDay = isPlainDate(wanted)
-  return (text) => {
-    if (!isPlainDate(text)) return orderTime(text)
-    // Two dates have the order of their text, which is quicker to find.
-    if (isDay) return text === wanted ? 0 : text < wanted ? -1 : 1
-    return orderDate(`${text}T00:00`)
+/** Null unless the text is a time, in ISO 8601 or as `--from` takes it. */
+export function parseWantedTime(text: string, now: number): WantedTime | null {
+  const iso = parseIsoTime(text)
+  if (iso !== null && iso.unit !== 'month') {
+    const { clockSeconds, zoneSeconds } = iso
+    const epochSeconds =
+      zoneSeconds === null ? readAsLocal(clockSeconds) : clockSeconds - zoneSeconds
+    return { ...iso, epochSeconds, hasClock: true }
+  }
+  const ms = parseMoment(text, now)
+  if (ms === null) return null
+  // Appending a zone only gives a valid time if the text has a clock time without one.
+  const zoneless = text.replace(/(?<=:\d\d(?:[.,]\d+)?)\s*(?:Z|[+-][\d:]+)$/i, '')
+  const clockMs = parseMoment(`${zoneless}Z`, now) ?? parseMoment(`${zoneless} 00:00Z`, now)
+  const epochSeconds = Math.floor(ms / 1000)
+  const clockSeconds = Math.floor((clockMs ?? ms) / 1000)
+  // `parseMoment` keeps only three digits.
+  const typed = /:\d\d[.,](\d+)/.exec(text)?.[1]
+  return {
+    unit: clockMs !== null && !text.includes(':') ? 'day' : 'time',
+    clockSeconds,
+    fraction: trimZeros(typed ?? String(Math.floor(ms - epochSeconds * 1000)).padStart(3, '0')),
+    zoneSeconds: clockMs !== null && zoneless === text ? null : clockSeconds - epochSeconds,
+    epochSeconds,
+    hasClock: clockMs !== null,
   }
 }
 
-function compileOrder(other: Time, isInstant: boolean): TimeOrder {
-  const otherSeconds = isInstant ? toEpochSeconds(other) : other.clockSeconds
+export interface TimeContext {
+  readonly now: number
+  /** Gets a sentence if a field's time was read as local, and would be another instant in UTC. */
+  readonly onLocalTime?: ((notice: string) => void) | undefined
+}
+
+/**
+ * Null unless the comparison's value is a time. The result is negative if the text is an earlier
+ * time, and null if it's no time.
+ */
+export function compileTimeOrder(
+  { field, wanted }: Pick<Comparison, 'field' | 'wanted'>,
+  { now, onLocalTime }: TimeContext,
+): ((text: string) => number | null) | null {
+  const other = parseWantedTime(wanted, now)
+  if (other === null) return null
+  // A user who spells out a date without a zone probably uses the field's zone, whichever it is.
+  let notify = other.zoneSeconds === null && /^\d{4}/.test(wanted) ? undefined : onLocalTime
+  const findLocalMinute = memoizeLast(readAsLocal)
   return (text) => {
     const time = parseIsoTime(text)
     if (time === null) return null
-    const seconds = isInstant ? toEpochSeconds(time) : time.clockSeconds
-    if (seconds !== otherSeconds || time.fraction === other.fraction) return seconds - otherSeconds
-    return time.fraction < other.fraction ? -1 : 1
+    const { unit, clockSeconds, zoneSeconds, fraction } = time
+    // Two clock times keep their order in the hour that summer time skips or repeats, and a plain
+    // date takes the condition's zone.
+    const isByClock =
+      zoneSeconds === null && other.hasClock && (other.zoneSeconds === null || unit !== 'time')
+    let ahead = zoneSeconds ?? 0
+    if (zoneSeconds === null && (!isByClock || notify !== undefined)) {
+      const minute = Math.floor(clockSeconds / 60) * 60
+      ahead = minute - findLocalMinute(minute)
+      if (notify !== undefined && ahead !== 0 && unit === 'time') {
+        notify(describeLocalTime(field, text, clockSeconds - ahead))
+        notify = undefined
+      }
+    }
+    const seconds = isByClock
+      ? clockSeconds - other.clockSeconds
+      : clockSeconds - ahead - other.epochSeconds
+    if (seconds !== 0 || fraction === other.fraction) return seconds
+    return fraction < other.fraction ? -1 : 1
   }
 }
 
-const isPlainDate = (text: string): boolean => text.length === 10 && /^\d{4}-\d\d-\d\d$/.test(text)
+function describeLocalTime(field: string, text: string, epochSeconds: number): string {
+  const zone = momentText(epochSeconds * 1000).slice(-6)
+  return `${field} has no time zone, so "${text}" was read as local time (UTC${zone}); if such times are in UTC, set TZ=UTC`
+}
 
-/** A record has a time, and the condition has something like `2 days ago` or `09:00 UTC`. */
-export class UnreadableTime extends UserError {
-  override name = 'UnreadableTime'
+/** Whether the local time zone may matter to the condition. Digits alone are usually a number. */
+export function mentionsTime(condition: string): boolean {
+  const expression = tryParseExpression(condition)
+  return (expression === null ? [] : listComparisons(expression)).some(
+    ({ operator = '~', wanted }) =>
+      !operator.endsWith('~') && /\D/.test(wanted) && parseWantedTime(wanted, 0) !== null,
+  )
+}
 
-  constructor(field: string, text: string, wanted: string) {
-    super(
-      `${field} is a time, such as "${text}", but "${wanted}" can't be read as one\nUse ${momentForms}.`,
-    )
-  }
+/** The comparisons that cover a day such as `2027-01-04` or `today`. Null for any other value. */
+export function coverDay(field: string, wanted: string, now: number): string | null {
+  const day = parseWantedTime(wanted, now)
+  if (day?.unit !== 'day') return null
+  const spell = (seconds: number) => new Date(seconds * 1000).toISOString().slice(0, 10)
+  return `${field}>=${spell(day.clockSeconds)} and ${field}<${spell(day.clockSeconds + daySeconds)}`
+}
+
+/** Whether a field's text is a time that can't be a plain date in another spelling. */
+export function hasTimeOfDay(text: string): boolean {
+  const time = parseIsoTime(text)
+  return time !== null && (time.zoneSeconds !== null || time.clockSeconds % daySeconds !== 0)
 }
 
 const timeWord =
@@ -64,51 +131,100 @@ const timeWord =
 export const mayMeanTime = (wanted: string, isQuoted: boolean): boolean =>
   timeWord.test(wanted) || (!isQuoted && /\d/.test(wanted))
 
+const toShape = (text: string): string => text.replaceAll(/\d/g, '0')
+
+/** Whether the shorter text has its digits and its other characters where the longer one has. */
+export function beginsAlike(one: string, other: string): boolean {
+  const length = Math.min(one.length, other.length)
+  return toShape(one.slice(0, length)) === toShape(other.slice(0, length))
+}
+
+const earliestTimes = ['0000-01-01T00:00:00.000', '0000-01-01 00:00:00.000', '00000101T000000']
+
+/** The first time that begins with this text, such as `2027-01`. Null if none has its shape. */
+export function completeTime(start: string): string | null {
+  const earliest = earliestTimes.find((time) => toShape(time).startsWith(toShape(start)))
+  if (earliest === undefined || !/^\d{4}(?:-(?!1[3-9]|[2-9]\d)|\d{4}T)/.test(start)) return null
+  return start + earliest.slice(start.length)
+}
+
 /**
- * Whether `text` is a date or a time whose order as text against `wanted` would mean nothing. It
- * does mean something if `wanted` is the start of such a time, as `2027-01` is.
+ * Java appends the zone's name in brackets, as in RFC 9557, and Go writes `+0000 UTC`. It has no
+ * flags, because advice repeats its source in a condition.
  */
-export function isMisorderedTime(text: string, wanted: string): boolean {
-  if (parseIsoTime(isPlainDate(text) ? `${text}T00:00` : text) === null) return false
-  const length = Math.min(text.length, wanted.length)
-  const toShape = (whole: string) => whole.slice(0, length).replaceAll(/\d/g, '0')
-  const lacksMonth = Number(wanted.slice(5, 7)) > 12
-  return lacksMonth || toShape(text) !== toShape(wanted)
-}
+export const isoTime =
+  /^\d{4}(?=-\d\d(-|$)|\d{4}[Tt])-?(0[1-9]|1[0-2])(-?\d\d([Tt ]([01]\d|2[0-3]):?[0-5]\d(:?([0-5]\d|60)([.,]\d+)?)?( ?([Zz]|UTC|utc|[+-]([01]\d|2[0-3])(:?[0-5]\d)?)(\[[^\]]+\]| UTC| utc)?)?)?)?$/
 
-/** Java appends the zone's name in brackets, as in RFC 9557, and Go writes `+0000 UTC`. */
-const isoTime =
-  /^(\d{4})(?=-\d\d-|\d{4}T)-?(\d\d)-?(\d\d)[T ]([01]\d|2[0-3]):?([0-5]\d)(?::?([0-5]\d|60)(?:[.,](\d+))?)?(?: ?(Z|UTC|([+-])([01]\d|2[0-3])(?::?([0-5]\d))?)(?:\[[^\]]+\]| UTC)?)?$/i
-
+const daySeconds = 86_400
 /** `Date.UTC` adds 1900 to a year below 100, and the calendar repeats after this many years. */
-const cycle = { years: 400, seconds: 146_097 * 86_400 }
+const cycle = { years: 400, seconds: 146_097 * daySeconds }
 
-function parseIsoTime(text: string): Time | null {
-  const match = isoTime.exec(text)
-  if (match === null) return null
-  const [, year, month, day, hour, minute, second = 0, fraction = '', zone, sign] = match
-  if (!isCalendarDay(+year!, +month!, +day!)) return null
-  const ms = Date.UTC(+year! + cycle.years, +month! - 1, +day!, +hour!, +minute!, +second)
-  const ahead = (Number(match[10] ?? 0) * 60 + Number(match[11] ?? 0)) * (sign === '-' ? -60 : 60)
-  return {
-    clockSeconds: ms / 1000 - cycle.seconds,
-    fraction: trimZeros(fraction),
-    zoneSeconds: zone === undefined ? null : ahead,
+/** `date` is such as 20270104. Neighbouring records mostly share it, and `Date.UTC` is slow. */
+const findMidnight = memoizeLast((date: number): number | null => {
+  const [year, month, day] = [Math.floor(date / 10_000), Math.floor(date / 100) % 100, date % 100]
+  if (!isCalendarDay(year, month, day)) return null
+  return Date.UTC(year + cycle.years, month - 1, day) / 1000 - cycle.seconds
+})
+
+/** The comparisons of a condition, and their steps, read the same value one after the other. */
+export const parseIsoTime = memoizeLast((text: string): Time | null => {
+  if (!isoTime.test(text)) return null
+  const reader = new DigitReader(text)
+  const year = reader.readPair() * 100 + reader.readPair()
+  const month = reader.readPair('-')
+  const unit = text.length === 7 ? 'month' : text.length === 10 ? 'day' : 'time'
+  const day = unit === 'month' ? 1 : reader.readPair('-')
+  const midnight = findMidnight(year * 10_000 + month * 100 + day)
+  if (midnight === null) return null
+  if (unit !== 'time') return { unit, clockSeconds: midnight, fraction: '', zoneSeconds: null }
+  const hour = reader.readPair('Tt ')
+  const clockSeconds = midnight + hour * 3600 + reader.readPair(':') * 60 + reader.readPair(':')
+  const fraction = trimZeros(reader.readDigits('.,'))
+  reader.skip(' ')
+  if (reader.isAtEnd) return { unit, clockSeconds, fraction, zoneSeconds: null }
+  const sign = reader.skip('-') ? -1 : 1
+  const minutes = reader.readPair('+') * 60 + reader.readPair(':')
+  return { unit, clockSeconds, fraction, zoneSeconds: sign * minutes * 60 }
+})
+
+/** Reads a text whose syntax has been checked. Capturing its parts would take twice as long. */
+class DigitReader {
+  readonly #text: string
+  #at = 0
+
+  constructor(text: string) {
+    this.#text = text
   }
-}
 
-function parseTypedTime(text: string, now: number): Time | null {
-  // Appending a zone only gives a valid time if the text has none.
-  const clockMs = /^\d{4}-/.test(text)
-    ? (parseMoment(`${text}Z`, now) ?? parseMoment(`${text} 00:00Z`, now))
-    : null
-  const ms = clockMs ?? parseMoment(text, now)
-  if (ms === null) return null
-  const clockSeconds = Math.floor(ms / 1000)
-  // `parseMoment` keeps only three digits.
-  const typed = /:\d\d[.,](\d+)/.exec(text)?.[1]
-  const fraction = typed ?? String(Math.floor(ms - clockSeconds * 1000)).padStart(3, '0')
-  return { clockSeconds, fraction: trimZeros(fraction), zoneSeconds: clockMs === null ? 0 : null }
+  get isAtEnd(): boolean {
+    return this.#at >= this.#text.length
+  }
+
+  /** Skips the next character if it's one of these. */
+  skip(characters: string): boolean {
+    const isThere = !this.isAtEnd && characters.includes(this.#text[this.#at]!)
+    if (isThere) this.#at++
+    return isThere
+  }
+
+  /** Two digits after an optional separator. 0 if the text has none here. */
+  readPair(separators = ''): number {
+    this.skip(separators)
+    if (!this.#isAtDigit) return 0
+    return (this.#text.charCodeAt(this.#at++) - 48) * 10 + this.#text.charCodeAt(this.#at++) - 48
+  }
+
+  readDigits(separators: string): string {
+    this.skip(separators)
+    const start = this.#at
+    while (this.#isAtDigit) this.#at++
+    return this.#text.slice(start, this.#at)
+  }
+
+  get #isAtDigit(): boolean {
+    const code = this.isAtEnd ? 0 : this.#text.charCodeAt(this.#at)
+    return code >= 48 && code <= 57
+  }
 }
 
 function trimZeros(digits: string): string {
@@ -117,8 +233,8 @@ function trimZeros(digits: string): string {
   return digits.slice(0, end)
 }
 
-function toEpochSeconds({ clockSeconds, zoneSeconds }: Time): number {
-  if (zoneSeconds !== null) return clockSeconds - zoneSeconds
+/** The seconds since the epoch at which a local clock shows this time. */
+function readAsLocal(clockSeconds: number): number {
   const clock = new Date(clockSeconds * 1000)
   const local = new Date(2000, 0, 1, 12)
   local.setFullYear(clock.getUTCFullYear(), clock.getUTCMonth(), clock.getUTCDate())

@@ -37,7 +37,8 @@ test('a record that meets a condition contains the text of its hint', () => {
   let met = 0
   fc.assert(
     fc.property(field, operator, wanted, json, (left, sign, right, value) => {
-      const condition = `${left}${sign}${sign === '' ? '' : right}`
+      const spelled = right === '' && /[<>]/.test(sign) ? '""' : right
+      const condition = `${left}${sign}${sign === '' ? '' : spelled}`
       const [hint = null] = listWhereHints(condition)
       const text = Buffer.from(value)
       const part = Buffer.from(right)

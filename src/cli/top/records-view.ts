@@ -24,7 +24,7 @@ import type {
 import type { Tone } from '../../inspect/watch/columns.ts'
 import { withFormats } from '../../record-json/format-decoder.ts'
 import type { RecordDecoder } from '../../record-json/record-view.ts'
-import { cutEnd, widthOf } from '../output/characters.ts'
+import { cutEnd, folded, widthOf } from '../output/characters.ts'
 import { goToForm, produceForm } from './actions.ts'
 import { errorText } from './form.ts'
 import { createFormatForm } from './format-form.ts'
@@ -373,7 +373,10 @@ export class RecordsView implements View {
   #firstRow = 0
 
   draw(grid: Grid, area: Area): void {
-    const rows = area.height - 2
+    const [state, tone] = this.#describeState()
+    // A reason with its advice takes several lines, which mustn't hide the newest records.
+    const stateHeight = state.split('\n').flatMap((line) => folded(line, area.width)).length
+    const rows = area.height - 1 - stateHeight
     this.#height = Math.max(1, rows)
     this.#firstRow = area.y + 1
     const topMax = Math.max(0, this.#messages.length - this.#height)
@@ -434,7 +437,7 @@ export class RecordsView implements View {
         grid.select({ ...area, y, height: 1 })
       }
     }
-    this.#drawState(grid, area)
+    grid.putAtBottom(area, state, { tone })
   }
 
   /** Draws the beginning of the value, or the part that the search has found. */
@@ -457,16 +460,16 @@ export class RecordsView implements View {
     drawMatch(grid, { x: start, y, width: end - start }, match)
   }
 
-  #drawState(grid: Grid, area: Area): void {
-    if (this.#error !== null) return grid.putAtBottom(area, this.#error, { tone: 'bad' })
+  #describeState(): [string, Tone] {
+    if (this.#error !== null) return [this.#error, 'bad']
     const change = this.#topicChange === null ? [] : [topicChangeTexts[this.#topicChange]]
-    if (this.#topicChange === 'deleted') return grid.putAtBottom(area, change[0]!, { tone: 'bad' })
+    if (this.#topicChange === 'deleted') return [change[0]!, 'bad']
     const missing = this.#progress === null ? [] : notSearched(this.#progress)
     const isWhole = missing.length === 0
     const [text, tone] = this.#stateText({ isWhole })
-    grid.putAtBottom(area, [...change, text, ...missing].join('; '), {
-      tone: isWhole ? tone : 'warning',
-    })
+    const { uncompared, localTimeNotice } = this.#progress ?? {}
+    const lines = [[...change, text, ...missing].join('; '), uncompared?.reason, localTimeNotice]
+    return [lines.filter((line) => line !== undefined).join('\n'), isWhole ? tone : 'warning']
   }
 
   #stateText({ isWhole }: { isWhole: boolean }): [string, Tone] {

@@ -62,6 +62,8 @@ export function joinProgress(earlier: SearchProgress, later: SearchProgress): Se
     found: earlier.found + later.found,
     unreadable: earlier.unreadable + later.unreadable,
     undecoded: add(earlier.undecoded, later.undecoded),
+    uncompared: add(earlier.uncompared, later.uncompared),
+    localTimeNotice: earlier.localTimeNotice ?? later.localTimeNotice,
     withoutLeader: outages.map(({ partition }) => partition),
     outages,
     deleted: (earlier.deleted ?? 0) + (later.deleted ?? 0),

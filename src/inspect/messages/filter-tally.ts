@@ -4,18 +4,19 @@ import { recordHeaders, recordValue } from '../../protocol/batch/reader.ts'
 import { fieldPaths } from '../../record-json/json-path.ts'
 import type { RecordView } from '../../record-json/record-view.ts'
 import {
+  type Answer,
   type CompiledComparison,
   type Condition,
   compileComparison,
   type Given,
   joinConditions,
 } from '../../record-json/where.ts'
-import { AmbiguousAmount, type Comma, readAmount } from '../../record-json/where-amounts.ts'
 import {
   type Comparison,
   listComparisons,
   parseExpression,
 } from '../../record-json/where-syntax.ts'
+import { coverDay, hasTimeOfDay } from '../../record-json/where-times.ts'
 import type { FilterName } from './filter-options.ts'
 
 /** An option that selects records. */
@@ -48,6 +49,10 @@ interface Probe extends CompiledComparison {
   readonly decimal: number | null
   /** A string with that value that didn't match. */
   otherSpelling: string | null
+  /** Set in a test for equality with a day: the comparisons that cover it. */
+  readonly dayRange: string | null
+  /** Whether the field had a time of day, so that only a day's midnight is equal to the day. */
+  hasTimeOfDay: boolean
   isMet: boolean
   hasRejected: boolean
   hasField: boolean
@@ -97,32 +102,26 @@ export class FilterTally {
 
   /** If a test throws, the record may be passed again, and counts once. */
   readonly accepts: Condition = (record) => {
-    const passed = this.#countPassed(record)
-    const isMatch = passed === this.#entries.length
-    if (this.#suspects.length > 0) this.#probeSuspects(record)
-    if (isMatch) this.#hasMatch = true
-    else if (!this.#hasMatch) this.#noteRejected(record, passed)
-    this.tested++
-    return isMatch
-  }
-
-  #countPassed(record: RecordView, comma?: Comma): number {
     const entries = this.#entries
     let passed = 0
-    try {
-      while (passed < entries.length && entries[passed]!.filter.test(record, comma)) passed++
-      return passed
-    } catch (error) {
-      if (!(error instanceof AmbiguousAmount)) throw error
-      // This throws again unless the other filters make the reading irrelevant.
-      this.#meetsAll(record)
-      return this.#countPassed(record, 'thousands')
+    let answer: Answer = true
+    for (; passed < entries.length; passed++) {
+      answer = entries[passed]!.filter.test(record)
+      // The other filters may still decide.
+      if (typeof answer !== 'boolean') answer = this.#meetsAll(record)
+      if (answer !== true) break
     }
+    if (this.#suspects.length > 0) this.#probeSuspects(record)
+    if (answer === true) this.#hasMatch = true
+    else if (!this.#hasMatch) this.#noteRejected(record, passed)
+    this.tested++
+    return answer
   }
 
   #probeSuspects(record: RecordView): void {
     for (const probe of this.#suspects) runProbe(probe, record)
-    if (!this.#suspects.every(isSuspect)) this.#suspects = this.#suspects.filter(isSuspect)
+    const isLeft = this.tested < sampledRecords ? isEarlySuspect : isSuspect
+    if (!this.#suspects.every(isLeft)) this.#suspects = this.#suspects.filter(isLeft)
     const isSampled = this.tested < sampledRecords || this.tested % sampledRecords === 0
     if (isSampled && this.#suspects.some(({ hasField }) => !hasField)) this.#noteNames(record)
   }
@@ -133,7 +132,8 @@ export class FilterTally {
       const entry = this.#entries[index]!
       if (entry.isMet || entry.filter.option === 'sample') continue
       for (const probe of entry.probes) if (!probe.isMet) runProbe(probe, record)
-      entry.isMet = index < failed || (index > failed && entry.filter.test(record, 'thousands'))
+      entry.isMet =
+        index < failed || (index > failed && entry.filter.test(record, 'thousands') === true)
     }
   }
 
@@ -153,6 +153,7 @@ export class FilterTally {
       .flatMap(({ probes }) => probes)
       .flatMap((probe) => {
         if (!probe.hasField) return this.#diagnoseProbe(probe).reason
+        if (probe.hasTimeOfDay) return describeMidnight(probe)
         if (probe.failsOpen && !probe.hasRejected) return describeNeverRejected(probe)
         return probe.otherSpelling === null ? [] : describeSpelling(probe)
       })
@@ -216,13 +217,15 @@ export class FilterTally {
       }
     }
     if (probe.hasValue && !probe.hasComparable) {
-      const isNumber =
-        (wanted !== '' && !Number.isNaN(Number(wanted))) || readAmount(wanted) !== null
-      const reason = isNumber
-        ? `${field} is never a number, so it can't be compared with ${wanted}`
-        : `${field} is a number, so it can't be compared with "${wanted}"`
+      const kind = probe.order!.wantedKind
+      const reason =
+        kind === 'text'
+          ? `${field} is a number, so it can't be compared with "${wanted}"`
+          : `${field} is never a ${kind}, so it can't be compared with ${wanted}`
       return { reason }
     }
+    if (probe.hasTimeOfDay && operator === '=')
+      return { reason: describeMidnight(probe), replacement: probe.dayRange! }
     if (probe.otherSpelling !== null) return { reason: describeSpelling(probe) }
     // The quotes show that an `and` or `or` was read as a part of the value.
     const isAmbiguous = /\s(and|or)\s|&&|\|\|/i.test(wanted)
@@ -240,6 +243,8 @@ function createProbes(text: string, given: Omit<Given, 'name'>): Probe[] {
     failsOpen: comparison.operator?.startsWith('!') === true || comparison.field === 'timestamp',
     decimal: findDecimal(comparison),
     otherSpelling: null,
+    dayRange: findDayRange(comparison, given.now),
+    hasTimeOfDay: false,
     isMet: false,
     hasRejected: false,
     hasField: false,
@@ -250,6 +255,17 @@ function createProbes(text: string, given: Omit<Given, 'name'>): Probe[] {
 
 const isSuspect = ({ hasField, failsOpen, hasRejected, decimal, otherSpelling }: Probe): boolean =>
   !hasField || (failsOpen && !hasRejected) || (decimal !== null && otherSpelling === null)
+
+/** A field with plain dates would otherwise be probed in every record. */
+const isEarlySuspect = (probe: Probe): boolean =>
+  isSuspect(probe) || (probe.dayRange !== null && !probe.hasTimeOfDay)
+
+/** A key is compared as text. */
+const findDayRange = ({ field, operator, wanted }: Comparison, now: number): string | null =>
+  (operator === '=' || operator === '!=') && field !== 'key' ? coverDay(field, wanted, now) : null
+
+const describeMidnight = ({ source, dayRange }: Probe): string =>
+  `${source} only compares with midnight; the whole day is '${dayRange}'`
 
 const decimalText = /^-?\d+(?:\.\d+)?$/
 
@@ -263,14 +279,14 @@ function describeSpelling({ source, comparison: { field, wanted }, otherSpelling
   return `${source} doesn't match the string "${otherSpelling}", which has the same value; to match both, use '${field}>=${wanted} and ${field}<=${wanted}'`
 }
 
-/** In milliseconds, this is a time in 1973. In seconds, it's beyond the year 5000. */
-const secondsMax = 1e11
+/** Larger numbers are read as they are by `--to`. */
+const millisecondsMax = 1e8
 
 function describeNeverRejected({ source, comparison }: Probe): string {
   const { field, operator, wanted } = comparison
   const reason = `${source} rejected none of them`
-  if (field === 'timestamp' && Number(wanted) > 0 && Number(wanted) < secondsMax) {
-    return `${reason}; a number is in milliseconds, not seconds`
+  if (field === 'timestamp' && Number(wanted) > 0 && Number(wanted) < millisecondsMax) {
+    return `${reason}; such a small number is in milliseconds, not seconds`
   }
   const hasSlashes = operator === '!~' && /^\/.+\/[a-z]*$/.test(wanted)
   return hasSlashes ? `${reason}; the slashes are part of the pattern` : reason
@@ -278,7 +294,7 @@ function describeNeverRejected({ source, comparison }: Probe): string {
 
 function runProbe(probe: Probe, record: RecordView): void {
   const values = probe.read(record)
-  const isMet = probe.isMetBy(values)
+  const isMet = probe.isMetBy(values, 'thousands') === true
   if (isMet) probe.isMet = true
   else probe.hasRejected = true
   for (const value of values) {
@@ -288,7 +304,10 @@ function runProbe(probe: Probe, record: RecordView): void {
     }
     probe.hasField = true
     probe.hasValue ||= value !== null
-    probe.hasComparable ||= probe.isComparable(value)
+    probe.hasComparable ||= probe.order?.test(value) !== null
+    probe.hasTimeOfDay ||=
+      probe.dayRange !== null &&
+      (typeof value === 'string' ? hasTimeOfDay(value) : probe.comparison.field === 'timestamp')
   }
 }
 

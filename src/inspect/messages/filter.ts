@@ -7,7 +7,7 @@ import type { CurrentRecord } from '../../protocol/batch/cursor.ts'
 import { recordHeaders, recordKey, recordValue } from '../../protocol/batch/reader.ts'
 import { unescapeJson } from '../../record-json/json-escapes.ts'
 import type { RecordDecoder, RecordView } from '../../record-json/record-view.ts'
-import { type Condition, joinConditions, parseWhere } from '../../record-json/where.ts'
+import { type Answer, type Condition, joinConditions, parseWhere } from '../../record-json/where.ts'
 import { listWhereHints } from '../../record-json/where-hint.ts'
 import { type ByteSearch, byteSearch, PatternSearch } from './byte-search.ts'
 import type { PatternGuard } from './pattern-guard.ts'
@@ -27,7 +27,7 @@ export type RecordFilter = {
 }
 
 /** A promise stands for a slow regular expression, and gives null if the search is aborted. */
-type Test = (record: RecordView) => boolean | Promise<boolean | null>
+type Test = (record: RecordView) => Answer | Promise<Answer | null>
 
 type Given = {
   readonly now: number
@@ -35,6 +35,7 @@ type Given = {
   readonly until?: number | undefined
   readonly guard?: PatternGuard
   readonly signal?: AbortSignal | undefined
+  readonly onLocalTime?: (notice: string) => void
 }
 
 /** Whether the filter needs records to be decoded. A period alone doesn't. */
@@ -44,7 +45,7 @@ export const readsContent = ({ text = '', key, where = [] }: MessageFilter): boo
 /** Null if every record matches. Throws a ConditionError. */
 export function recordFilter(
   { text = '', ignoresCase = false, key, where = [] }: MessageFilter,
-  { now, since, until, guard, signal }: Given,
+  { now, since, until, guard, signal, onLocalTime }: Given,
 ): RecordFilter | null {
   const searches: Pick<ByteSearch, 'find'>[] = []
   const conditions: Condition[] = []
@@ -69,7 +70,7 @@ export function recordFilter(
   }
   for (const each of where) {
     conditions.push(
-      parseWhere(each, { now, name: 'the filter', guardPattern: guard?.guardPattern }),
+      parseWhere(each, { now, name: 'the filter', guardPattern: guard?.guardPattern, onLocalTime }),
     )
     for (const hint of listWhereHints(each)) searches.push(new PatternSearch(hint))
   }

@@ -53,6 +53,8 @@ export type MatchEvents = {
   readonly allowsGaps?: boolean
   /** Shows the filter, and the reader, records with schemas as JSON. */
   readonly decoder?: RecordDecoder | undefined
+  /** As in `SearchProgress`. */
+  readonly timeZone?: string | undefined
 }
 
 const progressMs = 100
@@ -76,7 +78,11 @@ export async function searchMatches(
   const query = withDecodedKey(given, events.decoder)
   const { since, until, filter = {} } = query
   const { clock } = cluster.settings.host
-  const guarded = { guard: new PatternGuard(clock), signal: events.signal }
+  const notices: Given['notices'] = {}
+  const onLocalTime = (notice: string) => {
+    notices.localTimeNotice ??= notice
+  }
+  const guarded = { guard: new PatternGuard(clock), signal: events.signal, onLocalTime }
   const compiled = filterFor(filter, { now: clock.now(), since, until, ...guarded }, events.decoder)
   const { topicId, partitions, partitionOfKey } = await choosePartitions(cluster, query)
   // Without gaps, the lookup waits for an election.
@@ -95,7 +101,14 @@ export async function searchMatches(
     skipped.set(partition, error)
   }
   const outages = [...skipped].map(([partition, error]) => ({ partition, ...toGap(error) }))
-  const search = new Search(cluster, query, { topicId, ranges, outages, filter: compiled, events })
+  const search = new Search(cluster, query, {
+    topicId,
+    ranges,
+    outages,
+    filter: compiled,
+    notices,
+    events,
+  })
   const { partitioner } = cluster.settings.partitioning
   const shortcuts = { partitionOfKey, isCutAtUntil: ranges.isCutAtUntil }
   return { ...(await search.run()), ...shortcuts, hasOwnPartitioner: Boolean(partitioner) }
@@ -116,7 +129,14 @@ export async function searchRange(
     isCutAtUntil: false,
   }
   const topicId = cluster.cache.idOf(query.topic) ?? zeroUuid
-  await new Search(cluster, query, { topicId, ranges, outages: [], filter: null, events }).run()
+  await new Search(cluster, query, {
+    topicId,
+    ranges,
+    outages: [],
+    filter: null,
+    notices: {},
+    events,
+  }).run()
 }
 
 /** The text of a decoded key doesn't say which partition its bytes hash to. */
@@ -180,6 +200,8 @@ type Given = {
   readonly ranges: SearchRanges
   readonly outages: SearchOutage[]
   readonly filter: RecordFilter | null
+  /** The filter adds to this while it tests records. */
+  readonly notices: { localTimeNotice?: string }
   readonly events: MatchEvents
 }
 
@@ -221,7 +243,9 @@ class Search {
     while (signal?.aborted !== true) {
       const matches = this.#plan.take(Math.min(this.#limit, limit - taken))
       taken += matches.length
-      this.#unsearched.advance(this.#plan)
+      const hasCounted = this.#unsearched.advance(this.#plan)
+      // The next report may have to wait for a slow broker.
+      if (hasCounted && followed === null) this.#report({ isLast: true })
       if (matches.length > 0) await this.#handOut(matches, 0)
       if (followed !== null) await this.#advance(followed, this.#plan.positions)
       if (followed !== null && matches.length === this.#limit) continue
@@ -343,12 +367,14 @@ class Search {
   }
 
   #progressNow(): SearchProgress {
-    const { topicId, outages } = this.#given
+    const { topicId, outages, events } = this.#given
     const withoutLeader = outages.map(({ partition }) => partition)
     const { share, reached } = this.#plan
     return {
       ...this.#progress,
       ...this.#unsearched.counts,
+      ...this.#given.notices,
+      ...(events.timeZone !== undefined && { timeZone: events.timeZone }),
       topicId,
       withoutLeader,
       ...(outages.length > 0 && { outages: [...outages] }),

@@ -10,12 +10,13 @@ function namePartitions(numbers: readonly number[]): string {
 }
 
 /** A sentence for each reason why a filter had no answer for some records. */
-export function describeUnsearched({ undecoded }: UnsearchedCounts): string[] {
+export function describeUnsearched({ undecoded, uncompared }: UnsearchedCounts): string[] {
   const begin = (count: number) =>
     `the search is incomplete, because ${plural(count, 'record')} couldn't be`
-  return undecoded
-    ? [`${begin(undecoded.count)} decoded: ${undecoded.reason.replace(/\.$/, '')}`]
-    : []
+  return [
+    undecoded && `${begin(undecoded.count)} decoded: ${undecoded.reason.replace(/\.$/, '')}`,
+    uncompared && `${begin(uncompared.count)} compared`,
+  ].filter((sentence) => sentence !== undefined)
 }
 
 /**

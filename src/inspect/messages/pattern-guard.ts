@@ -7,7 +7,6 @@ import { testInThread, testWithin } from '../../host/bounded-match.ts'
 import { type Clock, pause } from '../../host/clock.ts'
 import type { Matcher } from '../../record-json/json-escapes.ts'
 import type { RecordView } from '../../record-json/record-view.ts'
-import type { Condition } from '../../record-json/where.ts'
 import { findSafeLength } from './pattern-cost.ts'
 
 /** About a second in the worst case. Ordinary text takes far fewer steps than the bound. */
@@ -54,11 +53,11 @@ export class PatternGuard {
    * Whether the record meets the condition, which may be called more than once. The record must
    * stay as it is until a promise has settled. That gives null if the signal is aborted first.
    */
-  test(
-    condition: Condition,
+  test<Answer>(
+    condition: (record: RecordView) => Answer,
     record: RecordView,
     signal?: AbortSignal,
-  ): boolean | Promise<boolean | null> {
+  ): Answer | Promise<Answer | null> {
     if (this.#isPauseDue) return this.#testLater(condition, record, signal)
     try {
       return condition(record)
@@ -68,12 +67,12 @@ export class PatternGuard {
     }
   }
 
-  async #testLater(
-    condition: Condition,
+  async #testLater<Answer>(
+    condition: (record: RecordView) => Answer,
     record: RecordView,
     signal: AbortSignal | undefined,
     slow?: SlowMatch,
-  ): Promise<boolean | null> {
+  ): Promise<Answer | null> {
     if (slow === undefined) await pause(this.#clock, 0)
     else {
       const result = await testInThread(slow.pattern, slow.text, signal)

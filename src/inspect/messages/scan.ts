@@ -115,15 +115,16 @@ export async function scan(
           scanned.tested++
           const asked = decoded === undefined ? record : decoded.decoder.decode(record, forFilter)
           const shown = asked instanceof Promise ? await asked : asked
-          const obstacle = decoded === undefined ? null : decoded.findFailure(shown)
+          const failure = decoded === undefined ? null : decoded.findFailure(shown)
           const tested =
             shown === record
               ? mayMatch && (filter?.matches(record) ?? true)
               : decoded!.matches(shown)
-          const isMatch = tested instanceof Promise ? await tested : tested
-          if (isMatch === null) return { ...scanned, tested: scanned.tested - 1, next: offset }
+          const answer = tested instanceof Promise ? await tested : tested
+          if (answer === null) return { ...scanned, tested: scanned.tested - 1, next: offset }
+          const obstacle = failure ?? (typeof answer === 'boolean' ? null : answer)
           if (obstacle !== null) scanned.unsearched.push({ topic, partition, offset, obstacle })
-          if (!isMatch) continue
+          if (answer !== true) continue
           if (onMatch(matchOf(record, offset))) return { ...scanned, next: offset + 1n }
         }
       }

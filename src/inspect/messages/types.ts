@@ -137,6 +137,8 @@ export interface Unsearched {
 export interface UnsearchedCounts {
   /** A registry's failure has left these as bytes. */
   readonly undecoded?: Unsearched | undefined
+  /** These have a value that can't be compared. The reason is followed by lines of advice. */
+  readonly uncompared?: Unsearched | undefined
 }
 
 export interface SearchProgress extends UnsearchedCounts {
@@ -151,6 +153,10 @@ export interface SearchProgress extends UnsearchedCounts {
   readonly share: number
   /** The time that the search has reached in all partitions, in milliseconds. */
   readonly reached: number | null
+  /** Says that a condition has read a time without a zone as local time, which isn't UTC. */
+  readonly localTimeNotice?: string | undefined
+  /** The zone of local times, for a viewer who may be in another. Set if a condition has a time. */
+  readonly timeZone?: string | undefined
   /** The number of corrupt batches, which could not be read. */
   readonly unreadable: number
   /** The partitions without a leader that responds, which could not be searched. */

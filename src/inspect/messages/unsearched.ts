@@ -1,22 +1,34 @@
 /** Counts the records that a read has fetched, but for which its filter has no reliable answer. */
+import { terminalText } from '../../base/terminal-text.ts'
 import { UserError } from '../../base/user-error.ts'
 import type { RecordView } from '../../record-json/record-view.ts'
+import { describeIncomparable, type Incomparable } from '../../record-json/where-advice.ts'
 import type { Direction } from './plan.ts'
-import type { Positions, UnsearchedCounts } from './types.ts'
+import type { Positions, Unsearched, UnsearchedCounts } from './types.ts'
 
 export interface UnsearchedRecord {
   readonly topic: string
   readonly partition: number
   readonly offset: bigint
-  /** The error of the registry that has left it undecoded. */
-  readonly obstacle: string
+  /** The error of the registry that has left it undecoded, or the value that can't be compared. */
+  readonly obstacle: string | Incomparable
 }
 
+const describePlace = ({ topic, partition, offset }: UnsearchedRecord): string =>
+  `offset ${offset} of partition ${partition} of ${topic}`
+
+const explain = (record: UnsearchedRecord): string =>
+  typeof record.obstacle === 'string'
+    ? record.obstacle
+    : describeIncomparable(record.obstacle, describePlace(record))
+
 /** For a read that can't go past the record, because it would commit it or send later ones. */
-export const stopAt = ({ topic, partition, offset, obstacle }: UnsearchedRecord): UserError =>
-  new UserError(
-    `the search is incomplete, because offset ${offset} of partition ${partition} of ${topic} couldn't be decoded: ${obstacle}`,
-  )
+export function stopAt(record: UnsearchedRecord): UserError {
+  const lead = `the search is incomplete, because ${describePlace(record)} couldn't be decoded: `
+  const [message, ...advice] = explain(record).split('\n')
+  const lines = [typeof record.obstacle === 'string' ? lead + message : message!, ...advice]
+  return new UserError(lines.map(terminalText).join('\n'))
+}
 
 export const toUnsearched = (
   { topic, partition, cursor }: RecordView,
@@ -24,16 +36,17 @@ export const toUnsearched = (
 ): UnsearchedRecord => ({ topic, partition, offset: cursor.offset(), obstacle })
 
 export class UnsearchedRecords {
-  #counts: UnsearchedCounts = {}
+  readonly #counts: { undecoded?: Unsearched; uncompared?: Unsearched } = {}
   #readAhead: UnsearchedRecord[] = []
 
   get counts(): UnsearchedCounts {
-    return this.#counts
+    return { ...this.#counts }
   }
 
-  count({ obstacle }: UnsearchedRecord): void {
-    const { count = 0, reason = obstacle } = this.#counts.undecoded ?? {}
-    this.#counts = { ...this.#counts, undecoded: { count: count + 1, reason } }
+  count(record: UnsearchedRecord): void {
+    const cause = typeof record.obstacle === 'string' ? 'undecoded' : 'uncompared'
+    const { count = 0, reason = explain(record) } = this.#counts[cause] ?? {}
+    this.#counts[cause] = { count: count + 1, reason }
   }
 
   /**
@@ -44,9 +57,9 @@ export class UnsearchedRecords {
     this.#readAhead = this.#readAhead.concat(direction === 'older' ? records.toReversed() : records)
   }
 
-  /** Counts the deferred records that the search has passed. */
-  advance(plan: { readonly direction: Direction; readonly positions: Positions }): void {
-    if (this.#readAhead.length === 0) return
+  /** Counts the deferred records that the search has passed. Returns whether there were any. */
+  advance(plan: { readonly direction: Direction; readonly positions: Positions }): boolean {
+    if (this.#readAhead.length === 0) return false
     const positions = new Map(plan.positions.map(({ partition, offset }) => [partition, offset]))
     const deferred = this.#readAhead
     this.#readAhead = []
@@ -55,5 +68,6 @@ export class UnsearchedRecords {
       if (isBefore === (plan.direction === 'newer')) this.count(record)
       else this.#readAhead.push(record)
     }
+    return this.#readAhead.length < deferred.length
   }
 }

@@ -26,6 +26,7 @@ import { jsonLayout } from '../../record-json/json-layout.ts'
 import { fieldPaths, fieldTexts, pathSteps } from '../../record-json/json-path.ts'
 import { partFormats } from '../../record-json/part-formats.ts'
 import type { RecordDecoder } from '../../record-json/record-view.ts'
+import { mentionsTime } from '../../record-json/where-times.ts'
 import type {
   FieldsInput,
   FormatChoice,
@@ -219,6 +220,9 @@ async function search(
     {
       signal,
       decoder,
+      timeZone: where.some(mentionsTime)
+        ? Intl.DateTimeFormat().resolvedOptions().timeZone
+        : undefined,
       onFound: (messages, { skipped }) => {
         held = { rows: messages.map((each) => rowOf(each, filter, steps)), skipped }
         if (!isFollowing(query)) release({})

@@ -227,10 +227,11 @@ test('the list waits for a deleted topic, and shows the recreated one from its s
   expect(lines().at(-1)).toContain('the topic was recreated; live')
 })
 
-test('a search stops at an amount with two readings, and shows its advice line by line', async () => {
+test('a search goes on after an amount with two readings, and shows its advice line by line', async () => {
   const { scripted, view, lines, pass } = await begin(0)
-  append(scripted.topics.get('t')!.partitions[0]!, ['12,000'])
+  append(scripted.topics.get('t')!.partitions[0]!, ['12,000', ...Array(20).fill('200'), '345'])
   view.search.apply('value>100')
   await pass(1000)
+  expect(lines().join('\n')).toMatch(/345\n.*21 found.*the search is incomplete/)
   expect(lines().join('\n')).toMatch(/value is "12,000" at offset 0.*\n {2}value>100 or value~/s)
 })

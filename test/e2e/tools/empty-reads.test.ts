@@ -82,7 +82,7 @@ test.each([
   ["consume shop -e --where '$.stauts==500'", /none has \$.stauts; did you mean \$.status\?/, 3],
   [`consume shop -e --where "$.name=O'Brien and key=bob"`, /did you mean \$.user.name\?/, 6],
   ['consume shop -e --where header.Trace=t1', /did you mean header.trace\?/, 1],
-  ["consume shop -e --where '$.day>=202'", /\$.day is never a number/, 9],
+  ["consume shop -e --where '$.user.name>=202'", /\$.user.name is never a number/, 9],
   ["consume shop -e --where '$.zip'", /none has \$.zip; they have \$.status, \$.day/, 9],
   [
     "consume shop -e --key bob --where '$.day=x and y'",

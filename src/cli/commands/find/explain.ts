@@ -38,10 +38,10 @@ interface Given {
 
 type Context = Omit<ConditionContext, 'name'>
 
-/** A sample has records that the search didn't test, so their values mustn't fail the command. */
+/** A sample has records that the search didn't test, so an incomparable one is no match. */
 function toFilter(text: string, context: Context): Filter {
   const test = parseWhere(text, { ...context, name: '--where' })
-  return { option: 'where', values: [text], test: (record) => test(record, 'thousands') }
+  return { option: 'where', values: [text], test: (record) => test(record, 'thousands') === true }
 }
 
 /** The condition that a search text such as `status=500` may stand for, if it's a valid one. */

@@ -112,9 +112,15 @@ async function parseConditions(
 ): Promise<Selection['matches']> {
   const guard = new PatternGuard(machine.clock)
   const { guardPattern } = guard
+  let hasNoticedZone = false
+  const onLocalTime = (notice: string) => {
+    if (!hasNoticedZone) reporter.warn(notice)
+    hasNoticedZone = true
+  }
+  const given = { now: machine.clock.now(), name: '--where', guardPattern, onLocalTime }
   const conditions = (options.where ?? []).map((text) => {
     try {
-      return parseWhere(text, { now: machine.clock.now(), name: '--where', guardPattern })
+      return parseWhere(text, given)
     } catch (error) {
       throw error instanceof ConditionError ? refused(error.message) : error
     }
@@ -135,6 +141,7 @@ async function parseConditions(
     const isMatch = await guard.test(meetsAll, decoded, signal)
     // Once one letter has no result, no later one may overtake it.
     if (isMatch === null || signal.aborted) return false
+    if (typeof isMatch !== 'boolean') throw stopAt(toUnsearched(record, isMatch))
     if (!readsFields || decoded.schema || framedPartOf(record.cursor, 'value') === null)
       return isMatch
     const problem = `--where can't be checked for ${record.partition}:${record.cursor.offset()}, because its value can't be decoded`

@@ -39,8 +39,17 @@ async function makePlan({ options, machine, resolve }: LazyInvocation<ConsoleCon
   const guard = mayHavePattern
     ? new (await import('../../../inspect/messages/pattern-guard.ts')).PatternGuard(machine.clock)
     : null
-  const given = { now, random: () => systemRandom.number(), guardPattern: guard?.guardPattern }
   const invocation = await resolve()
+  let hasNoticedZone = false
+  const given = {
+    now,
+    random: () => systemRandom.number(),
+    guardPattern: guard?.guardPattern,
+    onLocalTime(notice: string) {
+      if (!hasNoticedZone) invocation.presentation.warn(notice)
+      hasNoticedZone = true
+    },
+  }
   return { invocation, guard, plan: planConsume(invocation, given) }
 }
 

@@ -10,6 +10,7 @@ import {
 } from '../../../inspect/messages/unsearched.ts'
 import type { RecordDecoder, RecordView } from '../../../record-json/record-view.ts'
 import type { Given } from '../../../record-json/where.ts'
+import type { Presentation } from '../../run/invocation.ts'
 import type { ConsumePlan } from './plan.ts'
 import { matchKeys } from './select/conditions.ts'
 
@@ -23,7 +24,7 @@ export interface Filtering {
 export function createFiltering(
   { filters, group, isReadOnly }: ConsumePlan,
   decoder: RecordDecoder | undefined,
-  given: Omit<Given, 'name'>,
+  { warn, ...given }: Omit<Given, 'name'> & Pick<Presentation, 'warn'>,
 ): Filtering {
   const normalize = (key: string) => decoder?.normalizeKey?.(key) ?? key
   const normalized = filters.map((filter) =>
@@ -42,16 +43,20 @@ export function createFiltering(
   function noteUnsearched(record: UnsearchedRecord): void {
     if (group !== undefined && !isReadOnly) throw stopAt(record)
     unsearched.count(record)
+    // A read may never end. The decoder reports its own failures.
+    const { uncompared } = unsearched.counts
+    if (typeof record.obstacle !== 'string' && uncompared!.count === 1)
+      warn(...(uncompared!.reason.split('\n') as [string, ...string[]]))
   }
 
   return {
     tally,
     unsearched,
     accepts(record) {
-      const isMatch = tally.accepts(record)
-      const obstacle = findFailure(record)
+      const answer = tally.accepts(record)
+      const obstacle = findFailure(record) ?? (typeof answer === 'boolean' ? null : answer)
       if (obstacle !== null) noteUnsearched(toUnsearched(record, obstacle))
-      return isMatch
+      return answer === true
     },
   }
 }

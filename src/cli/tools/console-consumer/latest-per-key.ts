@@ -7,8 +7,7 @@ import { keyOf, type TopicPartition } from '../../../client/topic-partition.ts'
 import { ToolError } from '../../../compat/tool-error.ts'
 import { recordKey } from '../../../protocol/batch/reader.ts'
 import type { RecordView } from '../../../record-json/record-view.ts'
-import type { Condition } from '../../../record-json/where.ts'
-import { type ConsumeOptions, Consumption, type Ending } from './consume.ts'
+import { type ConsumeOptions, Consumption, type Ending, type RecordTest } from './consume.ts'
 import { keysMax, LatestOffsets } from './latest-offsets.ts'
 import { describePartition, type Ledger } from './ledger.ts'
 
@@ -34,7 +33,7 @@ interface Given {
   /** A random number, so that nobody can choose keys with colliding hashes. */
   readonly seed: number
   /** Whether `--to` rejects a record that the user is looking for. Null without a time. */
-  readonly isLate: Condition | null
+  readonly isLate: RecordTest | null
 }
 
 const shownKeyLengthMax = 60

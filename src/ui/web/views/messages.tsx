@@ -23,7 +23,7 @@ import { isFiltered, messageQuery, parseFormatChoice } from '../message-query.ts
 import type { Widths } from '../parts/column-widths.ts'
 import { Empty, Example } from '../parts/parts.tsx'
 import { Table, TextCell } from '../parts/table.tsx'
-import { plain } from '../plain.ts'
+import { plain, plainLines } from '../plain.ts'
 import { Search, type SearchState } from '../search.ts'
 import { mayChange } from '../state.ts'
 import { ChooseFields } from './choose-fields.tsx'
@@ -206,7 +206,7 @@ function Records({ topic, partitions }: MessagesOptions) {
   const open = query.value.get('open')
   const rows = search.rows.value
   // Reading the state draws this again while records arrive that are not shown.
-  const { phase } = search.state.value
+  const { phase, progress } = search.state.value
   const newer = search.isHeld && phase !== 'new' ? search.added - rows.added : 0
   return (
     <div class="messages">
@@ -246,6 +246,9 @@ function Records({ topic, partitions }: MessagesOptions) {
           </button>
         )}
       </div>
+      {progress?.uncompared !== undefined && (
+        <p class="error advice">{plainLines(progress.uncompared.reason)}</p>
+      )}
       <div class="split">
         <Table
           key={`${round.value} ${askedText}`}
@@ -308,11 +311,14 @@ function Records({ topic, partitions }: MessagesOptions) {
   )
 }
 
+const browserTimeZone = Intl.DateTimeFormat().resolvedOptions().timeZone
+
 /** How far the search is, and how it goes on. */
 function Status({ search, asked }: { search: Search; asked: RowsInput }) {
   const { phase, error, progress, topicChange } = search.state.value
   const isLive = asked.from === 'live'
   if (error !== null && !isLive) return <span class="error">{error}</span>
+  const timeZone = progress?.timeZone ?? browserTimeZone
   const missing = progress === null ? [] : notSearched(progress)
   return (
     <>
@@ -326,6 +332,14 @@ function Status({ search, asked }: { search: Search; asked: RowsInput }) {
           {sentence(reason)}.
         </span>
       ))}
+      {timeZone !== browserTimeZone && (
+        <span class="quiet">
+          The filter reads times without a zone in {timeZone}, the server's time zone.
+        </span>
+      )}
+      {progress?.localTimeNotice !== undefined && (
+        <span class="quiet">{plain(progress.localTimeNotice)}.</span>
+      )}
       {phase === 'running' && (
         <button type="button" onClick={() => search.stop()}>
           {isLive ? 'Pause' : 'Stop'}

@@ -1,0 +1,118 @@
+/** Explains why an order has no answer for a value, and gives conditions that have one. */
+import { momentForms } from '../base/moment.ts'
+import { adviseOnAmounts, amountPatterns, readAmount } from './where-amounts.ts'
+import { type Candidate, numeric, textOf } from './where-fields.ts'
+import { chooseColumn, compileOrder, type Order, type Problem } from './where-order.ts'
+import {
+  type Comparison,
+  isOrder,
+  listComparisons,
+  parseExpression,
+  rewrite,
+} from './where-syntax.ts'
+import { beginsAlike, completeTime, isoTime, parseWantedTime } from './where-times.ts'
+
+/** Whether a record meets a condition depends on a value that can't be compared. */
+export interface Incomparable {
+  readonly problem: Problem
+  readonly value: NonNullable<Candidate>
+  readonly comparison: Comparison
+  /** The whole condition, and the time from which its ages count. */
+  readonly text: string
+  readonly now: number
+}
+
+type CompiledOrder = Comparison & Order
+
+const shownLengthMax = 80
+
+/** A sentence, followed by lines of advice. `place` says where the record is. */
+export function describeIncomparable(incomparable: Incomparable, place: string): string {
+  const { problem, value, comparison, text, now } = incomparable
+  const { field, wanted } = comparison
+  const own = textOf(value)
+  const cut = own.length > shownLengthMax ? `${own.slice(0, shownLengthMax)}…` : own
+  const subject = `${field} is ${typeof value === 'string' ? JSON.stringify(cut) : cut} at ${place}`
+  if (problem === 'unread time')
+    return `${subject}, which is a time, but "${wanted}" can't be read as one\nUse ${momentForms}.`
+  const orders = listComparisons(parseExpression(text, ''))
+    .filter((other) => other.field === field && isOrder(other))
+    .map((other) => ({ ...other, ...compileOrder(other, text, { now, name: '' }) }))
+  if (problem === 'two readings') {
+    const { thousands, decimal } = readAmount(own)!
+    return `${subject}, and the result depends on whether that means ${thousands} or ${Number(decimal)}\n${adviseOnAmounts(text, orders)}`
+  }
+  const failing = orders.filter(({ test }) => test(value) === 'wrong kind')
+  const { wantedKind } = orders.find(({ start }) => start === comparison.start)!
+  const advice =
+    adviseEpochs(incomparable, failing) ??
+    adviseQuotes(incomparable, failing) ??
+    advisePattern(incomparable, orders)
+  return [`${subject}, which can't be compared with the ${wantedKind} ${wanted}`, ...advice].join(
+    '\n',
+  )
+}
+
+/** Null unless the value is a number, and the orders have times that are a number of seconds. */
+function adviseEpochs({ value, text, now }: Incomparable, orders: readonly CompiledOrder[]) {
+  if (!['number', 'numeral', 'amount'].includes(chooseColumn(value, false))) return null
+  const parse = ({ wanted }: Comparison) =>
+    parseWantedTime(wanted, now) ?? parseWantedTime(completeTime(wanted)!, now)
+  if (orders.some((order) => parse(order) === null)) return null
+  const spell = (fractionDigits: number) =>
+    rewrite(text, orders, (order) => {
+      const { epochSeconds, fraction } = parse(order)!
+      const kept = fraction.slice(0, fractionDigits).padEnd(fractionDigits, '0')
+      // This way of rounding selects the same whole numbers.
+      const roundsUp = fraction.length > fractionDigits && ['<', '>='].includes(order.operator!)
+      const epoch = epochSeconds * 10 ** fractionDigits + Number(kept) + Number(roundsUp)
+      // Fewer digits wouldn't be a time against the field's ISO times.
+      const digits = epoch < 0 ? epoch : String(epoch).padStart(9 + fractionDigits, '0')
+      return `${order.field}${order.operator}${digits}`
+    })
+  return [
+    "If it's in seconds since the epoch, use this condition:",
+    `  ${spell(0)}`,
+    "If it's in milliseconds, use this one:",
+    `  ${spell(3)}`,
+  ]
+}
+
+/**
+ * Null unless the value is written like the condition's date or time of day, with more or fewer
+ * parts. Numbers and durations differ in length, so their order as text would be wrong.
+ */
+function adviseQuotes({ value, text }: Incomparable, orders: readonly CompiledOrder[]) {
+  const own = textOf(value)
+  const isAlike = ({ wanted }: Comparison) => {
+    const rest = own.slice(wanted.length) + wanted.slice(own.length)
+    return /^\d\d+[-:]/.test(wanted) && beginsAlike(own, wanted) && /^([:.,]\d+)*$/.test(rest)
+  }
+  if (!orders.every(isAlike)) return null
+  const quote = ({ field, operator, wanted }: Comparison) => `${field}${operator}"${wanted}"`
+  return ['To compare them as text, use this condition:', `  ${rewrite(text, orders, quote)}`]
+}
+
+/** The pattern leaves out every value of the wrong kind, not only those that look like this one. */
+function advisePattern({ value, text }: Incomparable, orders: readonly CompiledOrder[]): string[] {
+  const own = textOf(value)
+  const buildGuard = ({ field, failing }: CompiledOrder): string => {
+    if (failing.length === 0) return ''
+    const takesTimes = !failing.includes('iso')
+    const patterns = [
+      ...(failing.includes('number') ? [] : [...amountPatterns, numeric]),
+      ...(takesTimes ? [isoTime] : []),
+    ]
+    const comparable = patterns.map(({ source }) => source.slice(1, -1)).join('|')
+    // The pattern for times doesn't know which days a month has.
+    const badDay = takesTimes && isoTime.test(own) ? ` and ${field}!~^${own.slice(0, 10)}` : ''
+    return String.raw` and ${field}!~^(?!(?:${comparable}|\P{Nd}*)$)${badDay}`
+  }
+  const guarded = rewrite(text, orders, (order, source) => {
+    const next = orders[orders.indexOf(order) + 1]
+    const isJoined = next && /^\s*(and|&&)\s*$/i.test(text.slice(order.end, next.start))
+    const guard = buildGuard(order)
+    return isJoined && buildGuard(next) === guard ? source : source + guard
+  })
+  return ['To leave out such values, use this condition:', `  ${guarded}`]
+}
