@@ -4,7 +4,7 @@
  *   key=user-1       value~^ERROR    header.trace!=abc   partition<3   timestamp>=2026-11-25T09:00
  *   $.user.age>=18   $.tags[0]=red   $.error             $.status>=500 and (key=a or key=b)
  *
- * A field alone means that it exists, and is not null. `where-order.ts` has the table
+ * A field alone means that it exists, and is neither null nor false. `where-order.ts` has the table
  * for `<` and `>`. If several headers have the name, one match is enough; `!=` and `!~` mean that
  * none matches.
  */
@@ -102,7 +102,7 @@ export function compileComparison(
   const { field, operator, isQuoted } = comparison
   const read = compileField(field)
   if (operator === undefined)
-    return { read, isMetBy: (values) => values.some((value) => value !== null) }
+    return { read, isMetBy: (values) => values.some((value) => value !== null && value !== false) }
   const isNegative = operator.startsWith('!')
   const meet = (fits: (value: Candidate) => boolean) => (values: readonly Candidate[]) =>
     values.some(fits) !== isNegative
