@@ -14,7 +14,7 @@ type Container = { readonly text: () => string }
 /** The values of a field: none, one, or several for headers. */
 export type Field = (record: RecordView) => readonly Candidate[]
 
-/** The values of a field that is missing from a JSON object. They equal a bare `null`. */
+/** The values of a missing header, or of a field that is missing from a JSON object. They equal a bare `null`. */
 export const missing: readonly Candidate[] = []
 const none: readonly Candidate[] = []
 
@@ -35,7 +35,7 @@ export function compileField(name: string): Field {
   const header = name.slice(name.indexOf('.') + 1)
   return ({ cursor }) => {
     const found = recordHeaders(cursor).filter(({ key }) => key === header)
-    return found.map(({ value }) => partText(value))
+    return found.length === 0 ? missing : found.map(({ value }) => partText(value))
   }
 }
 

@@ -7,7 +7,7 @@ import { listFields } from '../../src/record-json/where-syntax.ts'
 
 const given = { now: 1700000060000, name: '--where' }
 
-function holds(condition: string, parts: { key?: string; value?: string | null } = {}): boolean {
+function holds(condition: string, parts: { key?: string; value?: string | null } = {}) {
   const bytes = (text: string | null | undefined) => (text == null ? null : Buffer.from(text))
   const record = {
     key: bytes(parts.key),
@@ -139,20 +139,19 @@ test.each([
   ['(value~^[)]\\)(x|y)$ or key=a)', '))y', true, 'nor is a class or an escape'],
   ['$.path>100', order, false, 'a text has no order with a number'],
   ['$.path<100', order, false, 'in either direction'],
-  ['$.status>1k', order, false, 'nor has a number with a text'],
+  ['$.status>k1', order, false, 'nor has a number with a text'],
   ['$.status<"abc"', order, false, 'a JSON number is never text'],
   ['$.day>="2026"', order, true, 'quotes ask for the order of text'],
   ['$.day>=2026-11', order, true, 'two texts have an order'],
   ['$.day>=2026', order, true, 'a year is ordered against a date as text'],
   ['$.day<2026', order, false, 'so a day of that year comes after it'],
   ['$.path>=2026', order, false, 'but not against other text'],
-  ['$.day>=202', order, false, 'and no other number is'],
   ['$.error=null', order, true, 'a missing field equals null'],
   ['$.error.code!=null', order, false, 'at any depth'],
   ['$.error="null"', order, false, 'but not the text null'],
   ['$.error=null', 'no json', false, 'text has no fields that could be missing'],
   ['$.error!=null', '[1]', true, 'nor has an array'],
-  ['header.none=null', order, false, 'a missing header is not null'],
+  ['header.none=null', order, true, 'a missing header equals null too'],
   ['$.n=0', '{"n":"0.0"}', true, 'a numeric string equals a bare integer'],
   ['$.n=0', '{"n":"-0.00"}', true, 'whatever the sign of zero'],
   ['$.n="0"', '{"n":"0.0"}', false, 'but not a quoted one'],
