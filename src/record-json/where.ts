@@ -159,11 +159,11 @@ function compileIntegerText(wanted: string): RegExp | null {
   return new RegExp(`^${Number(wanted) === 0 ? '-?0' : wanted}(?:\\.0+)?$`)
 }
 
-/** A number is milliseconds, as records have it. */
+/** As for `--to`, 9 to 11 digits are seconds. Any other number is milliseconds. */
 function timestampOf(text: string, { now, name }: Given): string {
-  if (numeric.test(text) && !spellsDate(text)) return text
   const moment = parseMoment(text, now)
   if (moment !== null) return String(moment)
+  if (numeric.test(text) && !spellsDate(text)) return text
   throw new ConditionError(`${name} timestamp takes ${momentForms}; not "${text}"`)
 }
 

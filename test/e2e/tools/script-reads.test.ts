@@ -81,7 +81,7 @@ describe.concurrent('a read', () => {
 
   test.for([
     ['$.msg!~/health/', /3 records, and \$.msg!~\/health\/ rejected none of them; the slashes/],
-    ['timestamp>1700000000', /rejected none of them; a number is in milliseconds/],
+    ['timestamp>86400', /rejected none of them; such a small number is in milliseconds/],
     ['$.levl!=debug', /none has \$.levl; did you mean \$.level\?/],
     ['$.level or $.levl=debug', /none has \$.levl/],
     ['$.level!=debug', /^(Processed.*\n)?$/],
