@@ -3,7 +3,7 @@ import { memoizeLast } from '../base/memoize-last.ts'
 import { FieldPath, findField, type Range } from '../protocol/batch/engine/engine.ts'
 import { recordHeaders, recordKey, recordValue } from '../protocol/batch/reader.ts'
 import { pathSteps, sourceAt, valueAt } from './json-path.ts'
-import { openBrace, openBracket, skipBlanks } from './json-syntax.ts'
+import { openBrace, openBracket, quote, skipBlanks } from './json-syntax.ts'
 import { withoutBlanks } from './json-text.ts'
 import type { RecordView } from './record-view.ts'
 
@@ -57,6 +57,11 @@ function jsonField(steps: readonly string[]): Field {
     const small = readSmallInteger(bytes, range)
     if (small >= 0) return [small]
     const buffer = Buffer.isBuffer(bytes) ? bytes : bufferOf(bytes)
+    if (bytes[range.start] === quote) {
+      // Only escape sequences need a parser.
+      const text = buffer.toString('utf8', range.start + 1, range.end - 1)
+      return [text.includes('\\') ? JSON.parse(`"${text}"`) : text]
+    }
     const json = buffer.toString('utf8', range.start, range.end)
     const value: unknown = JSON.parse(json)
     const whole =
