@@ -117,6 +117,8 @@ provides Kafka's own script names, which don't have short forms such as \`topics
     formatRows(commonOptions.map(([flags, description]) => [flags, description])),
     '## Names that begin with a dash',
     'In Jackdaw\'s own commands and short forms, `--` ends the options: `jackdaw topics delete -- "$name"` and `jackdaw produce -- "$topic" "$value"` take their words as they are. In `topics` and `groups`, a name that begins with a dash must be the only name, so `topics delete -- --cluster staging t` is refused. Kafka\'s tools ignore the words after `--`.',
+    '## Repeated options',
+    "In Jackdaw's own commands and short forms, an option that takes one value refuses two different ones, as in `jackdaw find orders --key ann --key bob`. The help says which options are repeatable. Kafka's tools do what Kafka's do, so `consumer-groups` uses the first `--to-offset`, `--to-datetime` or `--from-file`.",
     '## Empty variables',
     'An option takes the next word as its value, so with `$KEY` empty, `--key $KEY --cluster staging` would lose `--cluster`. A command is refused if it would lose an option that chooses the cluster (`-b`, `--bootstrap-server`, `--bootstrap-controller`, `--cluster`, `--profile`, `--home`, and those of `copy`) or prevents a change (`--dry-run`, `--plan`, `--verify`, `--read-only`). To pass such a word as a value, write `--key=--cluster`. An empty `--home` or topic name is refused too.',
     "A [script written for Kafka](#terminals-and-scripts) keeps Kafka's behaviour. It's only refused for an empty `--home`, or if it has lost its address and would use the local cluster.",
