@@ -14,7 +14,9 @@ async function produce(topic: string, values: object[]): Promise<void> {
 
 beforeAll(async () => {
   session = newSession()
-  await session.sh('jackdaw start && jackdaw topics create times amounts dead early large -p 1')
+  await session.sh(
+    'jackdaw start && jackdaw topics create times amounts dead early large sums naive days -p 1',
+  )
   await produce('times', [{ at: '2020-01-04T10:30:00+02:00' }, { at: '2020-01-04T05:30:00-05:00' }])
   await produce('amounts', [
     { n: '1500', type: 'sale' },
@@ -59,9 +61,51 @@ test.each([
   ['consume times -e', 1],
   ['redrive times --send-to early --execute', 1],
 ])("%s fails for a time that it can't read, and selects nothing", async (command, expected) => {
-  const { code, stdout, stderr } = await session.sh(`jackdaw ${command} --where '$.at>2 days ago'`)
+  const { code, stdout, stderr } = await session.sh(`jackdaw ${command} --where '$.at>last week'`)
   expect([code, stderr]).toEqual([expected, expect.stringContaining("can't be read as one")])
   expect(stdout).not.toMatch(/2020-|Sent [1-9]/)
+})
+
+test("find goes on after values that it can't compare, fails, and its advice works", async () => {
+  const sums = ['1.234,56', '1.200.000', '1.500,00 €', 'n/a', 2000]
+  await produce(
+    'sums',
+    sums.map((sum) => ({ sum })),
+  )
+  const { code, stdout, stderr } = await find("sums '$.sum>1000'")
+  expect([code, listOffsets(stdout)]).toEqual([2, '0,4'])
+  expect(stderr.match(/^jackdaw find: .*/gm)).toEqual([
+    expect.stringContaining('$.sum is "1.200.000" at offset 1 of partition 0 of sums'),
+    expect.stringContaining("the search is incomplete, because 2 records couldn't be compared"),
+  ])
+  const again = await find(`sums '${/^ {2}(.+)/m.exec(stderr)![1]}'`)
+  expect([again.code, listOffsets(again.stdout)]).toEqual([0, '0,4'])
+})
+
+test.each(['find times', 'consume times -e'])(
+  '%s reads a time without a zone as --from does',
+  async (command) => {
+    const line = `TZ=Asia/Kolkata jackdaw ${command} --where '$.at>=2020-01-04 14:10'`
+    expect(listOffsets((await session.sh(line)).stdout)).toBe('1')
+  },
+)
+
+test.each(['find naive', 'consume naive -e', 'redrive naive --send-to early'])(
+  '%s says once that it has read a field as local time',
+  async (command) => {
+    await produce('naive', [{ at: '2020-01-04T08:50:00' }, { at: '2020-01-04T09:50:00' }])
+    const line = `TZ=Asia/Kolkata jackdaw ${command} --where '$.at<1h' --where '$.at<2h'`
+    const { code, stderr } = await session.sh(line)
+    expect([code, stderr.match(/was read as local time/g)?.length]).toEqual([0, 1])
+  },
+)
+
+test('find names the range for a day, although its midnight matches', async () => {
+  await produce('days', [{ at: '2020-01-04T00:00:00' }, { at: '2020-01-04T09:50:00' }])
+  const { stdout, stderr } = await find("days '$.at=2020-01-04'")
+  expect(listOffsets(stdout)).toBe('0')
+  const advised = /the whole day is ('.+')/.exec(stderr)![1]
+  expect(listOffsets((await find(`days ${advised}`)).stdout)).toBe('0,1')
 })
 
 test('redrive compares times as times', async () => {

@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs'
 import http from 'node:http'
 import { join } from 'node:path'
 import type { Browser } from 'playwright-core'
-import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
+import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest'
 import { hasBrowser, missingBrowser, startBrowser } from '../../support/browser.ts'
 import { runFullScreen } from '../../support/full-screen.ts'
 import { listenOnLoopback } from '../../support/private-network.ts'
@@ -96,6 +96,10 @@ test('redrive needs no registry for a condition on a header', async () => {
 
 test('top says that a search is incomplete, until the registry is back', async () => {
   const top = runFullScreen(session, `jackdaw top ${registry}`, { columns: 200 })
+  onTestFinished(async () => {
+    top.type('\x03')
+    await top.finished
+  })
   await top.until('orders')
   top.type('/orders\r\r')
   await top.until('live: following')
@@ -104,8 +108,6 @@ test('top says that a search is incomplete, until the registry is back', async (
   isRegistryUp = true
   top.type('/$.total>=13\r')
   await top.until('1 found, all records searched')
-  top.type('\x03')
-  await top.finished
 })
 
 describe.skipIf(!hasBrowser)(`in a browser${missingBrowser}`, () => {
@@ -146,6 +148,41 @@ describe.skipIf(!hasBrowser)(`in a browser${missingBrowser}`, () => {
     expect(await readPage()).not.toContain('incomplete')
   })
 
+  test("Live goes on after a value that it can't compare, and its advice works", async () => {
+    await run('jackdaw topics create weights -p 1')
+    await ui.open('/topics/weights?from=live&where=$.n>5')
+    await awaitText('Waiting for new records.')
+    await run(`jackdaw produce weights '{"n":"<b>7</b> kg"}'`)
+    await awaitText('$.n is "<b>7</b> kg" at offset 0 of partition 0 of weights')
+    await run(`jackdaw produce weights '{"n":8}'`)
+    await ui.page.locator('mark', { hasText: '8' }).waitFor()
+    expect(await readPage()).toContain("incomplete, because 1 record couldn't be compared")
+    const advised = /^ {2}(.+)/m.exec(await readPage())![1]!
+    await ui.open('/topics/weights')
+    await condition().fill(advised)
+    await awaitText('1 record · 2 scanned, 100%')
+    expect(await readPage()).not.toContain('incomplete')
+  })
+
+  test.each([
+    ['Pacific/Honolulu', '$.at>=2027-01-04 14:10', true],
+    ['Asia/Tokyo', '$.at>=2027-01-04 14:10', false],
+    ['Pacific/Honolulu', '$.at', false],
+  ])("a browser in %s with %s is told the server's zone: %s", async (timezoneId, where, isTold) => {
+    if (session.env.TZ === undefined) {
+      await run(`jackdaw produce visits '{"at":"2027-01-04T05:20:00Z"}'`)
+      session.env.TZ = 'Asia/Tokyo'
+      await ui.restart(registry)
+    }
+    const context = await browser.newContext({ timezoneId })
+    onTestFinished(() => context.close())
+    const page = await context.newPage()
+    await page.goto(new URL('/topics/visits?token=a-token-for-tests', ui.page.url()).href)
+    await page.getByLabel('Filter expression').fill(where)
+    await page.getByText('1 record · 1 scanned, 100%').waitFor({ timeout: hangTimeoutMs })
+    expect((await page.getByRole('main').innerText()).includes('Asia/Tokyo')).toBe(isTold)
+  })
+
   test('Live keeps its counts over a restart', async () => {
     await ui.restart(registry)
     await ui.open('/topics/orders?from=live&where=$.total>12')
@@ -160,10 +197,8 @@ describe.skipIf(!hasBrowser)(`in a browser${missingBrowser}`, () => {
 
   test('each bookmark of Live comes with the count of the records before it', async () => {
     await run('jackdaw topics create spread -p 4')
-    await ui.open('/topics/spread?from=live')
-    await awaitText('Waiting for new records.')
     // The stream ends right after the rows, as it does if the server is stopped at that moment.
-    await ui.page.evaluate(`{
+    await ui.page.addInitScript(`{
       const read = ReadableStreamDefaultReader.prototype.read
       ReadableStreamDefaultReader.prototype.read = async function () {
         const result = await read.call(this)
@@ -171,6 +206,8 @@ describe.skipIf(!hasBrowser)(`in a browser${missingBrowser}`, () => {
         return result
       }
     }`)
+    await ui.open('/topics/spread?from=live')
+    await awaitText('Waiting for new records.')
     await run(`for p in 0 1 2 3; do echo '{"partition":'$p',"value":"last-one"}'; done |
       jackdaw produce spread --input jsonl`)
     await awaitText('4 records scanned')
