@@ -82,7 +82,7 @@ test.each(connecting)('jackdaw $name stops before it starts the local cluster', 
     .filter(({ syntax }) => syntax.startsWith('<'))
     .map(() => topics)
   const machine = createMachine([command.name, ...operands, '--command-config', file])
-  expect(await runProgram(machine)).toBe(1)
+  expect(await runProgram(machine)).toBe(command.name === 'find' ? 2 : 1)
   expect(machine.err()).toMatch(refusal)
   expect(existsSync(home)).toBe(false)
 })
