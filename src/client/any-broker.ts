@@ -36,12 +36,12 @@ export class AnyBroker {
     )
     const usable = candidates.filter((address) => !connections.isAvoided(address))
     // A stalled broker completes the handshake, so only a response is evidence.
-    const rank = ({ address, answerCount, throttledUntil }: Connection) =>
-      connections.findHealth(address).isQuiet || throttledUntil > host.clock.monotonic()
-        ? 2
-        : answerCount === 0
-          ? 1
-          : 0
+    const rank = (connection: Connection) => {
+      const health = connections.findHealth(connection.address)
+      const isThrottled = connection.throttledUntil > host.clock.monotonic()
+      if (health.isQuiet || health.isHeld(connection) || isThrottled) return 3
+      return connection.answerCount === 0 ? 2 : Number(!connection.isIdle)
+    }
     const [open] = usable
       .flatMap((address) => connections.ifOpen(address, 'general') ?? [])
       .sort((a, b) => rank(a) - rank(b))

@@ -11,6 +11,7 @@ import type { CallOptions, Connection } from '../wire/connection.ts'
 import { AnyBroker } from './any-broker.ts'
 import { Connections, type Purpose } from './connections.ts'
 import { controllersOf } from './controllers.ts'
+import type { Delays } from './delays.ts'
 import type { Details } from './details.ts'
 import { type Leader, MetadataCache, type MetadataResponse } from './metadata-cache.ts'
 import { Outages } from './outages.ts'
@@ -31,6 +32,9 @@ export class Cluster {
   readonly cache = new MetadataCache()
   readonly outages: Outages
   readonly details: Details
+  readonly delays: Delays
+  /** Set by a live view, whose requests must not all wait behind one slow kind. */
+  keepsRequestsApart = false
   readonly #connections: Connections
   readonly #anyBroker: AnyBroker
   readonly #watched = new Set<string>()
@@ -50,6 +54,7 @@ export class Cluster {
     this.settings = clientSettings(options)
     this.#connections = new Connections(this.settings, this.cache, () => void this.#checkBrokers())
     this.details = this.#connections.details
+    this.delays = this.#connections.delays
     this.#anyBroker = new AnyBroker(this.settings, this.cache, this.#connections)
     this.outages = new Outages(this.settings, this.cache, this.#connections)
   }
@@ -86,15 +91,23 @@ export class Cluster {
     return Promise.reject(new KafkaError('NETWORK_EXCEPTION', `broker ${id} is not known`))
   }
 
+  /** Requests share the general connection until a broker has held one of a live view. */
+  choosePurpose(own: Purpose): Purpose {
+    return this.keepsRequestsApart && this.delays.hasSeenHold ? own : 'general'
+  }
+
   /**
    * Like `broker`, for a request that no other broker can answer at the moment. Throws Unavailable
    * once the broker has been out for too long. Call it right after looking the broker up.
    */
-  async requireBroker(id: number, { mayFailOver = false } = {}): Promise<Connection> {
+  async requireBroker(
+    id: number,
+    { mayFailOver = false, purpose = 'general' }: { mayFailOver?: boolean; purpose?: Purpose } = {},
+  ): Promise<Connection> {
     // If the outage only begins now, the caller first has to check for a successor.
     const wasOut = this.outages.isOut(id, mayFailOver)
     try {
-      return await this.broker(id)
+      return await this.broker(id, this.choosePurpose(purpose))
     } catch (cause) {
       const isRetriable = cause instanceof KafkaError && this.outages.shouldRetry(cause)
       if (isRetriable && wasOut && this.outages.isOut(id, mayFailOver))

@@ -11,6 +11,7 @@ import { addressText } from '../wire/address.ts'
 import { Connection } from '../wire/connection.ts'
 import { backoffMs, jitter } from './backoff.ts'
 import { controllersOf } from './controllers.ts'
+import { Delays, type Hold } from './delays.ts'
 import { Details, isBehindDetail } from './details.ts'
 import { BrokerHealth, checkIntervalMs, roundTripsAllowed, silenceMs } from './health.ts'
 import type { MetadataCache } from './metadata-cache.ts'
@@ -21,8 +22,18 @@ import { Unavailable } from './unavailable.ts'
  * A broker answers the requests of one connection in order. So a Fetch that waits for records would
  * delay a heartbeat. Fetches and requests to the coordinator have connections of their own, and
  * so do the details that can take long: the state of the quorum, the sizes of logs and reassignments.
+ * A live view adds connections for metadata, leaders and log ends if a broker is slow.
  */
-export type Purpose = 'general' | 'fetch' | 'coordinator' | 'quorum' | 'sizes' | 'reassignments'
+export type Purpose =
+  | 'general'
+  | 'metadata'
+  | 'leader'
+  | 'ends'
+  | 'fetch'
+  | 'coordinator'
+  | 'quorum'
+  | 'sizes'
+  | 'reassignments'
 
 /** While `Details.isHurried`, a detail is overdue after this long. */
 const hurriedMs = 200
@@ -46,6 +57,7 @@ export class Connections {
   /** Called after each check of the brokers, with whether one is slow or out. */
   onCheck: (isWaiting: boolean) => void = () => {}
   readonly details: Details
+  readonly delays: Delays
   readonly #settings: ClientSettings
   readonly #slots = new Map<string, Slot>()
   readonly #cache: MetadataCache
@@ -64,6 +76,7 @@ export class Connections {
     this.#settings = settings
     this.#cache = cache
     this.details = new Details(settings)
+    this.delays = new Delays(settings.host.clock)
   }
 
   findHealth(address: Address): BrokerHealth {
@@ -286,9 +299,21 @@ export class Connections {
       if (this.isAvoided(address)) this.#abandonReads(health)
       else if (health.silentMs !== null && health.wasListed) this.#onSilence()
     }
+    this.delays.noteHolds(all.flatMap((health) => this.#listHolds(health)))
     this.details.check()
     for (const connection of behindDetails.keys()) this.#hurry(connection)
     this.onCheck(all.some(({ isQuiet, isTroubled }) => isQuiet || isTroubled))
+  }
+
+  #listHolds(health: BrokerHealth): Hold[] {
+    const now = this.#settings.host.clock.monotonic()
+    return health.connections
+      .filter((connection) => !this.#probes.has(connection))
+      .filter((connection) => health.isHeld(connection) || connection.throttledUntil > now)
+      .map(({ firstAwaited }) => ({
+        brokerName: this.#formatName(health.address),
+        api: firstAwaited?.api.name,
+      }))
   }
 
   /** A consumer's fetches are no detail, and have nothing behind them. */

@@ -142,10 +142,15 @@ export class BrokerHealth {
   }
 
   /** Whether the connection has waited for longer than the distance explains, without any bytes. */
-  isOverdue(connection: Connection): boolean {
+  isHeld(connection: Connection, limitMs = probeAfterMs): boolean {
     const watched = this.#connections.get(connection)
     if (watched?.receivedBytes !== connection.receivedBytes || !connection.isWaiting) return false
-    return watched.quietMs >= Math.max(this.#overdueMs, roundTripsAllowed * (this.roundTripMs ?? 0))
+    return watched.quietMs >= Math.max(limitMs, roundTripsAllowed * (this.roundTripMs ?? 0))
+  }
+
+  /** The same with a limit that grows while the broker is merely slow. */
+  isOverdue(connection: Connection): boolean {
+    return this.isHeld(connection, this.#overdueMs)
   }
 
   /** An overdue request was only slow. A busy broker mustn't get new connections for each one. */

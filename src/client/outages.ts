@@ -34,7 +34,7 @@ export class Outages {
   /** When each broker's coordinator first and last said that it isn't ready. */
   readonly #refusals = new Map<number, { since: number; lastAt: number }>()
   #isReport = false
-  #awaitsMissing = true
+  #missingWaitMs = Number.POSITIVE_INFINITY
   #hasVerdict = false
   #isQuorumSilent = false
   #lostMajority: QuorumOutage | null = null
@@ -312,15 +312,16 @@ export class Outages {
 
   /**
    * Declares that the client only asks about partitions that it has found in the metadata. One that
-   * is missing there later has been deleted, so no call waits for it.
+   * is missing there later has been deleted, so no call waits for it longer than `waitMs`.
    */
-  treatMissingAsDeleted(): void {
-    this.#awaitsMissing = false
+  treatMissingAsDeleted(waitMs = 0): void {
+    this.#missingWaitMs = Math.min(this.#missingWaitMs, waitMs)
   }
 
   /** Null while a new topic or partition may still be on its way to the brokers. */
   findMissing(at: TopicPartition, since: number): MissingPartition | null {
-    if (this.#awaitsMissing && this.#now() - since < this.#settings.missingTimeoutMs) return null
+    const waitMs = Math.min(this.#missingWaitMs, this.#settings.missingTimeoutMs)
+    if (this.#now() - since < waitMs) return null
     return new MissingPartition(at, this.#cache.topics.get(at.topic)?.partitions.length ?? 0)
   }
 

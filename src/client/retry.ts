@@ -9,6 +9,7 @@ import { describeError } from '../protocol/describe-error.ts'
 import { type ErrorClass, KafkaError } from '../protocol/errors.ts'
 import { LostWrite } from '../wire/lost-write.ts'
 import { retryWaitMs } from './backoff.ts'
+import type { Delays } from './delays.ts'
 import { describeLastAttempt, isAnswer } from './last-attempt.ts'
 import type { Outages } from './outages.ts'
 import { failed, type Result, type Results } from './result.ts'
@@ -38,12 +39,18 @@ export type Attempt = {
   begin(): void
 }
 
-export interface Steps<K, V> {
+/** For a caller that doesn't wait for a call's slowest item. */
+export interface Progress<K, V> {
+  /** Receives each result as soon as it's final. */
+  readonly onResult?: ((item: K, result: Result<V>) => void) | undefined
+  /** Receives each error after which the item is requested again. */
+  readonly onRetry?: ((item: K, error: KafkaError) => void) | undefined
+}
+
+export interface Steps<K, V> extends Progress<K, V> {
   /** Finds each item's broker, from the cache unless `isRetry`. Without it, `send` chooses one. */
   locate?(items: readonly K[], attempt: Attempt, isRetry: boolean): Promise<Results<K, number>>
   send(items: readonly K[], attempt: Attempt, brokerId: number | null): Promise<Results<K, V>>
-  /** Receives each result as soon as it's final. */
-  readonly onResult?: ((item: K, result: Result<V>) => void) | undefined
   /** The APIs of the two steps, if Kafka's admin client names them in a timeout. */
   readonly apis?: { readonly locate: string; readonly send: string }
   /** Says why an item had no broker when the time ran out. */
@@ -53,6 +60,7 @@ export interface Steps<K, V> {
 interface Client {
   readonly settings: ClientSettings
   readonly outages: Outages
+  readonly delays: Delays
   noteError(error: KafkaError): void
 }
 
@@ -117,12 +125,14 @@ export async function retryEach<K, V>(
       const result = checkRefusal(received, shard)
       if (!result.ok && outages.shouldRetry(result.error, call.retriable, { isOfItem })) {
         lastErrors.set(item, result.error)
+        steps.onRetry?.(item, result.error)
         left.push(item)
       } else settle(item, result)
     }
     if (left.length === 0) return
     const error = lastErrors.get(left.at(-1)!)!
     client.noteError(error)
+    client.delays.noteRetry(error)
     outages.noteRetry()
     if (!(await timer.backOff(shard.tries))) return timeOut({ ...shard, items: left }, error)
     return start({ items: left, tries: shard.tries + 1, brokerId: null })

@@ -4,6 +4,7 @@ import { shareGroupDescribe } from '../../protocol/apis/share-group-describe.ts'
 import { streamsGroupDescribe } from '../../protocol/apis/streams-group-describe.ts'
 import type { Cluster } from '../cluster.ts'
 import { done, type Result } from '../result.ts'
+import type { Progress } from '../retry.ts'
 import { requestAtCoordinators } from './at-coordinators.ts'
 import {
   type DescribeAt,
@@ -25,18 +26,18 @@ export type GroupTypes = ReadonlyMap<string, string | null>
 
 type Descriptions = Map<string, Result<GroupDescription>>
 
+type DescribeOptions = TimeoutOption &
+  Progress<string, GroupDescription> &
+  Pick<DescribeAt, 'allowsAnyProtocol'> & { readonly types?: GroupTypes }
+
 /** A group that does not exist has the result that `describeGroups` gives it. */
 export function describeAnyGroups(
   cluster: Cluster,
   groupIds: readonly string[],
-  {
-    timeoutMs,
-    allowsAnyProtocol = false,
-    types,
-  }: TimeoutOption & Pick<DescribeAt, 'allowsAnyProtocol'> & { readonly types?: GroupTypes } = {},
+  { timeoutMs, allowsAnyProtocol = false, types, onResult, onRetry }: DescribeOptions = {},
 ): Promise<Descriptions> {
   const call = { callName: 'describeConsumerGroups', api: 'CONSUMER_GROUP_DESCRIBE', timeoutMs }
-  return requestAtCoordinators(cluster, call, groupIds, (at) =>
+  return requestAtCoordinators(cluster, { ...call, onResult, onRetry }, groupIds, (at) =>
     describeByType({ ...at, allowsAnyProtocol }, types),
   )
 }

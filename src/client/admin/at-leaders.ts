@@ -31,6 +31,7 @@ export function requestAtLeaders<P extends TopicPartition, V>(
   }
   const owners: Owners<P> = {
     api: 'METADATA',
+    purpose: 'leader',
     retriable: ['leaderChange', 'replicaOffline', 'unknownTopic', 'noResponse'],
     async locate(some, attempt, isRetry) {
       // Only a working leader is taken from the cache. Bad news has to be current.

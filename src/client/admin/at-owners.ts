@@ -2,17 +2,20 @@
 import type { ErrorClass } from '../../protocol/errors.ts'
 import type { Connection } from '../../wire/connection.ts'
 import type { Cluster } from '../cluster.ts'
+import type { Purpose } from '../connections.ts'
 import { done, failed, type Result, type Results } from '../result.ts'
-import { type Attempt, type Call, retryEach, type Steps } from '../retry.ts'
+import { type Attempt, type Call, type Progress, retryEach, type Steps } from '../retry.ts'
 import { Unavailable } from '../unavailable.ts'
 
-export type OwnedCall<K, V> = Call & Pick<Steps<K, V>, 'onResult'> & { readonly api?: string }
+export type OwnedCall<K, V> = Call & Progress<K, V> & { readonly api?: string }
 
 export interface Owners<K> extends Pick<Steps<K, never>, 'explain'> {
   /** The request that finds the owners. */
   readonly api?: string
   /** The errors after which an item is located and requested again. */
   readonly retriable: readonly ErrorClass[]
+  /** The connection that a live view may give these requests. */
+  readonly purpose?: Purpose
   readonly locate: NonNullable<Steps<K, never>['locate']>
   /** Whether another broker could take over if the item's owner is dead. */
   mayFailOver(item: K): boolean
@@ -34,10 +37,12 @@ export function requestAtOwners<K, V>(
   return retryEach<K, V>(cluster, { ...call, retriable }, items, {
     ...owners,
     onResult: call.onResult,
+    onRetry: call.onRetry,
     ...(owners.api && call.api && { apis: { locate: owners.api, send: call.api } }),
     async send(some, attempt, id) {
       const mayFailOver = some.some((item) => owners.mayFailOver(item))
-      const connection = await cluster.requireBroker(id!, { mayFailOver })
+      const { purpose = 'general' } = owners
+      const connection = await cluster.requireBroker(id!, { mayFailOver, purpose })
       attempt.begin()
       return request(connection, some, attempt, id!)
     },

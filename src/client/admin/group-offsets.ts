@@ -13,6 +13,7 @@ import {
   topicsToCommit,
 } from '../committed.ts'
 import { done, errorOf, failed, type Result, resultOf } from '../result.ts'
+import type { Progress } from '../retry.ts'
 import { partitionKey, requestTopics, type TopicPartition } from '../topic-partition.ts'
 import { requestAtCoordinators } from './at-coordinators.ts'
 import { sendListGroups } from './list-groups.ts'
@@ -28,13 +29,20 @@ export type GroupOffset = TopicPartition & { result: Result<CommittedOffset> }
 export async function groupOffsets(
   cluster: Cluster,
   groups: ReadonlyMap<string, readonly TopicPartition[] | null>,
-  { timeoutMs, requireStable = false }: TimeoutOption & { requireStable?: boolean } = {},
+  {
+    timeoutMs,
+    requireStable = false,
+    onResult,
+    onRetry,
+  }: TimeoutOption & Progress<string, GroupOffset[]> & { requireStable?: boolean } = {},
 ): Promise<Map<string, Result<GroupOffset[]>>> {
   const call = {
     callName: 'listConsumerGroupOffsets',
     api: 'OFFSET_FETCH',
     timeoutMs,
     retriable: ['pendingTransaction'] as const,
+    onResult,
+    onRetry,
   }
   return requestAtCoordinators(cluster, call, groups.keys(), ({ connection, groupIds }) =>
     fetchCommitted(

@@ -7,6 +7,7 @@ import type { Connection } from '../../wire/connection.ts'
 import type { Cluster } from '../cluster.ts'
 import { PartitionMap } from '../partition-map.ts'
 import { failed, type Result, resultOf } from '../result.ts'
+import type { Progress } from '../retry.ts'
 import {
   partitionKey,
   requestTopics,
@@ -14,7 +15,6 @@ import {
   withoutRepeats,
 } from '../topic-partition.ts'
 import { requestAtLeaders } from './at-leaders.ts'
-import type { OwnedCall } from './at-owners.ts'
 import type { TimeoutOption } from './topics.ts'
 
 /** A timestamp in milliseconds, or a special offset. */
@@ -57,12 +57,10 @@ export async function listOffsets<P extends PartitionOffsetSpec>(
     timeoutMs,
     isolationLevel = 'read_uncommitted',
     onResult,
-  }: TimeoutOption & { isolationLevel?: IsolationLevel } & Pick<
-      OwnedCall<P, OffsetFound>,
-      'onResult'
-    > = {},
+    onRetry,
+  }: TimeoutOption & { isolationLevel?: IsolationLevel } & Progress<P, OffsetFound> = {},
 ): Promise<Map<P, Result<OffsetFound>>> {
-  const call = { callName: 'listOffsets', api: 'LIST_OFFSETS', timeoutMs, onResult }
+  const call = { callName: 'listOffsets', api: 'LIST_OFFSETS', timeoutMs, onResult, onRetry }
   return requestAtLeaders(cluster, call, partitions, async (connection, some, attempt) => {
     const results = new Map<P, Result<OffsetFound>>()
     const supported: P[] = []

@@ -8,6 +8,7 @@ import { AbortedTransactions } from '../consumer/aborted-transactions.ts'
 import { fetchRequest, responsesByPartition } from '../consumer/fetch-request.ts'
 import { RecordRun } from '../consumer/record-run.ts'
 import { done, type Results, resultOf } from '../result.ts'
+import type { Progress } from '../retry.ts'
 import { partitionKey, type TopicPartition, withoutRepeats } from '../topic-partition.ts'
 import { requestAtLeaders } from './at-leaders.ts'
 import type { IsolationLevel } from './offsets.ts'
@@ -49,9 +50,14 @@ export async function recordTimes<P extends RecordPosition>(
 export function findFirstRecords<P extends RecordPosition>(
   cluster: Cluster,
   positions: readonly P[],
-  { timeoutMs, isolationLevel }: TimeoutOption & { readonly isolationLevel: IsolationLevel },
+  {
+    timeoutMs,
+    isolationLevel,
+    onResult,
+  }: TimeoutOption &
+    Pick<Progress<P, FirstRecord>, 'onResult'> & { readonly isolationLevel: IsolationLevel },
 ): Promise<Results<P, FirstRecord>> {
-  const call = { callName: 'recordTimes', api: 'FETCH', timeoutMs }
+  const call = { callName: 'recordTimes', api: 'FETCH', timeoutMs, onResult }
   return requestAtLeaders(cluster, call, positions, async (connection, ofLeader) => {
     // A request may name each partition only once, but several groups can read it.
     const rounds = [...withoutRepeats(ofLeader)]

@@ -7,6 +7,7 @@ import { shareGroupDescribe } from '../../protocol/apis/share-group-describe.ts'
 import type { ResponseOf } from '../../protocol/schema.ts'
 import type { Cluster } from '../cluster.ts'
 import { type Result, resultOf } from '../result.ts'
+import type { Progress } from '../retry.ts'
 import { byTopic, partitionKey, type TopicPartition } from '../topic-partition.ts'
 import { NotYet } from '../unavailable.ts'
 import { type AtCoordinator, requestAtCoordinators } from './at-coordinators.ts'
@@ -76,11 +77,17 @@ export type ShareOffset = TopicPartition & {
 export async function shareGroupOffsets(
   cluster: Cluster,
   groupIds: readonly string[],
-  { timeoutMs, needsAll = false, keepsFailed = false }: TimeoutOption & OnErrors = {},
+  {
+    timeoutMs,
+    needsAll = false,
+    keepsFailed = false,
+    onResult,
+    onRetry,
+  }: TimeoutOption & OnErrors & Progress<string, ShareOffset[]> = {},
 ): Promise<Map<string, Result<ShareOffset[]>>> {
   const call = { callName: 'listShareGroupOffsets', api: 'DESCRIBE_SHARE_GROUP_OFFSETS', timeoutMs }
   const { host, retryBackoffMaxMs } = cluster.settings
-  return requestAtCoordinators(cluster, call, groupIds, async (at) => {
+  return requestAtCoordinators(cluster, { ...call, onResult, onRetry }, groupIds, async (at) => {
     const groups = at.groupIds.map((groupId) => ({ groupId, topics: null }))
     const deadline = host.clock.monotonic() + at.attempt.leftMs
     const send = () => at.connection.call(describeOffsetsApi, { groups })
