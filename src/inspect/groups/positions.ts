@@ -59,19 +59,27 @@ export type ProgressOptions = {
   readonly rangesOf?: ReadonlySet<string> | undefined
 }
 
-export async function readShareProgress(
+export function readDeliveryAnswers(
   cluster: Cluster,
   groupIds: readonly string[],
-  { timeoutMs, rangesMax = 0, rangesOf }: ProgressOptions = {},
-): Promise<Map<string, Result<ShareProgress>>> {
-  if (groupIds.length === 0) return new Map()
+  { rangesMax = 0, rangesOf }: ProgressOptions,
+): Promise<DeliveryAnswers> {
   const requests = groupIds.map((groupId) => ({
     groupId,
     rangesMax: rangesOf === undefined || rangesOf.has(groupId) ? rangesMax : 0,
   }))
+  return requestAtAllBrokers(cluster, (connection) => sendDescribeDeliveries(connection, requests))
+}
+
+export async function readShareProgress(
+  cluster: Cluster,
+  groupIds: readonly string[],
+  options: ProgressOptions = {},
+): Promise<Map<string, Result<ShareProgress>>> {
+  if (groupIds.length === 0) return new Map()
   const [stored, answers] = await Promise.all([
-    shareGroupOffsets(cluster, groupIds, { timeoutMs, keepsFailed: true }),
-    requestAtAllBrokers(cluster, (connection) => sendDescribeDeliveries(connection, requests)),
+    shareGroupOffsets(cluster, groupIds, { timeoutMs: options.timeoutMs, keepsFailed: true }),
+    readDeliveryAnswers(cluster, groupIds, options),
   ])
   return new Map(
     [...stored].map(([group, result]) => [

@@ -8,8 +8,12 @@ import {
   findFirstRecords,
   type RecordPosition,
 } from '../../client/admin/record-times.ts'
+import { done, type Results } from '../../client/result.ts'
+import type { Progress } from '../../client/retry.ts'
 import { keyOf } from '../../client/topic-partition.ts'
+import { Unanswered } from '../../client/unavailable.ts'
 import type { Denials } from '../denials.ts'
+import type { Answers } from './answers.ts'
 import type { Log } from './logs.ts'
 import type { LagSource } from './offsets.ts'
 
@@ -28,9 +32,12 @@ export type Lookup = RecordPosition & {
 }
 
 export type Found = {
-  /** The first record at the lookup's isolation level. */
-  readonly first: FirstRecord
-  /** That record's, or else that of the first record of an open transaction. */
+  /** The first record at the lookup's isolation level. Null if its fetch is late. */
+  readonly first: FirstRecord | null
+  /**
+   * That record's, or else that of the first record of an open transaction. If the fetch is late,
+   * it's that of the group's previous position.
+   */
   readonly timestamp: bigint | null
 }
 
@@ -41,13 +48,18 @@ type Memory = {
   first: FirstRecord | null
 }
 
+/** A live view may get the answer to a group's earlier search. */
+type Searched = { readonly from: bigint; readonly version: string; readonly first: FirstRecord }
+
 export class FirstRecords {
   readonly #source: LagSource
   readonly #denials: Denials
+  readonly #answers: Answers
   readonly #memories = new Map<string, Memory>()
   #prunedAt = 0
 
-  constructor(source: LagSource, denials: Denials) {
+  constructor(source: LagSource, denials: Denials, answers: Answers) {
+    this.#answers = answers
     this.#denials = denials
     this.#source = source
   }
@@ -74,7 +86,13 @@ export class FirstRecords {
       if (memory.first?.timestamp == null && from < log.stable) searches.set(lookup, from)
     }
     const unstable = new Map<L, bigint>()
-    for (const [lookup, first] of await this.#search(searches)) {
+    const found = new Map<L, Found>()
+    for (const [lookup, searched] of await this.#search(searches)) {
+      const { first } = searched
+      if (first === null) {
+        found.set(lookup, searched)
+        continue
+      }
       const { stable } = lookup.log
       const isStable = lookup.isolationLevel === 'read_committed' || first.offset < stable
       memories.get(lookup)!.first = isStable ? first : { offset: stable, timestamp: null }
@@ -87,7 +105,6 @@ export class FirstRecords {
     }
     // These aren't remembered, because the transaction may yet be aborted.
     const open = await this.#search(unstable, 'read_uncommitted')
-    const found = new Map<L, Found>()
     for (const [lookup, { first }] of memories) {
       if (first === null) continue
       found.set(lookup, {
@@ -98,33 +115,70 @@ export class FirstRecords {
     return found
   }
 
-  /** Groups at the same offset share a fetch. */
   async #search<L extends Lookup>(
     offsets: ReadonlyMap<L, bigint>,
     level?: IsolationLevel,
-  ): Promise<Map<L, FirstRecord>> {
-    const { cluster, timeoutMs } = this.#source
-    const found = new Map<L, FirstRecord>()
+  ): Promise<Map<L, Found>> {
+    const found = new Map<L, Found>()
     const searchAt = async (isolationLevel: IsolationLevel) => {
-      const positions = new Map<string, RecordPosition & { lookups: L[] }>()
-      for (const [lookup, offset] of offsets) {
-        if ((level ?? lookup.isolationLevel) !== isolationLevel) continue
-        const { topic, partition } = lookup
-        if (this.#denials.find('fetch', topic) !== null) continue
-        const key = `${keyOf(lookup)} ${offset}`
-        if (!positions.has(key)) positions.set(key, { topic, partition, offset, lookups: [] })
-        positions.get(key)!.lookups.push(lookup)
-      }
-      if (positions.size === 0) return
-      const options = { timeoutMs, isolationLevel }
-      const results = await findFirstRecords(cluster, [...positions.values()], options)
-      for (const [{ topic, lookups }, result] of results) {
-        if (result.ok) for (const lookup of lookups) found.set(lookup, result.value)
-        else this.#denials.note(result.error, 'fetch', topic)
+      const lookups = [...offsets.keys()].filter(
+        (lookup) =>
+          (level ?? lookup.isolationLevel) === isolationLevel &&
+          this.#denials.find('fetch', lookup.topic) === null,
+      )
+      const results = await this.#answers.ask<L, Searched>(lookups, {
+        name: `records ${level ?? 'own'}`,
+        identify: (lookup) => `${keyOf(lookup)} ${lookup.group}`,
+        send: (due, progress) => this.#fetch(due, offsets, isolationLevel, progress),
+      })
+      for (const [lookup, result] of results) {
+        if (!result.ok) {
+          this.#denials.note(result.error, 'fetch', lookup.topic)
+          if (result.error instanceof Unanswered)
+            found.set(lookup, { first: null, timestamp: null })
+          continue
+        }
+        const { from, version, first } = result.value
+        const isSameLog = version === lookup.version
+        found.set(lookup, {
+          first: isSameLog && from === offsets.get(lookup) ? first : null,
+          timestamp: isSameLog && from <= offsets.get(lookup)! ? first.timestamp : null,
+        })
       }
     }
     await Promise.all([searchAt('read_committed'), searchAt('read_uncommitted')])
     return found
+  }
+
+  /** Groups at the same offset share a fetch. */
+  async #fetch<L extends Lookup>(
+    lookups: readonly L[],
+    offsets: ReadonlyMap<L, bigint>,
+    isolationLevel: IsolationLevel,
+    { onResult }: Progress<L, Searched>,
+  ): Promise<Results<L, Searched>> {
+    const { cluster, timeoutMs } = this.#source
+    const positions = new Map<string, RecordPosition & { lookups: L[] }>()
+    for (const lookup of lookups) {
+      const { topic, partition } = lookup
+      const offset = offsets.get(lookup)!
+      const key = `${keyOf(lookup)} ${offset}`
+      if (!positions.has(key)) positions.set(key, { topic, partition, offset, lookups: [] })
+      positions.get(key)!.lookups.push(lookup)
+    }
+    const results: Results<L, Searched> = new Map()
+    await findFirstRecords(cluster, [...positions.values()], {
+      timeoutMs,
+      isolationLevel,
+      onResult({ offset: from, lookups: alike }, found) {
+        for (const lookup of alike) {
+          const { version } = lookup
+          results.set(lookup, found.ok ? done({ from, version, first: found.value }) : found)
+          onResult?.(lookup, results.get(lookup)!)
+        }
+      },
+    })
+    return results
   }
 
   #prune(now: number): void {
