@@ -74,6 +74,7 @@ const thorough = [
   'test/registry/core/random.test.ts',
   'test/sim/**/*.test.ts',
   'test/transcripts/*.test.ts',
+  'test/inspect/current/*.test.ts',
   'test/inspect/messages/plan.test.ts',
 ]
 

@@ -7,28 +7,24 @@ import { groupDigits } from '../../../../base/format.ts'
 import { terminalText } from '../../../../base/terminal-text.ts'
 import { describeMissingDetail } from '../../../../client/details.ts'
 import type { QuorumOutage } from '../../../../client/quorum-outage.ts'
+import { within } from '../../../../client/within.ts'
 import { textOf } from '../../../../compat/exceptions.ts'
 import { refused } from '../../../../compat/tool-error.ts'
 import { pause } from '../../../../host/clock.ts'
 import { checkQuorum } from '../../../../inspect/check-quorum.ts'
 import { Denials } from '../../../../inspect/denials.ts'
 import { formatOutage } from '../../../../inspect/judgment.ts'
+import { findOverdueMs } from '../../../../inspect/lag/answers.ts'
 import { type Limits, listExcesses } from '../../../../inspect/lag/limits.ts'
 import { failureOf } from '../../../../inspect/lag/offsets.ts'
-import { type LagSample, LagSampler } from '../../../../inspect/lag/sampler.ts'
-import {
-  type GroupLag,
-  GroupTracker,
-  type LagReport,
-  LagTracker,
-} from '../../../../inspect/lag/tracker.ts'
+import { type GroupLag, GroupTracker, type LagReport } from '../../../../inspect/lag/tracker.ts'
 import { isErrorIn, KafkaError } from '../../../../protocol/errors.ts'
 import { isGate } from '../../../groups/checks.ts'
 import type { Run } from '../../../groups/requests.ts'
 import type { Options } from '../../../options/options.ts'
 import { warnAboutData } from '../../../output/data-warning.ts'
 import { shows } from '../../../output/display.ts'
-import { chosenForm, isScreen } from '../../../output/form.ts'
+import { chosenForm } from '../../../output/form.ts'
 import { describeMissing } from '../../../output/gaps.ts'
 import { jsonLine } from '../../../output/json.ts'
 import { getWidth, wrapProse } from '../../../output/prose.ts'
@@ -39,35 +35,32 @@ import { commandName, exitCodeOf, type Machine, type Signal } from '../../../run
 import { durationMs } from '../../../time/duration.ts'
 import type { ConsumerGroupsOption } from '../declaration.ts'
 import { formatLagScreen } from '../describe/lag-table.ts'
+import { measureCurrent } from './current.ts'
 import { lagJson } from './json.ts'
+import {
+  createMeter,
+  isForScreen,
+  type Measurement,
+  type Meter,
+  withoutFigures,
+} from './measure.ts'
 import { listMissing } from './missing.ts'
 import { prometheusText } from './prometheus.ts'
-import {
-  confirmScope,
-  formatNoGroups,
-  formatNoPartitions,
-  formatTopicFallback,
-  type LagScope,
-  listUnmeasured,
-  sampleScope,
-} from './scope.ts'
+import { confirmScope, formatNoGroups, formatNoPartitions, listUnmeasured } from './scope.ts'
 import { formatWarnings, lagText, lagTextWithin } from './text.ts'
-
-type Measurement = {
-  readonly report: LagReport
-  readonly scope: LagScope
-  readonly sample: LagSample
-}
-/** A confirmed measurement stands alone, so it has no rates. */
-type Measure = (options: { mustConfirm: boolean }) => Promise<Measurement>
 
 export async function lag(request: Run): Promise<number> {
   const { options, machine } = request
-  const measure = createMeasure(request)
-  if (options.has('watch')) return watch(request, measure)
-  if (options.has('until-lag')) return until(request, measure)
+  const meter = createMeter(request)
+  if (options.has('watch')) return watch(request, meter)
+  if (options.has('until-lag')) return until(request, meter)
   const limits = limitsOf(options)
-  const measurement = await measure({ mustConfirm: isGate(request) })
+  const begin = () => meter.measure({ mustConfirm: isGate(request) })
+  const passes = (found: Measurement) =>
+    listViolations(found, limits, request).length + listGaps(found).length === 0
+  const measurement = await (isGate(request)
+    ? measureCurrent({ cluster: request.admin.cluster, meter, begin, passes })
+    : begin())
   const { groups } = measurement.report
   const violations = listViolations(measurement, limits, request)
   const gaps = listGaps(measurement)
@@ -91,48 +84,6 @@ export function warn(lines: readonly string[], machine: Machine): void {
     else machine.stderr.write(`${terminalText(line)}\n`)
   }
 }
-
-/** Selects the groups each time, because they can appear while the command waits. */
-function createMeasure(request: Run): Measure {
-  const { admin, machine } = request
-  const readsGaps = isForScreen(request)
-  const sampler = new LagSampler(admin, { readsRetention: true, readsGaps })
-  let tracker = new LagTracker()
-  let hasReportedTopic = false
-  return async (options) => {
-    const { scope, sample } = await sampleScope(request, sampler, options)
-    const { groupIds, isTopicName, topics } = scope
-    const isFallback = isTopicName && topics.length > 0 && (groupIds.length > 0 || scope.isDenied)
-    if (isFallback && !hasReportedTopic) {
-      hasReportedTopic = true
-      machine.stderr.write(`${formatTopicFallback(scope)}\n`)
-    }
-    // If no group could be read, only metrics have something to say: they count those groups.
-    const { error = null } = sample.groups[0] ?? {}
-    if (error !== null && sample.groups.every((group) => group.error !== null)) {
-      const isCounted = request.options.text('output') === 'prometheus' && error.fate !== 'final'
-      if (!isCounted || !admin.cluster.cache.brokers.size) throw failureOf(admin, error, 'groups')
-    }
-    // The user may be waiting for a group that is named after its topic.
-    const isAwaited = isTopicName && groupIds.length === 0
-    if (options.mustConfirm) tracker = new LagTracker()
-    const taken = isAwaited ? await sampler.sample(topics) : sample
-    const isMarked = readsGaps && !request.options.has('watch')
-    return { scope, sample: taken, report: tracker.add(isMarked ? omitGaps(taken) : taken) }
-  }
-}
-
-/** A gate counts offsets, and decides at a terminal as it does in a pipe. */
-const omitGaps = ({ at, groups }: LagSample): LagSample => ({
-  at,
-  groups: groups.map((group) => ({
-    ...group,
-    rows: group.rows.map((row) => ({ ...row, topicGaps: undefined })),
-  })),
-})
-
-const isForScreen = ({ options, machine }: Run): boolean =>
-  options.text('output') !== 'prometheus' && isScreen(chosenForm(options, machine), machine)
 
 /** What couldn't be measured. */
 const listGaps = ({ report, scope }: Measurement): string[] =>
@@ -261,35 +212,62 @@ function positive(options: Options<ConsumerGroupsOption>, name: ConsumerGroupsOp
   throw refused(`--${name} must be a positive integer, not "${value}"`)
 }
 
-async function watch(request: Run, measure: Measure): Promise<number> {
+/** Figures that a measurement hasn't replaced in time are shown as unknown, whatever it waits for. */
+async function watch(request: Run, { sampler, measure }: Meter): Promise<number> {
   const { options, machine } = request
-  const { stdout, stderr, clock } = machine
+  const { clock } = machine
   const intervalMs = intervalOf(options)
   const untilSignal = listenForSignal(machine)
-  const drawn = isInPlace(options, machine) ? redrawn() : inTurn
-  let reported: readonly string[] = []
+  const show = createWatchScreen(request)
   const { cluster } = request.admin
+  cluster.keepsRequestsApart = true
   const denials = new Denials(clock)
-  for (;;) {
-    const look = await untilSignal(lookOnce(() => measure({ mustConfirm: false })))
-    if (typeof look === 'string') return exitCodeOf[look]
-    const judgment = await untilSignal(checkQuorum(cluster, { denials }))
-    if (typeof judgment === 'string') return exitCodeOf[judgment]
-    cluster.outages.warnOfQuorum(judgment.outage)
-    if (look.ok) {
-      // One write for the whole screen prevents flicker.
-      stdout.write(drawn(shown(look, request, judgment.outage)))
-      const gaps = isInPlace(options, machine)
-        ? []
-        : [...listGaps(look), ...listMissingDetails(request.admin)]
-      warn(
-        gaps.filter((gap) => !reported.includes(gap)),
-        machine,
-      )
-      reported = gaps
-    } else stderr.write(`${look.why}; retrying\n`)
+  const lookAround = async () => {
+    const look = await lookOnce(() => measure({ mustConfirm: false }))
+    const { outage } = await checkQuorum(cluster, { denials })
+    cluster.outages.warnOfQuorum(outage)
+    return { look, outage }
+  }
+  for (let isFirst = true; ; isFirst = false) {
+    const [dueAt, overdueMs] = [clock.monotonic(), findOverdueMs(cluster)]
+    // With a long interval, there is never a recent answer to go on with.
+    const hasRecent = !isFirst && intervalMs < overdueMs
+    sampler.answers.patience = hasRecent ? 'moment' : 'first'
+    const looking = lookAround()
+    for (let waitMs = hasRecent ? overdueMs : overdueMs + lastStepsMs; ; waitMs = intervalMs) {
+      const found = await untilSignal(within(clock, waitMs, looking))
+      if (typeof found === 'string') return exitCodeOf[found]
+      if (found.ended) {
+        show(found.value.look, found.value.outage)
+        break
+      }
+      const error = cluster.delays.explain(dueAt)
+      show({ ok: false, why: error.message, error }, null)
+    }
     const signal = await untilSignal(pause(clock, intervalMs))
     if (signal !== undefined) return exitCodeOf[signal]
+  }
+}
+
+/** A measurement that has waited for a request until it was overdue gets this long to finish. */
+const lastStepsMs = 2000
+
+function createWatchScreen(request: Run): (look: Look, outage: QuorumOutage | null) => void {
+  const { options, machine, admin } = request
+  const isRedrawn = isInPlace(options, machine)
+  const drawn = isRedrawn ? redrawn() : inTurn
+  let last: Measurement | null = null
+  let reported: readonly string[] = []
+  return (look, outage) => {
+    last = look.ok ? look : last && withoutFigures(last, look.error, machine.clock.now())
+    // One write for the whole screen prevents flicker.
+    if (last !== null) machine.stdout.write(drawn(shown(last, request, outage)))
+    if (last !== null && isRedrawn) return
+    const lines = look.ok ? [...listGaps(look), ...listMissingDetails(admin)] : [look.why]
+    const news = lines.filter((line) => !reported.includes(line))
+    reported = lines
+    if (look.ok) warn(news, machine)
+    else if (news.length > 0) machine.stderr.write(`${look.why}; retrying\n`)
   }
 }
 
@@ -316,7 +294,9 @@ function listenForSignal({ onSignal }: Machine): <T>(work: Promise<T>) => Promis
     })
 }
 
-type Look = ({ readonly ok: true } & Measurement) | { readonly ok: false; readonly why: string }
+type Look =
+  | ({ readonly ok: true } & Measurement)
+  | { readonly ok: false; readonly why: string; readonly error: KafkaError }
 
 /** A retriable error, such as a broker that is down, does not end `--watch` and `--until-lag`. */
 async function lookOnce(measure: () => Promise<Measurement>): Promise<Look> {
@@ -325,7 +305,7 @@ async function lookOnce(measure: () => Promise<Measurement>): Promise<Look> {
   } catch (error) {
     for (let cause = error; cause instanceof Error; cause = cause.cause) {
       if (cause instanceof KafkaError && cause.fate !== 'final') {
-        return { ok: false, why: textOf(cause) ?? cause.error }
+        return { ok: false, why: textOf(cause) ?? cause.error, error: cause }
       }
     }
     throw error
@@ -335,7 +315,8 @@ async function lookOnce(measure: () => Promise<Measurement>): Promise<Look> {
 export const formatTimeout = (timeoutMs: number): string =>
   `not reached within ${timeoutMs} ms (--timeout)`
 
-async function until(request: Run, measure: Measure): Promise<number> {
+async function until(request: Run, meter: Meter): Promise<number> {
+  const { measure } = meter
   const { options, admin, machine } = request
   const { clock, stdout } = machine
   const limits = parseAwaitedLimits(options)
@@ -354,8 +335,10 @@ async function until(request: Run, measure: Measure): Promise<number> {
     const scope = await confirmScope(request, measurement.scope)
     return scope === null ? measure({ mustConfirm: true }) : { ...measurement, scope }
   }
+  const passes = (measurement: Measurement) => listObstacles(measurement).length === 0
+  const gate = { cluster: admin.cluster, meter, begin: poll, passes }
   for (;;) {
-    const look = await untilSignal(lookOnce(poll))
+    const look = await untilSignal(lookOnce(() => measureCurrent(gate)))
     if (typeof look === 'string') return exitCodeOf[look]
     // Waiting doesn't help against a denied permission.
     const errors = look.ok ? look.report.groups.flatMap((group) => [group, ...group.rows]) : []

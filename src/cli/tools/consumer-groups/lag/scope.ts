@@ -4,7 +4,9 @@ import { UserError } from '../../../../base/user-error.ts'
 import { describeAnyGroups } from '../../../../client/admin/any-groups.ts'
 import { type GroupListing, listGroups, readsTopics } from '../../../../client/admin/list-groups.ts'
 import { knowTopics } from '../../../../client/know-topics.ts'
+import { orThrow } from '../../../../client/result.ts'
 import type { TopicPartition } from '../../../../client/topic-partition.ts'
+import type { Answers } from '../../../../inspect/lag/answers.ts'
 import { type LagSample, LagSampler } from '../../../../inspect/lag/sampler.ts'
 import { isToolGroup } from '../../../../inspect/tool-groups.ts'
 import { topicNameFault } from '../../../../protocol/names.ts'
@@ -39,12 +41,12 @@ export type Measurement = { readonly scope: LagScope; readonly sample: LagSample
 export async function sampleScope(
   run: Run,
   sampler: LagSampler,
-  { mustConfirm = false } = {},
+  list: () => Promise<Listing> = () => listWanted(run, { mustConfirm: false }),
 ): Promise<Measurement> {
   const { options, admin } = run
   const topics = options.all('topic')
   if (options.has('all-groups'))
-    return sampleAll(run, sampler, { topics, isTopicName: false, mustConfirm })
+    return sampleAll(sampler, await list(), { topics, isTopicName: false })
   const groupIds = options.all('group')
   const includes = buildFilter(topics)
   const sample = await sampler.sample(groupIds, { includes })
@@ -54,7 +56,7 @@ export async function sampleScope(
   const isTopicName =
     mayBeTopic(run) && (state === 'Dead' || isDenied) && (await isTopic(admin, groupIds[0]!))
   if (isTopicName && !isGate(run)) {
-    const ofTopic = await sampleAll(run, sampler, { topics: groupIds, isTopicName })
+    const ofTopic = await sampleAll(sampler, await list(), { topics: groupIds, isTopicName })
     return { ...ofTopic, scope: { ...ofTopic.scope, isDenied } }
   }
   return { sample, scope: { groupIds, topics, includes, isTopicName, unlisted: [] } }
@@ -86,7 +88,30 @@ export async function confirmScope(run: Run, scope: LagScope): Promise<LagScope 
   return hasAll ? { ...rest, unlisted, doubt } : null
 }
 
-async function listWanted({ options, admin }: Run, { mustConfirm }: { mustConfirm: boolean }) {
+type Listing = Pick<LagScope, 'unlisted'> & {
+  readonly listed: readonly GroupListing[]
+  readonly doubt: string | null
+  readonly isConfirmed: boolean
+}
+
+type ListOptions = { readonly mustConfirm: boolean }
+
+/** While a list is overdue, a watch goes on with the groups that it knows. */
+export function createLister(
+  run: Run,
+  answers: Answers,
+): (options: ListOptions) => Promise<Listing> {
+  let last: Listing | null = null
+  return async (options) => {
+    const found = await answers.askOnce('groups', () => listWanted(run, options))
+    if (found.ok) last = found.value
+    if (found.ok || last === null || found.error.fate === 'final') return orThrow(found)
+    const listed = last.listed.map((group) => ({ ...group, state: null }))
+    return { ...last, listed, unlisted: [toMissing({ part: 'some groups' }, found.error)] }
+  }
+}
+
+async function listWanted({ options, admin }: Run, { mustConfirm }: ListOptions): Promise<Listing> {
   const { cluster, timeoutMs } = admin
   const { groups, errors, doubt } = await listGroups(cluster, { timeoutMs, mustConfirm })
   const isWanted = (group: GroupListing) => {
@@ -94,19 +119,14 @@ async function listWanted({ options, admin }: Run, { mustConfirm }: { mustConfir
     return isOfAnyType(options) ? readsTopics(group) : isConsumerGroup(group)
   }
   const unlisted = errors.map((error) => toMissing({ part: 'some groups' }, error))
-  return { listed: groups.filter(isWanted), unlisted, doubt }
+  return { listed: groups.filter(isWanted), unlisted, doubt, isConfirmed: mustConfirm }
 }
 
 async function sampleAll(
-  run: Run,
   sampler: LagSampler,
-  {
-    topics,
-    isTopicName,
-    mustConfirm = false,
-  }: Pick<LagScope, 'topics' | 'isTopicName'> & { readonly mustConfirm?: boolean },
+  { listed, unlisted, doubt, isConfirmed }: Listing,
+  { topics, isTopicName }: Pick<LagScope, 'topics' | 'isTopicName'>,
 ): Promise<Measurement> {
-  const { listed, unlisted, doubt } = await listWanted(run, { mustConfirm })
   const includes = buildFilter(topics)
   const isByTopic = topics.length > 0
   const all = await sampler.sample(
@@ -131,7 +151,7 @@ async function sampleAll(
       isTopicName,
       unlisted,
       doubt,
-      ...(!mustConfirm && { provisionalIds: new Set(listed.map(({ groupId }) => groupId)) }),
+      ...(!isConfirmed && { provisionalIds: new Set(listed.map(({ groupId }) => groupId)) }),
     },
   }
 }
