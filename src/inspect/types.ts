@@ -90,6 +90,8 @@ export interface TopicView {
   /** The size of all replicas on disk. */
   readonly bytes: bigint | null
   readonly recordsPerSecond: number | null
+  /** Set if some partition couldn't be measured, so that the true rate may be higher. */
+  readonly isRateLowerBound?: boolean
   /** Records per second in the last minutes, oldest first. Null where nothing was measured. */
   readonly rates: readonly (number | null)[]
   /** The number of partitions with a replica that is not in sync. */
@@ -179,6 +181,8 @@ export interface GroupDetail {
   /** Empty if the group has no assignor yet. */
   readonly assignor: string
   readonly coordinator: number | null
+  /** Set if `members` are those of an earlier measurement. */
+  readonly isOld?: boolean
   /** Null if its members stay, or if nothing is known of them. */
   readonly churn: Churn | null
   readonly members: readonly MemberView[]

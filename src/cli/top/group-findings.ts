@@ -1,14 +1,14 @@
 /** Runs `jackdaw why` on a group for as long as its view is open. */
 import { Cluster } from '../../client/cluster.ts'
-import { choosePauseMs, selectForGroup } from '../../inspect/why/finding-lines.ts'
+import { chooseLifetimeMs, choosePauseMs, selectForGroup } from '../../inspect/why/finding-lines.ts'
 import type { Console } from './view.ts'
 
 /** Passing through the tabs starts no diagnosis. */
 const firstMs = 500
 
 export class GroupFindings {
-  /** The sentences of the latest findings. */
-  texts: readonly string[] = []
+  #texts: readonly string[] = []
+  #expiresAt = 0
   readonly #console: Console
   readonly #group: string
   /** Its own connections, because a fetch of the console that waits would delay the diagnosis. */
@@ -24,6 +24,11 @@ export class GroupFindings {
     this.#cancel = console.clock.schedule(firstMs, () => void this.#diagnose())
   }
 
+  /** The sentences of the latest findings, unless those are old. */
+  get texts(): readonly string[] {
+    return this.#console.clock.monotonic() < this.#expiresAt ? this.#texts : []
+  }
+
   async #diagnose(): Promise<void> {
     const { where, clock, redraw, watch } = this.#console
     const { explain } = await import('../../inspect/why/explain.ts')
@@ -36,7 +41,8 @@ export class GroupFindings {
       causes = [],
       notes = [],
     } = answer === null ? {} : selectForGroup(answer, { id: this.#group, topics })
-    this.texts = [...faults, ...causes, ...notes].map(({ text }) => text)
+    this.#texts = [...faults, ...causes, ...notes].map(({ text }) => text)
+    this.#expiresAt = clock.monotonic() + chooseLifetimeMs(answer)
     redraw()
     this.#cancel = clock.schedule(choosePauseMs(answer), () => void this.#diagnose())
   }

@@ -33,6 +33,8 @@ export interface BrokerEvidence {
   readonly isLate?: boolean
   /** The error that it has returned instead of its groups. */
   readonly listingError?: string | undefined
+  /** The error that it keeps returning instead of some offsets. */
+  readonly offsetsError?: string | undefined
 }
 
 export interface TopicEvidence {

@@ -197,6 +197,9 @@ function findUnanswered({ contact, brokers }: Evidence): ClusterFinding[] {
     ...brokers.flatMap(({ id, listingError }) =>
       listingError === undefined ? [] : `broker ${id} didn't list its groups: ${listingError}`,
     ),
+    ...brokers.flatMap(({ id, offsetsError }) =>
+      offsetsError === undefined ? [] : `broker ${id} didn't return some offsets: ${offsetsError}`,
+    ),
   ]
   return [
     ...(contact instanceof Unknown ? [describeUnknown('the running brokers', contact)] : []),

@@ -1,9 +1,11 @@
 /** Sends requests to single brokers, without letting one that hangs hold up the screen. */
 import type { Cluster } from '../../client/cluster.ts'
+import type { Purpose } from '../../client/connections.ts'
 import { toGap } from '../../client/unavailable.ts'
 import { within } from '../../client/within.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import type { Connection } from '../../wire/connection.ts'
+import { findOverdueMs } from '../lag/answers.ts'
 import { type Contact, Unknown } from '../tally.ts'
 
 /** How long the screen waits for a response. A later one is still used. */
@@ -11,10 +13,15 @@ const lateMs = 1500
 
 type Request = (connection: Connection, id: number) => Promise<void>
 
+/** Its time is that of the monotonic clock. */
+type Running = { readonly id: number; readonly askedAt: number }
+
 export class Brokers {
   readonly #cluster: Cluster
-  /** The brokers that haven't answered their last request yet. */
-  readonly #busy = new Set<number>()
+  /** The requests without an answer so far, by subject and broker. */
+  readonly #running = new Map<string, Running>()
+  /** The subjects and brokers whose last answer was late. The screen doesn't wait for the next. */
+  readonly #slow = new Set<string>()
   /** The brokers whose last request got no response. */
   readonly #failed = new Set<number>()
   /** The brokers that the local cluster reports as stopped or paused. */
@@ -36,7 +43,15 @@ export class Brokers {
   /** A request that times out or is dropped doesn't make its broker unreachable. */
   findContact(id: number): Contact {
     if (this.stopped.has(id) || !this.#cluster.outages.isResponsive(id)) return 'unreachable'
-    return this.#failed.has(id) ? new Unknown('late') : 'answered'
+    const isLate = this.#failed.has(id) || this.#hasKeptWaiting(id, findOverdueMs(this.#cluster))
+    return isLate ? new Unknown('late') : 'answered'
+  }
+
+  #hasKeptWaiting(id: number, waitMs: number): boolean {
+    for (const running of this.#running.values()) {
+      if (running.id === id && this.#now() - running.askedAt >= waitMs) return true
+    }
+    return false
   }
 
   /** Resolves when the work is done, or when the screen should go on without it. */
@@ -44,14 +59,16 @@ export class Brokers {
     await (this.isPatient ? work : within(this.#cluster.settings.host.clock, lateMs, work))
   }
 
-  /** Asks one broker after the other until one answers. */
+  /** Asks one broker after the other until one answers. It never queues behind another request. */
   async any<T>(request: (connection: Connection) => Promise<T>): Promise<T> {
-    for (const id of this.#cluster.cache.brokers.keys()) {
-      const connection = this.#cluster.openConnection(id)
-      if (connection === null || this.#busy.has(id) || this.findOutage(id) !== null) continue
-      if (this.#cluster.outages.isSuspect(id)) continue
+    const cluster = this.#cluster
+    const isIdle = (id: number) => cluster.openConnection(id)?.isIdle === true
+    const ids = [...cluster.cache.brokers.keys()]
+    for (const id of [...ids.filter(isIdle), ...ids.filter((other) => !isIdle(other))]) {
+      const isOut = this.stopped.has(id) || !cluster.outages.isResponsive(id)
+      if (isOut || cluster.outages.isSuspect(id)) continue
       try {
-        return await request(connection)
+        return await request(await cluster.broker(id, isIdle(id) ? 'general' : 'metadata'))
       } catch (error) {
         if (!(error instanceof KafkaError && isUnreachable(error))) throw error
         this.#failed.add(id)
@@ -71,25 +88,40 @@ export class Brokers {
     }
   }
 
-  /** Asks all of these brokers at once. One that is out is asked too, but isn't waited for. */
-  async each(ids: readonly number[], request: Request): Promise<void> {
+  /**
+   * Asks all of these brokers at once, unless one is still being asked about the subject. One that
+   * is out or slow isn't waited for. Returns the brokers whose request has ended meanwhile.
+   */
+  async each(
+    subject: 'groups' | 'ends' | `replicas ${string}`,
+    ids: readonly number[],
+    request: Request,
+  ): Promise<Set<number>> {
+    const ended = new Set<number>()
     const asked = ids.map(async (id) => {
-      if (this.stopped.has(id) || this.#busy.has(id)) return
-      const isOut = this.findOutage(id) !== null
-      const asking = this.#ask(id, request)
-      if (!isOut) await asking
+      const key = `${subject} ${id}`
+      if (this.stopped.has(id) || this.#running.has(key)) return
+      const isSlow = !this.isPatient && (this.#slow.has(key) || this.#hasKeptWaiting(id, lateMs))
+      const isAwaited = this.findOutage(id) === null && !isSlow
+      const asking = this.#ask(key, id, request, subject === 'groups' ? 'general' : 'ends').then(
+        () => ended.add(id),
+      )
+      if (isAwaited) await asking
     })
     await this.awaitBriefly(Promise.all(asked))
+    return ended
   }
 
-  async #ask(id: number, request: Request): Promise<void> {
-    this.#busy.add(id)
+  async #ask(key: string, id: number, request: Request, purpose: Purpose): Promise<void> {
+    const connect = () => this.#cluster.broker(id, this.#cluster.choosePurpose(purpose))
+    const askedAt = this.#now()
+    this.#running.set(key, { id, askedAt })
     try {
-      const connection = await this.#cluster.broker(id)
+      const connection = await connect()
       await request(connection, id).catch(async (error) => {
         // One lost connection doesn't mean that the broker is down.
         if (!(error instanceof KafkaError) || error.error !== 'NETWORK_EXCEPTION') throw error
-        await request(await this.#cluster.broker(id), id)
+        await request(await connect(), id)
       })
       this.#failed.delete(id)
     } catch (error) {
@@ -98,8 +130,14 @@ export class Brokers {
       if (isUnreachable(error)) this.#failed.add(id)
       else this.#failed.delete(id)
     } finally {
-      this.#busy.delete(id)
+      this.#running.delete(key)
+      if (this.#now() - askedAt > lateMs) this.#slow.add(key)
+      else this.#slow.delete(key)
     }
+  }
+
+  #now(): number {
+    return this.#cluster.settings.host.clock.monotonic()
   }
 }
 

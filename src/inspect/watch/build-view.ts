@@ -31,6 +31,7 @@ interface Measurements {
   readonly disks: readonly DiskEvidence[]
   readonly connections: Brokers
   readonly listingErrors: ReadonlyMap<number, KafkaError | null>
+  readonly offsetErrors: ReadonlyMap<number, KafkaError | null>
   /** Building a view records broker and controller changes here. */
   readonly events: Events
   /** Null until the quorum has been checked. */
@@ -45,11 +46,14 @@ export function buildView(measured: Measurements): ClusterView {
   const { cache, now, judgment } = measured
   const { controllerId: leaderId = new Unknown('late'), outage = null } = judgment ?? {}
   const isDown = (id: number) => measured.connections.findOutage(id) !== null
-  const findContact = (id: number) => measured.connections.findContact(id)
+  const isSilent = measured.failure !== null && isSilence(measured.failure)
+  // The leaders and in-sync replicas are those of the last metadata, which no banner calls old.
+  const isUnconfirmed = measured.failure !== null && !isSilent
+  const findContact = (id: number) =>
+    isUnconfirmed ? new Unknown('failed') : measured.connections.findContact(id)
   for (const topic of measured.topics.values())
     topic.countUnanswered((id) => judgeContact(findContact(id), outage))
   const topics = sortedViews<TopicView>(measured.topics.values(), ({ name }) => name)
-  const isSilent = measured.failure !== null && isSilence(measured.failure)
   const controllerId = isSilent || leaderId instanceof Unknown ? null : leaderId
   const brokers = buildBrokerViews(measured, controllerId)
   measured.events.brokers(now, brokers)
@@ -57,7 +61,9 @@ export function buildView(measured: Measurements): ClusterView {
   const ids = [...cache.brokers.keys()]
   const evidence = toEvidence(measured, brokers)
   const findings = sortWorstFirst(listFindings(evidence, { isConsole: true }))
-  const hasRefused = evidence.brokers.some(({ listingError }) => listingError !== undefined)
+  const hasRefused = evidence.brokers.some(
+    ({ listingError, isLate }) => isLate || listingError !== undefined,
+  )
   const hasOfflineGroups = topics.some(({ name, offline }) => name === offsetsTopic && offline > 0)
   return {
     at: isSilent ? measured.answeredAt : now,
@@ -74,7 +80,7 @@ export function buildView(measured: Measurements): ClusterView {
     groups: sortedViews<GroupView>(measured.groups.values(), ({ id }) => id),
     mayHide: measured.mayHide,
     isLoadingGroups: ids.some((id) => !isDown(id) && !measured.listingErrors.has(id)),
-    hasUnlistedGroups: ids.some(isDown) || hasRefused || hasOfflineGroups,
+    hasUnlistedGroups: ids.some(isDown) || hasRefused || hasOfflineGroups || isUnconfirmed,
     findings: findings.map((finding) => toView(finding, measured.localEvidence?.target ?? {})),
     problems: judge(findings).problems.map(({ text }) => text),
     events: measured.events.latest,
@@ -104,6 +110,7 @@ function toEvidence(measured: Measurements, brokers: readonly BrokerView[]): Evi
         state,
         isLate: connections.findContact(id) instanceof Unknown,
         listingError: isDown ? undefined : measured.listingErrors.get(id)?.message,
+        offsetsError: isDown ? undefined : measured.offsetErrors.get(id)?.message,
       }
     }),
     quorum: measured.judgment,

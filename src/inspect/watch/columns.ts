@@ -98,6 +98,14 @@ export const isMinorTopic = ({
   isInternal,
 }: Pick<TopicView, 'name' | 'isInternal'>): boolean => isInternal || name.startsWith('_jackdaw_')
 
+type TopicRate = Pick<TopicView, 'recordsPerSecond' | 'isRateLowerBound'>
+
+/** A lower bound of 0 says nothing. */
+export const formatRate = ({ recordsPerSecond, isRateLowerBound }: TopicRate): string =>
+  isRateLowerBound
+    ? formatCell(recordsPerSecond || null, true, rateText)
+    : rateText(recordsPerSecond)
+
 export const topicColumns: readonly Column<TopicView>[] = [
   text('TOPIC', ({ name }) => name, {
     help: "The topic's name.",
@@ -118,8 +126,9 @@ export const topicColumns: readonly Column<TopicView>[] = [
     rank: 3,
   }),
   number('WRITTEN', ({ recordsPerSecond }) => recordsPerSecond, {
-    help: 'Records produced per second.',
-    text: ({ recordsPerSecond }) => rateText(recordsPerSecond),
+    help: "Records produced per second. With +, some partitions couldn't be measured.",
+    text: formatRate,
+    isUnknown: ({ isRateLowerBound = false }) => isRateLowerBound,
     tone: ({ recordsPerSecond }) => (recordsPerSecond ? 'good' : 'dim'),
     rank: 1,
   }),
@@ -276,7 +285,7 @@ export const brokerColumns: readonly Column<BrokerView>[] = [
   }),
   number('SIZE', ({ bytes }) => bytes, {
     help: "The size of the broker's partitions on disk.",
-    text: ({ bytes }) => bytesText(bytes),
+    text: ({ bytes }) => formatCell(bytes, false, bytesText),
     rank: 3,
   }),
   text('ROLE', ({ isController }) => (isController ? 'controller' : ''), {
@@ -319,23 +328,23 @@ export const partitionColumns: readonly Column<PartitionView>[] = [
   }),
   number('FIRST', ({ start }) => start, {
     help: 'The log start offset: the offset of the oldest record.',
-    text: ({ start }) => exactText(start),
+    text: ({ start }) => formatCell(start, false, exactText),
     rank: 3,
   }),
   number('END', ({ end }) => end, {
     help: 'The log end offset: the offset that the next record will get.',
-    text: ({ end }) => exactText(end),
+    text: ({ end }) => formatCell(end, false, exactText),
     rank: 1,
   }),
   number('WRITTEN', ({ recordsPerSecond }) => recordsPerSecond, {
     help: 'Records produced per second.',
-    text: ({ recordsPerSecond }) => rateText(recordsPerSecond),
+    text: ({ recordsPerSecond, end }) => (end === null ? '?' : rateText(recordsPerSecond)),
     tone: ({ recordsPerSecond }) => (recordsPerSecond ? 'good' : 'dim'),
     rank: 2,
   }),
   number('SIZE', ({ bytes }) => bytes, {
     help: 'The size of the largest replica on disk.',
-    text: ({ bytes }) => bytesText(bytes),
+    text: ({ bytes }) => formatCell(bytes, false, bytesText),
     rank: 2,
   }),
 ]
@@ -402,7 +411,7 @@ export const groupPartitionColumns: readonly Column<GroupPartitionView>[] = [
   }),
   number('END', ({ end }) => end, {
     help: 'The log end offset: the offset that the next record will get.',
-    text: ({ end }) => exactText(end),
+    text: ({ end }) => formatCell(end, false, exactText),
     rank: 5,
   }),
 ]

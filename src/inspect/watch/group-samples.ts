@@ -13,7 +13,7 @@ import { listGaps, listWarnings } from '../lag/notes.ts'
 import type { PastOfGroup } from '../lag/past.ts'
 import { findLongestMs } from '../lag/reader.ts'
 import { skipReverted } from '../lag/reverted.ts'
-import type { SampledGroup } from '../lag/sampler.ts'
+import { type SampledGroup, toUnmeasured } from '../lag/sampler.ts'
 import { summarizeLag } from '../lag/summary.ts'
 import { type GroupLag, GroupTracker, type RatedRow, sumRows, sumUnread } from '../lag/tracker.ts'
 import type { GroupDetail, GroupPartitionView, GroupView } from '../types.ts'
@@ -26,6 +26,8 @@ const commitSeenMs = 6000
 export class GroupSamples {
   listing: GroupListing
   coordinator: number
+  /** Since when a measurement has been due, on the monotonic clock. */
+  dueAt: number | null = null
   #description: GroupDescription | null = null
   #events: MemberEvent[] = []
   #at = 0
@@ -74,6 +76,7 @@ export class GroupSamples {
   }
 
   add(at: number, sampled: SampledGroup): void {
+    this.dueAt = null
     if (sampled.description !== null) this.#describe(at, sampled.description)
     const measured = this.#tracker.add(at, sampled)
     this.#measured = measured
@@ -100,10 +103,10 @@ export class GroupSamples {
     }
   }
 
-  /** Records that the group's coordinator can't be asked. */
+  /** Records that the group couldn't be measured. */
   fail(at: number, error: KafkaError): void {
     const { groupId: group, type } = this.listing
-    this.add(at, { group, type, state: 'Unknown', description: null, error, rows: [] })
+    this.add(at, toUnmeasured({ group, type }, error))
   }
 
   #describe(at: number, description: GroupDescription): void {
@@ -145,8 +148,8 @@ export class GroupSamples {
     const next: GroupView = {
       id: groupId,
       type: type?.toLowerCase() ?? this.description?.type ?? '',
-      state: state ?? this.description?.state ?? '',
-      members: this.description?.members.length ?? 0,
+      state: state ?? measured?.state ?? '',
+      members: measured?.description?.members.length ?? 0,
       topics: this.#topics,
       ...summarizeLag(measured),
       ...(measured?.rows.some((row) => countHeld(row) > 0n) && { isHeld: true }),
@@ -202,6 +205,7 @@ export class GroupSamples {
       id: this.listing.groupId,
       assignor: this.description?.assignor ?? '',
       coordinator: this.coordinator,
+      ...(this.description !== null && this.#measured?.description === null && { isOld: true }),
       // The members of a share group keep reading while others come and go.
       churn: this.isShareGroup ? null : churnOf(this.#events, this.#at),
       ...(deliveries !== undefined && { deliveries }),

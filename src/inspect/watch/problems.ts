@@ -15,14 +15,17 @@ const withoutAnswer: readonly ErrorName[] = [
 /** Whether the error means that no broker of the cluster answers. */
 export const isSilence = ({ error }: KafkaError): boolean => withoutAnswer.includes(error)
 
-/** Why a group looks as it did some time ago. Null if its coordinator answers. */
+/** Why a group looks as it did some time ago. Null if its members are current. */
 export function oldGroup(
   { brokers, isSilent }: Pick<ClusterView, 'brokers' | 'isSilent'>,
-  { coordinator }: Pick<GroupDetail, 'coordinator'>,
+  { coordinator, isOld }: Pick<GroupDetail, 'coordinator' | 'isOld'>,
 ): string | null {
   const broker = brokers.find(({ id }) => id === coordinator)
-  if (isSilent || broker === undefined || broker.state === 'running') return null
-  const reason = `The group's coordinator, broker ${broker.id}, is ${broker.state}`
+  const isDown = broker !== undefined && broker.state !== 'running'
+  if (isSilent || !(isDown || isOld)) return null
+  const reason = isDown
+    ? `The group's coordinator, broker ${broker.id}, is ${broker.state}`
+    : "The group's members couldn't be read"
   return `${reason}. The data shown here is stale.`
 }
 

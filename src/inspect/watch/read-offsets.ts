@@ -1,7 +1,9 @@
 /** Reads start and end offsets from one broker. */
 
 import type { TopicMetadata } from '../../client/metadata-cache.ts'
+import { errorOf } from '../../client/result.ts'
 import { listOffsets } from '../../protocol/apis/list-offsets.ts'
+import type { KafkaError } from '../../protocol/errors.ts'
 import { consumer } from '../../protocol/replica-ids.ts'
 import type { Connection } from '../../wire/connection.ts'
 import type { OffsetOf, TopicSamples } from './topic-samples.ts'
@@ -23,12 +25,15 @@ export function ledBy(topics: Iterable<TopicSamples>, id: number): Map<string, n
 const partitionsLedBy = ({ partitions }: TopicMetadata, id: number): number[] =>
   partitions.filter(({ leaderId }) => leaderId === id).map(({ partition }) => partition)
 
-/** Partitions with an error are left out. */
+/** Partitions with an error are left out, and `onError` gets the first error. */
 export async function readOffsetsOn(
   connection: Connection,
   partitions: ReadonlyMap<string, readonly number[]>,
   timestamp: bigint,
-  replicaId = consumer,
+  {
+    replicaId = consumer,
+    onError,
+  }: { replicaId?: number; onError?: (error: KafkaError) => void } = {},
 ): Promise<Map<string, OffsetOf[]>> {
   if (partitions.size === 0) return new Map()
   const { topics } = await connection.call(listOffsets, {
@@ -40,6 +45,10 @@ export async function readOffsetsOn(
     })),
     timeoutMs: requestTimeoutMs,
   })
+  const failure = topics
+    .flatMap(({ partitions: list }) => list)
+    .find(({ errorCode }) => errorCode !== 0)
+  if (failure !== undefined) onError?.(errorOf(failure.errorCode))
   return new Map(
     topics.map(({ name, partitions: list }) => [
       name,

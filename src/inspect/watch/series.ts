@@ -6,26 +6,29 @@ export const stepsMax = 60
 /** The current rate is an average over this time. */
 const windowMs = 5000
 
-type Measured = { readonly at: number; readonly total: number }
+type Measured = { readonly at: number; readonly total: number; readonly isPartial: boolean }
 
 /** A total that only grows, such as the records written since the console was opened. */
 export class Flow {
   #total = 0
   #recent: Measured[] = []
   #stepBegin: Measured | null = null
+  #isStepPartial = false
   #steps: readonly (number | null)[] = []
 
-  /** `added` is the growth since the last measurement. */
-  add(at: number, added: number): void {
+  /** `added` is the growth since the last measurement. With `isPartial`, it may be more. */
+  add(at: number, added: number, isPartial = false): void {
     this.#total += added
-    const measured = { at, total: this.#total }
+    const measured = { at, total: this.#total, isPartial }
+    this.#isStepPartial ||= isPartial
     this.#recent.push(measured)
     const begin = at - windowMs
     while (this.#recent.length > 2 && this.#recent[1]!.at <= begin) this.#recent.shift()
     this.#stepBegin ??= measured
     const passed = Math.floor(at / stepMs) - Math.floor(this.#stepBegin.at / stepMs)
     if (passed <= 0) return
-    const rate = perSecond(this.#stepBegin, measured)
+    const rate = this.#isStepPartial ? null : perSecond(this.#stepBegin, measured)
+    this.#isStepPartial = false
     this.#steps = appended(this.#steps, rate, passed)
     this.#stepBegin = measured
   }
@@ -39,6 +42,12 @@ export class Flow {
   get perSecond(): number | null {
     const [first, last] = [this.#recent[0], this.#recent.at(-1)]
     return first === undefined || first === last ? null : perSecond(first, last!)
+  }
+
+  get isLowerBound(): boolean {
+    return this.#recent.some(
+      ({ isPartial }, index, { length }) => isPartial && (index > 0 || length === 1),
+    )
   }
 
   /** Returns the same array until a step ends. */

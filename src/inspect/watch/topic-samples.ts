@@ -24,6 +24,7 @@ export const isInternalTopic = ({
 export class TopicSamples {
   metadata: TopicMetadata
   replication = noReplication
+  /** Null for an offset that couldn't be measured when it was due. */
   readonly ends: (bigint | null)[] = []
   readonly starts: (bigint | null)[] = []
   /** The size of the largest replica of each partition. */
@@ -32,7 +33,12 @@ export class TopicSamples {
   groups: readonly string[] = []
   readonly written = new Flow()
   /** The rate of each partition. Only measured while the partitions are on the screen. */
-  readonly writtenTo: Flow[] = []
+  readonly writtenTo: (Flow | undefined)[] = []
+  /** Since when each partition's end has been due, on the monotonic clock. */
+  readonly #dueAt = new Map<number, number>()
+  /** The partitions whose growth is in `#pending`, and whether some of it was missed. */
+  readonly #counted = new Set<number>()
+  #hasGap = false
   #unreachable = 0
   #unconfirmed = 0
   #view: TopicView | null = null
@@ -53,6 +59,31 @@ export class TopicSamples {
     return addReplication(this.listed, this.replication)
   }
 
+  get isDue(): boolean {
+    return this.#dueAt.size > 0
+  }
+
+  /** Notes that the end offsets are to be measured. */
+  markDue(now: number): void {
+    for (const { partition } of this.metadata.partitions) {
+      if (this.ends[partition] !== null && !this.#dueAt.has(partition))
+        this.#dueAt.set(partition, now)
+    }
+  }
+
+  /** Forgets the due offsets that `isLost` accepts. Returns whether there were any. */
+  expire(isLost: (dueAt: number, leaderId: number) => boolean): boolean {
+    const { size } = this.#dueAt
+    for (const { partition, leaderId } of size === 0 ? [] : this.metadata.partitions) {
+      const dueAt = this.#dueAt.get(partition)
+      if (dueAt === undefined || !isLost(dueAt, leaderId)) continue
+      this.#dueAt.delete(partition)
+      this.ends[partition] = this.starts[partition] = null
+      this.writtenTo[partition] = undefined
+    }
+    return this.#dueAt.size < size
+  }
+
   /** Records the end offsets from one broker. */
   setEnds(at: number, ends: readonly OffsetOf[], { isDetailed }: { isDetailed: boolean }): void {
     let added = 0
@@ -61,7 +92,10 @@ export class TopicSamples {
       // The end offset goes back if a leader truncates its log.
       const growth = before == null || offset < before ? 0 : Number(offset - before)
       added += growth
+      this.#hasGap ||= before === null
       this.ends[partition] = offset
+      this.#dueAt.delete(partition)
+      this.#counted.add(partition)
       if (!isDetailed) continue
       this.writtenTo[partition] ??= new Flow()
       this.writtenTo[partition].add(at, growth)
@@ -72,13 +106,27 @@ export class TopicSamples {
 
   #pending = 0
 
-  /** Ends a measurement, after all brokers have answered. */
+  /** Ends a measurement of the rate, once each partition has answered or is unknown. */
   finish(at: number): void {
-    this.written.add(at, this.#pending)
+    const { error, partitions } = this.metadata
+    // Nothing is written to a partition without a leader.
+    const left = partitions.filter(
+      ({ partition, leaderId }) => leaderId >= 0 && !this.#counted.has(partition),
+    )
+    if (left.some(({ partition }) => this.ends[partition] !== null)) return
+    this.written.add(at, this.#pending, this.#hasGap || left.length > 0 || error !== 'NONE')
     this.#pending = 0
+    this.#counted.clear()
+    this.#hasGap = false
   }
 
-  setStarts(starts: readonly OffsetOf[]): void {
+  get lacksStart(): boolean {
+    return this.metadata.partitions.some(({ partition }) => this.starts[partition] == null)
+  }
+
+  setStarts(
+    starts: readonly { readonly partition: number; readonly offset: bigint | null }[],
+  ): void {
     for (const { partition, offset } of starts) this.starts[partition] = offset
   }
 
@@ -115,6 +163,7 @@ export class TopicSamples {
       records: this.#records(),
       bytes: this.bytes,
       recordsPerSecond: this.written.perSecond,
+      isRateLowerBound: this.written.isLowerBound,
       rates: this.written.steps,
       underReplicated: partitions.filter(isUnderReplicated).length,
       belowMinIsr: partitions.filter((partition) => isBelowMinIsr(partition, minIsr)).length,
@@ -128,6 +177,7 @@ export class TopicSamples {
   }
 
   #records(): bigint | null {
+    if (this.metadata.error !== 'NONE') return null
     let sum = 0n
     for (const { partition } of this.metadata.partitions) {
       const [start, end] = [this.starts[partition], this.ends[partition]]

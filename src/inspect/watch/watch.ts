@@ -1,6 +1,9 @@
 /**
  * Follows a cluster in rounds. Each round measures everything on the screen and a part of the rest,
  * which limits the load on the brokers.
+ *
+ * A figure is marked as due before it's requested, and only its answer clears that mark. Each view
+ * shows the overdue figures as unknown, whatever their requests are waiting for.
  */
 
 import { isShareGroup, sendListGroups } from '../../client/admin/list-groups.ts'
@@ -14,12 +17,12 @@ import { debuggingConsumer } from '../../protocol/replica-ids.ts'
 import type { Connection } from '../../wire/connection.ts'
 import { checkQuorum, quorumTimeoutsMs } from '../check-quorum.ts'
 import { Denials } from '../denials.ts'
-import { type DiskEvidence, listUnusableDisks } from '../findings/evidence.ts'
 import { describeHalt } from '../findings/list-findings.ts'
 import { noReplication, readReplication } from '../findings/read-replication.ts'
 import { mayHideNames } from '../hidden.ts'
 import type { Judgment } from '../judgment.ts'
-import { LagSampler } from '../lag/sampler.ts'
+import { findOverdueMs } from '../lag/answers.ts'
+import { isPending, LagSampler } from '../lag/sampler.ts'
 import { isToolGroup } from '../tool-groups.ts'
 import type {
   ClusterView,
@@ -35,8 +38,9 @@ import { buildView } from './build-view.ts'
 import { Events } from './events.ts'
 import { GroupSamples } from './group-samples.ts'
 import { readPast } from './past.ts'
+import { isSilence } from './problems.ts'
 import { earliest, latest, ledBy, readOffsetsOn, requestTimeoutMs } from './read-offsets.ts'
-import { readSizesOn } from './read-sizes.ts'
+import { Sizes } from './sizes.ts'
 import { TopicSamples } from './topic-samples.ts'
 
 export interface WatchOptions {
@@ -54,7 +58,7 @@ const lateRoundMs = 4000
  */
 const partitionsPerRound = 5000
 const groupsPerRound = 50
-/** How often to measure sizes and start offsets, which change slowly. */
+/** How often to read start offsets and configs, which change slowly. */
 const slowMs = 10_000
 const pastPartitionsMax = 500
 /** For the share group in focus: how many ranges of records each broker lists. */
@@ -80,14 +84,13 @@ export class Watch {
   readonly #options: Required<WatchOptions>
   readonly #topics = new Map<string, TopicSamples>()
   readonly #groups = new Map<string, GroupSamples>()
-  /** The sizes of each broker's replicas, by topic and partition. */
-  readonly #sizes = new Map<number, ReadonlyMap<string, ReadonlyMap<number, bigint>>>()
-  /** The unusable log directories of each broker. */
-  readonly #disks = new Map<number, readonly DiskEvidence[]>()
+  readonly #sizes: Sizes
   /** The end offset of each replica of the topics in focus, by topic, broker and partition. */
   readonly #replicaEnds = new Map<string, Map<number, ReadonlyMap<number, bigint>>>()
   /** Why a broker's last listing of its groups failed, or null if it succeeded. */
   readonly #listingErrors = new Map<number, KafkaError | null>()
+  /** The brokers whose last lookup of offsets failed. The error only counts once it has repeated. */
+  readonly #offsetErrors = new Map<number, KafkaError | null>()
   readonly #listeners = new Set<() => void>()
   readonly #denials: Denials
   readonly #sampler: LagSampler
@@ -95,7 +98,7 @@ export class Watch {
   #sampling: Promise<void> | null = null
   #groupPasses = 0
   #hasPast = false
-  readonly #due = { metadata: 0, sizes: 0, starts: 0, minIsrs: 0 }
+  readonly #due = { metadata: 0, starts: 0, minIsrs: 0 }
   readonly #events = new Events()
   #local: readonly LocalBroker[] = []
   /** Null until the first check of the quorum has ended. */
@@ -105,8 +108,9 @@ export class Watch {
   #replication = noReplication
   /** The request for it that is still running. */
   #replicating: Promise<void> | null = null
-  /** The brokers that haven't answered the last request for sizes. */
-  readonly #sizing = new Set<number>()
+  /** When a round last got past the metadata, on the monotonic clock. */
+  #measuredAt = 0
+  #awaitsMetadata = true
   #focus = mergeFocus([])
   #nextTopic = 0
   #nextGroup = 0
@@ -128,12 +132,15 @@ export class Watch {
       requestTimeoutMs: Math.max(requestTimeoutMs, silenceMs, settings.userTimeoutMs),
       warn: () => {},
     })
+    this.#cluster.keepsRequestsApart = true
     this.#clock = cluster.settings.host.clock
     this.#answeredAt = this.#clock.now()
     this.#brokers = new Brokers(this.#cluster)
     const denials = new Denials(this.#clock)
     this.#denials = denials
     this.#sampler = new LagSampler({ cluster: this.#cluster }, { hasMetadata: true, denials })
+    this.#sampler.answers.patience = 'moment'
+    this.#sizes = new Sizes(this.#cluster, { brokers: this.#brokers, denials }, this.#topics)
     this.#options = { name, local }
     this.#view = this.#build()
     void this.#run()
@@ -176,6 +183,7 @@ export class Watch {
     this.#focus = mergeFocus(screens)
     const { isEverything, detailedTopics, detailedGroups } = this.#focus
     this.#brokers.isPatient = isEverything
+    this.#sampler.answers.patience = isEverything ? 'all' : 'moment'
     for (const name of this.#replicaEnds.keys())
       if (!detailedTopics.has(name)) this.#replicaEnds.delete(name)
     const hasNew = (now: ReadonlySet<string>, known: ReadonlySet<string>) =>
@@ -206,7 +214,8 @@ export class Watch {
     const samples = this.#topics.get(name)
     if (samples === undefined) return null
     const partitions = samples.partitionViews(this.#replicaEnds.get(name) ?? new Map())
-    if (!this.#judgment?.outage) return { name, partitions }
+    if (!this.#judgment?.outage && (this.#failure === null || this.#view.isSilent))
+      return { name, partitions }
     return { name, partitions: partitions.map((view) => ({ ...view, isUnconfirmed: true })) }
   }
 
@@ -238,10 +247,10 @@ export class Watch {
       try {
         const round = this.#measureRound()
         // While a broker hangs, the view has to say so.
-        while (!(await within(this.#clock, lateRoundMs, round)).ended && !this.#isClosed) {
+        for (let waitMs = lateRoundMs; !this.#isClosed; waitMs = roundMs) {
+          if ((await within(this.#clock, waitMs, round)).ended) break
           this.#publish()
         }
-        this.#failure = null
         this.#answeredAt = this.#clock.now()
       } catch (error) {
         if (!(error instanceof KafkaError)) throw error
@@ -266,18 +275,23 @@ export class Watch {
   }
 
   async #measureRound(): Promise<void> {
+    this.#awaitsMetadata = true
     this.#readLocal()
     await this.#cluster.outages.readLocalEvidence()
     const outage = describeHalt(this.#local)
     if (outage !== null) throw new KafkaError('BROKER_NOT_AVAILABLE', outage)
     const isFirst = !this.isReady
     const isUpdated = await this.#readMetadata()
+    this.#awaitsMetadata = false
+    this.#measuredAt = this.#clock.monotonic()
+    this.#failure = null
     const checking = this.#checkQuorum()
     if (isUpdated) await this.#explainMissingReplicas()
     if (isFirst) this.#publish()
     const ids = [...this.#cluster.cache.brokers.keys()]
-    const sizing = this.#readSizes(ids)
-    await this.#brokers.each(ids, (connection, id) => this.#listGroups(connection, id))
+    const sizing = this.#sizes.read(ids)
+    await this.#brokers.each('groups', ids, (connection, id) => this.#listGroups(connection, id))
+    this.#markDueGroups()
     this.#sampling ??= this.#measureGroups().finally(() => {
       this.#sampling = null
     })
@@ -409,42 +423,65 @@ export class Watch {
   }
 
   /** The groups on the screen, and the next part of the others. */
-  #dueGroups(): ReadonlySet<string> {
-    const all = [...this.#groups.keys()]
-    const due = new Set(this.#focus.isEverything ? all : this.#focus.groups)
-    for (let i = 0; i < Math.min(groupsPerRound, all.length); i++) {
-      due.add(all[this.#nextGroup++ % all.length]!)
+  #markDueGroups(): void {
+    const all = [...this.#groups.values()]
+    const { isEverything, groups } = this.#focus
+    const due = isEverything ? [...all] : [...groups].flatMap((id) => this.#groups.get(id) ?? [])
+    for (let i = 0; this.#sampling === null && i < Math.min(groupsPerRound, all.length); i++) {
+      due.push(all[this.#nextGroup++ % all.length]!)
     }
-    return due
+    const now = this.#clock.monotonic()
+    for (const group of due) group.dueAt ??= now
   }
 
   async #readEnds(ids: readonly number[]): Promise<void> {
     const now = this.#clock.monotonic()
     const due = this.#dueTopics()
+    for (const topic of due) topic.markDue(now)
     const isSlowDue = now >= this.#due.starts
-    const fresh = [...due].filter(({ starts }) => starts.length === 0)
-    const startsDue = isSlowDue ? due : new Set(fresh)
+    const startsDue = [...due].filter(({ lacksStart }) => isSlowDue || lacksStart)
     if (isSlowDue) this.#due.starts = now + slowMs
     const { detailedTopics } = this.#focus
     const at = this.#clock.now()
-    await this.#brokers.each(ids, async (connection, id) => {
-      const ends = await readOffsetsOn(connection, ledBy(due, id), latest)
+    const ended = await this.#brokers.each('ends', ids, async (connection, id) => {
+      const errors: KafkaError[] = []
+      const onError = (error: KafkaError) => void errors.push(error)
+      const ends = await readOffsetsOn(connection, ledBy(due, id), latest, { onError })
       for (const [name, offsets] of ends) {
         this.#topics.get(name)?.setEnds(at, offsets, { isDetailed: detailedTopics.has(name) })
       }
-      const starts = await readOffsetsOn(connection, ledBy(startsDue, id), earliest)
-      for (const [name, offsets] of starts) this.#topics.get(name)?.setStarts(offsets)
+      const wanted = ledBy(startsDue, id)
+      const starts = await readOffsetsOn(connection, wanted, earliest, { onError })
+      for (const [name, partitions] of wanted) {
+        const unknown = partitions.map((partition) => ({ partition, offset: null }))
+        this.#topics.get(name)?.setStarts([...unknown, ...(starts.get(name) ?? [])])
+      }
+      this.#noteOffsetError(id, errors[0])
     })
-    for (const topic of due) topic.finish(at)
+    for (const topic of due) {
+      topic.expire((_, id) => ended.has(id) || this.#brokers.findOutage(id) !== null)
+      topic.finish(at)
+    }
     for (const name of detailedTopics) await this.#readReplicas(ids, name)
   }
 
-  /** The topics on the screen, and the next part of the others. */
+  /** After an election or a deletion, new metadata ends the errors. */
+  #noteOffsetError(id: number, error: KafkaError | undefined): void {
+    if (error === undefined) this.#offsetErrors.delete(id)
+    else if (this.#offsetErrors.has(id)) this.#offsetErrors.set(id, error)
+    else {
+      this.#offsetErrors.set(id, null)
+      this.#due.metadata = 0
+    }
+  }
+
+  /** The topics on the screen, those that lack an answer, and the next part of the others. */
   #dueTopics(): ReadonlySet<TopicSamples> {
     const all = [...this.#topics.values()]
     const { topics, isEverything } = this.#focus
     if (isEverything) return new Set(all)
     const due = new Set([...topics].flatMap((name) => this.#topics.get(name) ?? []))
+    for (const topic of all) if (topic.isDue) due.add(topic)
     let partitions = 0
     for (let i = 0; i < all.length && partitions < partitionsPerRound; i++) {
       const next = all[this.#nextTopic++ % all.length]!
@@ -458,10 +495,10 @@ export class Watch {
     const partitions = this.#topics.get(name)?.metadata.partitions ?? []
     const byBroker = this.#replicaEnds.get(name) ?? new Map()
     this.#replicaEnds.set(name, byBroker)
-    await this.#brokers.each(ids, async (connection, id) => {
+    await this.#brokers.each(`replicas ${name}`, ids, async (connection, id) => {
       const own = partitions.filter(({ replicas }) => replicas.includes(id))
       const wanted = new Map([[name, own.map(({ partition }) => partition)]])
-      const ends = await readOffsetsOn(connection, wanted, latest, debuggingConsumer)
+      const ends = await readOffsetsOn(connection, wanted, latest, { replicaId: debuggingConsumer })
       const found = (ends.get(name) ?? []).map(
         ({ partition, offset }) => [partition, offset] as const,
       )
@@ -471,12 +508,11 @@ export class Watch {
 
   async #measureGroups(): Promise<void> {
     const findOutage = (id: number) => this.#brokers.findOutage(id)
-    const due = this.#dueGroups()
     const ids: string[] = []
     for (const [id, samples] of this.#groups) {
       const outage = findOutage(samples.coordinator)
       if (outage !== null) samples.fail(this.#clock.now(), outage)
-      else if (due.has(id)) ids.push(id)
+      else if (samples.dueAt !== null) ids.push(id)
     }
     const { detailedGroups, groups: shown, isEverything } = this.#focus
     const emptyGroups = new Set(ids.filter((id) => this.#groups.get(id)!.listing.state === 'Empty'))
@@ -488,7 +524,8 @@ export class Watch {
       rangesMax: deliveryRangesMax,
       rangesOf: detailedGroups,
     })
-    for (const group of sampled) this.#groups.get(group.group)?.add(at, group)
+    for (const group of sampled)
+      if (!isPending(group)) this.#groups.get(group.group)?.add(at, group)
     this.#groupPasses++
     const readers = new Map<string, string[]>()
     for (const [groupId, { topics }] of this.#groups) {
@@ -504,36 +541,41 @@ export class Watch {
     }
   }
 
-  async #readSizes(ids: readonly number[]): Promise<void> {
-    const now = this.#clock.monotonic()
-    if (now < this.#due.sizes || this.#denials.find('sizes') !== null) return
-    const due = ids.filter((id) => !this.#sizing.has(id) && this.#brokers.findOutage(id) === null)
-    await this.#brokers.awaitBriefly(Promise.all(due.map((id) => this.#readSizesOf(id))))
-    // A broker that was slow for the whole interval isn't asked again at once.
-    this.#due.sizes = this.#clock.monotonic() + slowMs
-  }
-
-  /** Sizes can take long on a large cluster, which says nothing about the broker's health. */
-  async #readSizesOf(id: number): Promise<void> {
-    this.#sizing.add(id)
-    try {
-      const found = await readSizesOn(await this.#cluster.broker(id, 'sizes'))
-      if (found === null) this.#denials.noteClusterDenial('sizes')
-      else this.#sizes.set(id, found.sizes)
-      this.#disks.set(id, listUnusableDisks(id, found?.directories ?? []))
-    } catch (error) {
-      if (!(error instanceof KafkaError)) throw error
-    } finally {
-      this.#sizing.delete(id)
+  /** Makes the overdue figures unknown. Those of a silent cluster stay, and the view has their age. */
+  #expire(): void {
+    if (this.#brokers.isPatient) return
+    const at = this.#clock.now()
+    const dueBefore = this.#clock.monotonic() - findOverdueMs(this.#cluster)
+    const blockedAt = this.#measuredAt + roundMs
+    // Without metadata, no round gets as far as marking a figure.
+    const isBlocked = this.isReady && this.#awaitsMetadata && blockedAt <= dueBefore
+    if (isBlocked) {
+      for (const group of this.#groups.values()) group.dueAt ??= blockedAt
+      for (const topic of this.#topics.values()) topic.markDue(blockedAt)
+      // This isn't silence, because the brokers may answer other requests.
+      const { message } = this.#cluster.delays.explain(blockedAt)
+      this.#failure ??= new KafkaError('UNKNOWN_SERVER_ERROR', message)
     }
-    // A sum without a broker that may still answer would be too small.
-    const isAwaited = (other: number) =>
-      !this.#sizes.has(other) && this.#brokers.findOutage(other) === null
-    if ([...this.#cluster.cache.brokers.keys()].some(isAwaited)) return
-    for (const topic of this.#topics.values()) topic.setSizes([...this.#sizes.values()])
+    if (this.#failure !== null && isSilence(this.#failure)) return
+    const isCurrent = (id: number) => !isBlocked && this.#brokers.findContact(id) === 'answered'
+    for (const group of this.#groups.values()) {
+      const { dueAt, coordinator, listing } = group
+      if (dueAt !== null && dueAt <= dueBefore)
+        group.fail(at, this.#failure ?? this.#cluster.delays.explain(dueAt))
+      if (!isCurrent(coordinator) || this.#listingErrors.get(coordinator))
+        group.listing = { ...listing, state: null }
+    }
+    for (const topic of this.#topics.values()) {
+      if (topic.expire((dueAt) => dueAt <= dueBefore) || isBlocked) topic.finish(at)
+    }
+    for (const byBroker of this.#replicaEnds.values()) {
+      for (const id of byBroker.keys()) if (!isCurrent(id)) byBroker.delete(id)
+    }
+    this.#sizes.expire(dueBefore)
   }
 
   #publish(): void {
+    this.#expire()
     this.#view = this.#build()
     for (const listener of this.#listeners) listener()
   }
@@ -546,12 +588,13 @@ export class Watch {
       cache: this.#cluster.cache,
       topics: this.#topics,
       groups: this.#groups,
-      sizes: this.#sizes,
+      sizes: this.#sizes.byBroker,
       local: this.#local,
       localEvidence: this.#cluster.outages.localEvidence,
-      disks: [...this.#disks].flatMap(([id, disks]) => (this.#brokers.findOutage(id) ? [] : disks)),
+      disks: this.#sizes.unusableDisks,
       connections: this.#brokers,
       listingErrors: this.#listingErrors,
+      offsetErrors: this.#offsetErrors,
       events: this.#events,
       judgment: this.#judgment,
       failure: this.#failure,

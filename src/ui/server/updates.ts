@@ -119,15 +119,19 @@ class Changes<Item extends object> {
 
 /**
  * Adds the rates of several topics. They end at the same time, but may begin at different times.
+ * After its beginning, a topic's unknown rate makes the sum unknown.
  */
 export function sumOfRates(all: readonly Pick<TopicView, 'rates'>[]): (number | null)[] {
   const length = Math.max(0, ...all.map(({ rates }) => rates.length))
   const sums = new Array<number | null>(length).fill(null)
+  const gaps = new Set<number>()
   for (const { rates } of all) {
     const shift = length - rates.length
+    const first = rates.findIndex((value) => value !== null)
     for (const [index, value] of rates.entries()) {
       if (value !== null) sums[shift + index] = (sums[shift + index] ?? 0) + value
+      else if (first >= 0 && index > first) gaps.add(shift + index)
     }
   }
-  return sums
+  return sums.map((sum, index) => (gaps.has(index) ? null : sum))
 }

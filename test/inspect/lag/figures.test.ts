@@ -161,8 +161,14 @@ test.each(Array.from({ length: seeds }, (_, index) => index + 1))(
     const watch = new Watch(client, { name: 'model' })
     onTestFinished(() => watch.close())
     watch.focus({ groups: ['g'] })
-    const waitForRound = () =>
-      play(clock, new Promise<void>((resolve) => void watch.onChange(resolve)))
+    // A round that the clock's jump has made late publishes views before it ends.
+    const waitForRound = (passes = watch.groupPasses) =>
+      play(
+        clock,
+        new Promise<void>((resolve) => {
+          watch.onChange(() => watch.groupPasses > passes && resolve())
+        }),
+      )
     const history: string[] = []
     for (let step = 0; step < 6; step++) {
       for (let left = 2 * model.logs.get('t')!.length + 2; left > 0; left--)

@@ -103,7 +103,8 @@ test('a broker that does not answer is reported, and the others are still measur
   scripted.ends.set('orders', [500n, 500n])
   await pass(scripted.cluster.clock, 4000)
   expect(watched.view.problems).toEqual(['broker 2 is unreachable'])
-  expect(topicOf(watched, 'orders')).toMatchObject({ records: 501n, unreachable: 1 })
+  expect(topicOf(watched, 'orders')).toMatchObject({ records: null, unreachable: 1 })
+  expect(watched.topic('orders')!.partitions.map(({ end }) => end)).toEqual([500n, null])
   expect(groupOf(watched, 'billing')).toMatchObject({
     ...{ lag: 500n, isLagLowerBound: true, trend: null },
     notes: [expect.stringMatching(/^orders 1: the lag is unknown: broker 2 /)],

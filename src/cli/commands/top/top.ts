@@ -4,7 +4,7 @@ import type { Cluster } from '../../../client/cluster.ts'
 import { type FullScreen, openFullScreen } from '../../../host/full-screen.ts'
 import type { ConnectOptions } from '../../../inspect/connect-options.ts'
 import { isLocalCluster } from '../../../inspect/connect-options.ts'
-import type { ClusterView, LocalBrokers } from '../../../inspect/types.ts'
+import type { ClusterView, LocalBrokers, TopicView } from '../../../inspect/types.ts'
 import { Watch } from '../../../inspect/watch/watch.ts'
 import { localBrokers } from '../../../operations/local-brokers.ts'
 import type { RecordDecoder } from '../../../record-json/record-view.ts'
@@ -84,7 +84,8 @@ function waitForPass(watch: Watch): Promise<ClusterView> {
     const stop = watch.onChange(() => {
       const { view } = watch
       const hasRates = view.topics.every(({ recordsPerSecond }) => recordsPerSecond !== null)
-      const passes = watch.hasUnmeasuredGroups ? groupPassesMax : 1
+      const passes =
+        watch.hasUnmeasuredGroups || view.topics.some(hasFailedLookup) ? groupPassesMax : 1
       const isDone = watch.isReady && !view.isChecking && watch.groupPasses >= passes && hasRates
       if (!isDone && !watch.hasFailed) return
       stop()
@@ -93,11 +94,18 @@ function waitForPass(watch: Watch): Promise<ClusterView> {
   })
 }
 
+/** An election or a new topic can fail one lookup. */
+const hasFailedLookup = ({ records, offline, unreachable, unconfirmed }: TopicView): boolean =>
+  records === null && !offline && !unreachable && !unconfirmed
+
 /** A broker that can't be asked may coordinate groups that the view lacks. */
 const isComplete = ({ groups, topics, hasUnlistedGroups }: ClusterView): boolean =>
   !hasUnlistedGroups &&
   !groups.some(({ isLagLowerBound }) => isLagLowerBound) &&
-  !topics.some(({ isInternal, offline, unreachable }) => !isInternal && (offline || unreachable))
+  !topics.some(
+    ({ isInternal, records, offline, unreachable }) =>
+      !isInternal && (offline || unreachable || records === null),
+  )
 
 type Shown = {
   readonly machine: Machine

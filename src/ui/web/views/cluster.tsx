@@ -6,8 +6,9 @@ import { groupBy } from '../../../base/group-by.ts'
 import { type FindingView, judge } from '../../../inspect/findings/finding.ts'
 import { listCopying, listOutOfSync } from '../../../inspect/findings/partitions.ts'
 import { describeNone, explainGroupList } from '../../../inspect/hidden.ts'
+import { formatCell } from '../../../inspect/lag/figure.ts'
 import type { BrokerView } from '../../../inspect/types.ts'
-import { formatGroupBehind, formatGroupLag } from '../../../inspect/watch/columns.ts'
+import { formatGroupBehind, formatGroupLag, formatRate } from '../../../inspect/watch/columns.ts'
 import type { Place } from '../../api.ts'
 import { useAction } from '../actions.ts'
 import { addressOf, changeQuery, query } from '../address.ts'
@@ -40,6 +41,8 @@ export function ClusterPage() {
   const isListed = !isCrowded || query.value.has('partitions')
   const partitions = own.reduce((sum, topic) => sum + topic.partitions, 0)
   const perSecond = own.reduce((sum, topic) => sum + (topic.recordsPerSecond ?? 0), 0)
+  const isRateLowerBound = own.some((topic) => topic.isRateLowerBound)
+  const rate = formatRate({ recordsPerSecond: perSecond, isRateLowerBound })
   const bootstrap = brokers
     .filter(({ port }) => port > 0)
     .map(({ host, port }) => plain(`${host}:${port}`))
@@ -68,7 +71,7 @@ export function ClusterPage() {
           ['Controller', controllerId === null ? noController : `broker ${controllerId}`],
           ['Topics', countText(own.length)],
           ['Partitions', countText(partitions)],
-          ['Produce rate', rateText(perSecond)],
+          ['Produce rate', rate],
           ...(bootstrap === ''
             ? []
             : [['Bootstrap servers', <Copied text={bootstrap} />] as const]),
@@ -117,7 +120,11 @@ export function ClusterPage() {
         at={at}
         stepMs={stepMs}
         values={written.value}
-        current={{ value: perSecond, text: rateText(perSecond), isBound: false }}
+        current={{
+          value: isRateLowerBound ? null : perSecond,
+          text: rate,
+          isBound: isRateLowerBound,
+        }}
         format={rateText}
       />
     </div>
@@ -301,7 +308,7 @@ function Broker({
       <p class="quiet">
         {port > 0 && <bdi>{plain(`${host}:${port}`)} · </bdi>}
         {rack !== null && `rack ${plain(rack)} · `}
-        {bytesText(broker.bytes)}
+        {formatCell(broker.bytes, false, bytesText)}
       </p>
       {places === null ? (
         <div class="share">

@@ -14,7 +14,11 @@ import {
   sharePartitionColumns,
 } from '../../../inspect/watch/columns.ts'
 import { listNotesOfGroup, oldGroup } from '../../../inspect/watch/problems.ts'
-import { choosePauseMs, selectForGroup } from '../../../inspect/why/finding-lines.ts'
+import {
+  chooseLifetimeMs,
+  choosePauseMs,
+  selectForGroup,
+} from '../../../inspect/why/finding-lines.ts'
 import { whyLag } from '../../../inspect/why/why-lag.ts'
 import { addressOf, go, path } from '../address.ts'
 import { useRepeatedAnswer } from '../answer.ts'
@@ -171,12 +175,9 @@ export function GroupPage() {
 
 /** The findings of `jackdaw why`, or a description of the lag if there are none. */
 function Reasons({ group, detail }: { group: GroupView; detail: GroupDetail | null }) {
-  const { value } = useRepeatedAnswer('why', { asked: group.id }, choosePauseMs)
-  const {
-    faults = [],
-    causes = [],
-    notes = [],
-  } = value === undefined ? {} : selectForGroup(value, group)
+  const { value, at } = useRepeatedAnswer('why', { asked: group.id }, choosePauseMs)
+  const isCurrent = value !== undefined && Date.now() - at < chooseLifetimeMs(value)
+  const { faults = [], causes = [], notes = [] } = isCurrent ? selectForGroup(value, group) : {}
   if (faults.length + causes.length + notes.length > 0)
     return <Findings faults={faults} causes={causes} notes={notes} />
   if (detail === null) return null

@@ -1,8 +1,9 @@
 import { useSignal } from '@preact/signals'
 import { useEffect, useRef } from 'preact/hooks'
 import { bytesText, formatRecordsMax, rateText } from '../../../base/format.ts'
+import { formatCell } from '../../../inspect/lag/figure.ts'
 import type { TopicView } from '../../../inspect/types.ts'
-import { partitionColumns } from '../../../inspect/watch/columns.ts'
+import { formatRate, partitionColumns } from '../../../inspect/watch/columns.ts'
 import { addressOf, go, path, query } from '../address.ts'
 import { later } from '../parts/later.tsx'
 import { Empty, Header, Tabs } from '../parts/parts.tsx'
@@ -54,14 +55,16 @@ export function TopicPage() {
       </>
     )
   }
-  const { records, bytes, recordsPerSecond } = topic
+  const { records, bytes } = topic
   return (
     <>
       <Header title={name} parent={parent}>
         <span class="quiet" hidden={listed === undefined}>
           {records === null ? '? records' : formatRecordsMax(records)} ·{' '}
-          <span title="Size on disk, including all replicas">{bytesText(bytes)} on disk</span> ·{' '}
-          {rateText(recordsPerSecond)}
+          <span title="Size on disk, including all replicas">
+            {formatCell(bytes, false, bytesText)} on disk
+          </span>{' '}
+          · {formatRate(topic)}
         </span>
         <a href={addressOf(['why', name])}>Diagnose</a>
         {mayChange.value && listed?.isInternal === false && (
