@@ -1,7 +1,7 @@
 /** A gate passes only on figures that are current. */
 import { expect, test } from 'vitest'
 import type { Process } from '../../cli/simulated/process.ts'
-import { Stage } from './stage.ts'
+import { Stage } from '../../cli/simulated/stage.ts'
 
 async function finish(stage: Stage, process: Process) {
   await stage.sim.until(() => process.code !== null)

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { deleteTopics } from '../../../src/client/admin/topics.ts'
 import type { Watch } from '../../../src/inspect/watch/watch.ts'
 import type { Process } from '../../cli/simulated/process.ts'
-import { readLastReport, Stage, writtenPerSecond } from './stage.ts'
+import { readLastReport, Stage, writtenPerSecond } from '../../cli/simulated/stage.ts'
 
 /** Five seconds for the request, and the rounds before and after it. */
 const recentMs = 8500

@@ -1,7 +1,7 @@
 /** What the trouble of one broker, topic or group does to the rest of a live view. */
 import { expect, test } from 'vitest'
 import { deleteTopics } from '../../../src/client/admin/topics.ts'
-import { readLastReport, Stage } from './stage.ts'
+import { readLastReport, Stage } from '../../cli/simulated/stage.ts'
 
 /** Group c is coordinated by one broker, and `near` is led by it. `far` is on another. */
 async function open() {

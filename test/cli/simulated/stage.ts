@@ -9,9 +9,9 @@ import { orThrow } from '../../../src/client/result.ts'
 import { pause } from '../../../src/host/clock.ts'
 import { Watch } from '../../../src/inspect/watch/watch.ts'
 import { Connection } from '../../../src/wire/connection.ts'
-import { SimulatedCluster, socketOf } from '../../cli/simulated/cluster.ts'
-import { Process } from '../../cli/simulated/process.ts'
-import { Shell } from '../../cli/simulated/shell.ts'
+import { SimulatedCluster, socketOf } from './cluster.ts'
+import { Process } from './process.ts'
+import { Shell } from './shell.ts'
 
 export const writtenPerSecond = 30
 const tickMs = 200
@@ -26,6 +26,8 @@ export class Stage {
   readonly sent = new Map<string, number>()
   /** The records in orders, and those that billing has committed. */
   readonly truth = [{ at: 0, written: 0, committed: 0 }]
+  /** The keys of APIs that the brokers seem to lack from now on. */
+  readonly hiddenKeys = new Set<number>()
   readonly sim: SimulatedCluster
   readonly #route: Route
   readonly #own: Process
@@ -33,8 +35,8 @@ export class Stage {
   #admin!: Cluster
   #producer!: Producer
 
-  static async start(route: Route = 'socket'): Promise<Stage> {
-    const sim = await SimulatedCluster.start(3, { 'offsets.topic.num.partitions': '3' })
+  static async start(route: Route = 'socket', config = {}): Promise<Stage> {
+    const sim = await SimulatedCluster.start(3, { 'offsets.topic.num.partitions': '3', ...config })
     return new Stage(sim, route)
   }
 
@@ -43,12 +45,14 @@ export class Stage {
     this.#route = route
     this.#own = new Process(sim)
     const { call } = Connection.prototype
+    const { hiddenKeys } = this
     const note = (name: string, key: number) => {
       if (this.#observers.has(sim.client)) this.sent.set(name, key)
     }
     vi.spyOn(Connection.prototype, 'call').mockImplementation(function (this: Connection, ...args) {
       // The brokers use this class too.
       if (sim.hasClientRun) note(args[0].name, args[0].key)
+      for (const key of hiddenKeys) (this.supported as Map<number, unknown>).delete(key)
       return call.apply(this, args)
     })
   }
