@@ -44,7 +44,9 @@ async function requireGroups(
 ): Promise<void> {
   const names = [...new Set(groupIds)]
   if (names.length < 2) return
-  const { describeAnyGroups, isMissing } = await import('../../client/admin/any-groups.ts')
+  const { describeAnyGroups, hasDeniedTopic, isMissing } = await import(
+    '../../client/admin/any-groups.ts'
+  )
   const results = await describeAnyGroups(cluster, names, { timeoutMs, allowsAnyProtocol: true })
   const refuse = (sentence: string) =>
     new ToolError(terminalText(sentence), { hint: 'Nothing was deleted.' })
@@ -52,7 +54,8 @@ async function requireGroups(
   if (missing.length > 0)
     throw refuse(describeMissingNames('group', missing, await listGroupNames(cluster)))
   for (const [name, result] of results)
-    if (!result.ok) throw refuse(`can't look up group ${name}: ${describeError(result.error)}`)
+    if (!result.ok && !hasDeniedTopic(result))
+      throw refuse(`can't look up group ${name}: ${describeError(result.error)}`)
 }
 
 /** `kind` is such as `consumer`. */

@@ -85,6 +85,10 @@ export const isMissing = (result: Result<GroupDescription> | undefined): boolean
   result === undefined ||
   (result.ok ? result.value.state === 'Dead' : result.error.error === 'GROUP_ID_NOT_FOUND')
 
+/** The group exists, but reads a topic that the user may not describe. A deletion needs no more. */
+export const hasDeniedTopic = (result: Result<GroupDescription>): boolean =>
+  !result.ok && result.error.error === 'TOPIC_AUTHORIZATION_FAILED'
+
 async function describeStreams(at: DescribeAt): Promise<Descriptions> {
   const described = await describeStreamsAtCoordinator(at)
   return new Map(

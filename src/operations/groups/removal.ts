@@ -5,7 +5,7 @@ import type { Cluster } from '../../client/cluster.ts'
 import { orThrow } from '../../client/result.ts'
 import { parsePartitionKey } from '../../client/topic-partition.ts'
 import { KafkaError } from '../../protocol/errors.ts'
-import { readPositions } from './positions.ts'
+import { readVisibleOffsets } from './positions.ts'
 
 export interface GroupPreview {
   readonly group: string
@@ -15,11 +15,8 @@ export interface GroupPreview {
   readonly offsets: readonly { readonly key: string; readonly offset: bigint }[] | undefined
 }
 
-/** Unlike a reset, a deletion also applies to groups that aren't consumers, such as Connect's. */
-const anyGroup = { allowsAnyProtocol: true }
-
 export async function previewGroup(cluster: Cluster, group: string): Promise<GroupPreview> {
-  const { committed } = await readPositions(cluster, group, anyGroup)
+  const committed = await readVisibleOffsets(cluster, group)
   const offsets = [...committed].map(([key, offset]) => ({ key, offset }))
   const topics = new Set(offsets.map(({ key }) => parsePartitionKey(key).topic))
   return { group, topics: [...topics].sort(), offsets }
@@ -32,7 +29,7 @@ export async function removeGroup(
 ): Promise<void> {
   if (offsets !== undefined) {
     const shown = new Map(offsets.map(({ key, offset }) => [key, offset]))
-    const { committed } = await readPositions(cluster, group, anyGroup)
+    const committed = await readVisibleOffsets(cluster, group)
     if ([...committed].some(([key, offset]) => shown.get(key) !== offset)) {
       const text = `group ${group} has committed other offsets meanwhile, so it wasn't deleted`
       throw new KafkaError('INVALID_REQUEST', text)
