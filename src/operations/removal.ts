@@ -5,6 +5,7 @@ import { describeConfigs } from '../client/admin/configs.ts'
 import { deleteRecords } from '../client/admin/offsets.ts'
 import { createPartitions, deleteTopics } from '../client/admin/topics.ts'
 import type { Cluster } from '../client/cluster.ts'
+import { roundTripsAllowed } from '../client/health.ts'
 import { orThrow } from '../client/result.ts'
 import { keyOf } from '../client/topic-partition.ts'
 import { countOffsets } from '../inspect/lag/compute.ts'
@@ -51,10 +52,15 @@ export async function previewRecords(
   return { topic, topicId: known.topicId, records, partitions }
 }
 
-/** A user who may delete records may not be allowed to read the policy. The broker then decides. */
+/** How long a preview waits for the policy, besides round trips. */
+const policyWaitMs = 1500
+
+/** If the policy is late, or the user may not read it, the broker decides. */
 async function refuseCompacted(cluster: Cluster, name: string): Promise<void> {
   const resource = { type: 'topic', name } as const
-  const found = (await describeConfigs(cluster, [resource], { names: [policyName] })).get(resource)!
+  const timeoutMs = policyWaitMs + roundTripsAllowed * cluster.longestRoundTripMs
+  const options = { names: [policyName], timeoutMs }
+  const found = (await describeConfigs(cluster, [resource], options)).get(resource)!
   const policy = found.ok ? found.value.find((entry) => entry.name === policyName)?.value : null
   if (!policy?.includes('compact') || policy.includes('delete')) return
   const text = `topic ${name} is compacted, and Kafka only deletes records if ${policyName} includes delete`

@@ -19,7 +19,7 @@ export const hasLaterLeader = (cluster: Cluster, at: Omit<EpochOffset, 'offset'>
 
 /**
  * The partitions that a rollback or an unclean election has cut below these offsets, and where.
- * Without `onOutage`, it throws if a leader is out.
+ * Without `onOutage`, it throws if a leader is out. A broker without this API reveals none.
  */
 export async function findTruncations(
   cluster: Cluster,
@@ -35,6 +35,7 @@ export async function findTruncations(
       onOutage(at)
       return []
     }
+    if (!result.ok && result.error.error === 'UNSUPPORTED_VERSION') return []
     const end = orThrow(result)
     return end !== null && end < at.offset ? { topic: at.topic, partition: at.partition, end } : []
   })

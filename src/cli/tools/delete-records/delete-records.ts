@@ -1,14 +1,13 @@
 import { plural } from '../../../base/format.ts'
 import { describeTopics } from '../../../client/admin/describe-topics.ts'
-import { deleteRecords } from '../../../client/admin/offsets.ts'
+import { deleteRecords, listOffsets } from '../../../client/admin/offsets.ts'
 import { noSuchTopic } from '../../../client/admin/topics.ts'
 import type { Result } from '../../../client/result.ts'
 import { orThrow } from '../../../client/result.ts'
-import { keyOf } from '../../../client/topic-partition.ts'
+import { comparePartitions, keyOf } from '../../../client/topic-partition.ts'
 import { javaText } from '../../../compat/exceptions.ts'
 import { ToolError } from '../../../compat/tool-error.ts'
 import { formatCommand } from '../../../inspect/connect-options.ts'
-import { readOffsets } from '../../../inspect/lag/offsets.ts'
 import { findShownTopic } from '../../../inspect/messages/existing-topic.ts'
 import { ensureNotTruncated, pinOffset } from '../../../operations/shown-offsets.ts'
 import type { KafkaError } from '../../../protocol/errors.ts'
@@ -30,20 +29,24 @@ import { type DeleteBefore, parseOffsets } from './offsets-file.ts'
 
 const act: Act<DeleteRecordsOption> = async ({ options, cluster, machine, form, target }) => {
   const path = options.text('offset-json-file')
-  const wanted =
+  const { wanted, failures = [] }: Selection =
     path === undefined
       ? await selectWholeTopic({ options, cluster, machine })
-      : parseNamedFile(path, {
-          parse: parseOffsets,
-          unreadable: () => unreadableFile(path),
-        })
+      : {
+          wanted: parseNamedFile(path, {
+            parse: parseOffsets,
+            unreadable: () => unreadableFile(path),
+          }),
+        }
   // Kafka's tool prints both lines before it has a response.
   if (form === 'plain') {
     machine.stdout.write(
       'Executing records delete operation\nRecords delete operation completed:\n',
     )
   }
-  const results = await deleteRecords(cluster, wanted)
+  const outcomes = [...(await deleteRecords(cluster, wanted)), ...failures]
+  if (failures.length > 0) outcomes.sort(([a], [b]) => comparePartitions(a, b))
+  const results: Results = new Map(outcomes)
   logFailures(results, machine)
   await show(shown(results, target), { form, machine })
   return [...results.values()].some(({ ok }) => !ok) ? failureCode({ options, machine }) : 0
@@ -59,28 +62,46 @@ export const tool = adminTool(deleteRecordsDeclaration, {
   failure: (error) => traced(error),
 })
 
+interface Selection {
+  readonly wanted: readonly DeleteBefore[]
+  /** The partitions whose ends couldn't be read before the question. Their records stay. */
+  readonly failures?: readonly [DeleteBefore, Result<never>][]
+}
+
 async function selectWholeTopic({
   options,
   cluster,
   machine,
-}: Pick<Run<DeleteRecordsOption>, 'options' | 'cluster' | 'machine'>): Promise<DeleteBefore[]> {
+}: Pick<Run<DeleteRecordsOption>, 'options' | 'cluster' | 'machine'>): Promise<Selection> {
   const topic = options.text('topic')!
   const described = (await describeTopics(cluster, [topic])).get(topic)!
   if (!described.ok && described.error.error === 'UNKNOWN_TOPIC_OR_PARTITION')
     throw new ToolError(await noSuchTopic(cluster, topic))
   const { partitions, topicId } = orThrow(described)
-  const all = partitions.map(({ partition }) => ({ topic, partition }))
-  if (options.has('yes')) return all.map((at) => ({ ...at, beforeOffset: -1n }))
+  const all = partitions.map(({ partition }) => ({ topic, partition, beforeOffset: -1n }))
+  if (options.has('yes')) return { wanted: all }
   if (!applies('confirmChange', machine))
     throw new ToolError(`add --yes to delete all records of ${topic}`)
   // Records that arrive while the question is open stay.
-  const ends = await readOffsets({ cluster }, all, 'latest')
-  const shown = all.map((at) => pinOffset(cluster, at, ends.get(keyOf(at)) ?? 0n))
+  const ends = [
+    ...(await listOffsets(
+      cluster,
+      all.map((at) => ({ ...at, spec: 'latest' as const })),
+    )),
+  ]
+  const shown = ends.flatMap(([at, end]) =>
+    end.ok ? pinOffset(cluster, at, end.value.offset) : [],
+  )
+  const failures = ends.flatMap(([at, end]): [DeleteBefore, Result<never>][] =>
+    end.ok ? [] : [[at, end]],
+  )
+  if (shown.length === 0) return { wanted: [], failures }
   if (!(await confirm(machine, `Delete all records of ${topic}?`)))
     throw new ToolError('nothing was deleted')
   await findShownTopic(cluster, { topic, topicId: topicId ?? undefined })
   await ensureNotTruncated(cluster, shown)
-  return shown.map(({ partition, offset }) => ({ topic, partition, beforeOffset: offset }))
+  const wanted = shown.map(({ partition, offset }) => ({ topic, partition, beforeOffset: offset }))
+  return { wanted, failures }
 }
 
 type Results = ReadonlyMap<DeleteBefore, Result<{ lowWatermark: bigint }>>
