@@ -31,6 +31,8 @@ export const ownCommandRules = {
   abandonCommit: "`consume` doesn't wait for an unreachable broker to commit after a signal",
   limitFirstContact:
     '`consume --timeout-ms` waits that long for the first broker, but at least five seconds',
+  takeNamesLiterally:
+    '`topics list`, `describe`, `alter` and `delete` never take a legal topic name, such as `app.log`, for a pattern',
   requireEveryName:
     '`topics delete` and `groups delete` delete nothing unless each of their names exists',
   refuseMistaken:

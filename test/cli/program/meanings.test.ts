@@ -113,7 +113,7 @@ test.each([
   ['delete-records --ofset-json-file a.json', 'deletes all records before the offsets in a.json.'],
   ['topics rm a b', 'deletes the topics a and b, with all records.'],
   ['delete all topics', 'deletes every topic that matches .*, with all records.'],
-  ['topics delete a.b --force', 'deletes the topic a.b, with all records. As a pattern,'],
+  ['topics delete a.b --force', 'deletes the topic a.b, with all records.'],
   ['groups rm g', 'deletes the group g, with all committed offsets.'],
   ['groups delete --all-groups --force', 'deletes all groups,'],
   ['group offset-delete g -t t -p 0', 'deletes the offsets of the group g in partition 0 of t.'],

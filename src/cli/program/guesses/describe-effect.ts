@@ -9,7 +9,7 @@ import type { Bindings } from './placeholders.ts'
 export interface ToolCall {
   readonly tool: string
   readonly options: Options
-  /** Whether it runs as a short form, which asks before it takes a name for a pattern. */
+  /** Whether it runs as a short form, which never takes a name for a pattern. */
   readonly isOwnCommand: boolean
 }
 
@@ -46,8 +46,8 @@ function describeTopics({ options, isOwnCommand }: ToolCall): string {
   const text = options.all('topic').join(',')
   if (!/^[\w.,-]+$/.test(text)) return `every topic that matches ${text}, with all records`
   const topics = `${nameAll('topic', text.split(','))}, with all records`
-  // Unless a topic has that very name, a dot matches any character.
-  const mayMatch = text.includes('.') && (options.has('yes') || !isOwnCommand)
+  // In Kafka's form, a dot matches any character.
+  const mayMatch = text.includes('.') && !isOwnCommand
   return mayMatch ? `${topics}. As a pattern, a name with a dot may match other topics` : topics
 }
 

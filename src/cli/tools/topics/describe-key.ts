@@ -30,7 +30,7 @@ export async function describeKey(run: Run<TopicsOption>, key: string): Promise<
   producerConfigsOf(withSettingsOf(target.server, given), machine)
   const settings = cluster.settings.partitioning
   const bytes = Buffer.from(key)
-  const topics = await describeInKafkasOrder(cluster, await findTopicsOrFail(options, cluster))
+  const topics = await describeInKafkasOrder(cluster, await findTopicsOrFail(run))
   const placements = topics
     .toSorted((a, b) => (a.name < b.name ? -1 : 1))
     .map(({ name, partitions }): KeyPlacement => {

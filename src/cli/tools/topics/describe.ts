@@ -5,7 +5,6 @@ import { parseUuid } from '../../../compat/java/uuid.ts'
 import { isDense } from '../../../inspect/lag/topic-gaps.ts'
 import type { Measurement } from '../../../inspect/watch/measure-topics.ts'
 import { runReport, warnOfQuorum } from '../../connect/report.ts'
-import type { Options } from '../../options/options.ts'
 import { isScreen } from '../../output/form.ts'
 import { jsonLine } from '../../output/json.ts'
 import type { Run } from '../../run/admin-tool.ts'
@@ -33,7 +32,7 @@ export async function describe(run: Run<TopicsOption>): Promise<void> {
   }
   await cluster.outages.beginReport({ hasVerdict: isScreen(form, machine) })
   if (form === 'table') await cluster.outages.readLocalEvidence()
-  const views = await chooseTopics(options, cluster, { gaps, isScreen: isScreen(form, machine) })
+  const views = await chooseTopics(run, { gaps, isScreen: isScreen(form, machine) })
   await print(views, run)
   // A screen has it in its verdict.
   if (!isScreen(form, machine))
@@ -61,15 +60,12 @@ async function print(views: readonly TopicView[], run: Run<TopicsOption>): Promi
   machine.stdout.write(await formatDescriptions(shown, { all: views, report }, run))
 }
 
-async function chooseTopics(
-  options: Options<TopicsOption>,
-  cluster: Cluster,
-  reading: Reading,
-): Promise<TopicView[]> {
+async function chooseTopics(run: Run<TopicsOption>, reading: Reading): Promise<TopicView[]> {
+  const { options, cluster } = run
   const idText = options.text('topic-id')
   const topicId = idText === undefined ? zeroUuid : parseUuid(idText)
   if (topicId === zeroUuid) {
-    const found = await findTopicsOrFail(options, cluster)
+    const found = await findTopicsOrFail(run)
     // The option only has to be a number. The broker decides how many partitions a response has.
     options.integer('partition-size-limit-per-response')
     return readTopicViews(cluster, found, reading)

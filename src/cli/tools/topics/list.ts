@@ -14,7 +14,7 @@ export async function list(run: Run<TopicsOption>): Promise<void> {
   const { options, cluster, machine, form } = run
   await cluster.outages.beginReport({ hasVerdict: isScreen(form, machine) })
   if (isScreen(form, machine)) await cluster.outages.readLocalEvidence()
-  const found = await findTopics(options, cluster)
+  const found = await findTopics(run)
   if (found.length > 0 && isScreen(form, machine)) {
     const { formatTopicList } = await import('./list-table.ts')
     return machine.stdout.write(await formatTopicList(found, run))

@@ -1,4 +1,4 @@
-/** The topics that `jackdaw topics delete` names. Each name is looked up before any is deleted. */
+/** The names and patterns that the verbs of `jackdaw topics` take. A legal name is never a pattern. */
 import { describeMissingNames, formatSuggestion } from '../../../base/missing-name.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import { ToolError } from '../../../compat/tool-error.ts'
@@ -13,7 +13,16 @@ export interface Selection {
   readonly hasMatches: boolean
 }
 
-/** Fails if an item of the list is denied, or if it finds no topic and `mayBeMissing` isn't set. */
+/** The pattern in which each name of the list only matches itself. */
+export const escapeNames = (list: string): string =>
+  splitList(list)
+    .map((item) => (isName(item) ? item.replaceAll('.', '\\.') : item))
+    .join(',')
+
+/**
+ * Looks up every name before any is deleted. Fails if an item of the list is denied, or if it finds
+ * no topic and `mayBeMissing` isn't set.
+ */
 export async function findListedTopics(
   cluster: Cluster,
   list: string,
@@ -29,8 +38,7 @@ export async function findListedTopics(
     const sentence = `you may not describe a topic named ${denied}${formatSuggestion(denied, known)}`
     throw new ToolError(sentence, { hint })
   }
-  // Among other names, the dot of a missing `app.log` is no wildcard.
-  const matches = rest.map((item) => (isName(item) && items.length > 1 ? [] : match(known, item)))
+  const matches = rest.map((item) => (isName(item) ? [] : match(known, item)))
   const missing = rest.filter((_, index) => matches[index]!.length === 0)
   if (missing.length > 0 && !mayBeMissing) {
     const pattern = missing.find((item) => !isName(item))

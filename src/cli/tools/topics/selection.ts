@@ -4,7 +4,6 @@ import { illegalArgument } from '../../../compat/exceptions.ts'
 import { ToolError } from '../../../compat/tool-error.ts'
 import { findShownTopics, listShownTopics } from '../../../inspect/messages/existing-topic.ts'
 import { explainUnlisted, listCandidates } from '../../connect/topic-candidates.ts'
-import type { Options } from '../../options/options.ts'
 import { explainNoMatch, topicPattern } from '../../options/topic-pattern.ts'
 import { confirm } from '../../output/confirm.ts'
 import type { Run } from '../../run/admin-tool.ts'
@@ -12,27 +11,24 @@ import { isKafkaScript } from '../../run/audience.ts'
 import { follows } from '../../run/own-command-rules.ts'
 import { applies } from '../../run/terminal-rules.ts'
 import type { TopicsOption } from './declaration.ts'
-import { findListedTopics, type Selection } from './listed-topics.ts'
+import { escapeNames, findListedTopics, type Selection } from './listed-topics.ts'
 
-export async function findTopics(
-  options: Options<TopicsOption>,
-  cluster: Cluster,
-): Promise<string[]> {
-  const candidates = await listCandidates(cluster, options.text('topic'))
+type Lookup = Pick<Run<TopicsOption>, 'options' | 'cluster' | 'machine'>
+
+export async function findTopics({ options, cluster, machine }: Lookup): Promise<string[]> {
+  const text = options.text('topic')
+  const candidates = await listCandidates(cluster, text)
+  const pattern =
+    text !== undefined && follows('takeNamesLiterally', machine) ? escapeNames(text) : text
   return matchingTopics(
     candidates.map(({ name }) => name),
-    {
-      pattern: options.text('topic'),
-      excludeInternal: options.has('exclude-internal'),
-    },
+    { pattern, excludeInternal: options.has('exclude-internal') },
   )
 }
 
-export async function findTopicsOrFail(
-  options: Options<TopicsOption>,
-  cluster: Cluster,
-): Promise<string[]> {
-  const found = await findTopics(options, cluster)
+export async function findTopicsOrFail(run: Lookup): Promise<string[]> {
+  const { options, cluster } = run
+  const found = await findTopics(run)
   const pattern = options.text('topic') ?? ''
   if (found.length > 0 || options.has('if-exists') || pattern === '') return found
   const known = [...cluster.cache.topics.values()].flatMap(({ name, error }) =>
@@ -90,8 +86,9 @@ export async function chooseTopicsToChange(
 async function selectTopics(
   action: keyof typeof words,
   text: string,
-  { options, cluster, machine }: Run<TopicsOption>,
+  run: Run<TopicsOption>,
 ): Promise<Selection> {
+  const { options, cluster, machine } = run
   if (action === 'delete' && follows('requireEveryName', machine)) {
     const excludeInternal = options.has('exclude-internal')
     return findListedTopics(cluster, text, options.has('if-exists'), (names, pattern) =>
@@ -99,7 +96,7 @@ async function selectTopics(
     )
   }
   const named = applies('confirmPattern', machine) ? await findNamedTopics(cluster, text) : null
-  return { topics: named ?? (await findTopicsOrFail(options, cluster)), hasMatches: named === null }
+  return { topics: named ?? (await findTopicsOrFail(run)), hasMatches: named === null }
 }
 
 /** For a person, `app.log` is the name of an existing topic, and doesn't also match `app-log`. */
