@@ -40,7 +40,7 @@ export async function ensureNotTruncated(
 /** Throws if another record has the offset of one that was shown. One that is gone passes. */
 export async function ensureSameRecords(
   cluster: Cluster,
-  { topic, topicId, records = [] }: Pick<ResendRequest, 'topic' | 'topicId' | 'records'>,
+  { topic, topicId, records }: Pick<ResendRequest, 'topic' | 'topicId' | 'records'>,
 ): Promise<void> {
   const shown = records.filter(({ timestamp }) => timestamp !== undefined)
   const timestamps = new Map(shown.map((at) => [`${at.partition} ${at.offset}`, at.timestamp]))

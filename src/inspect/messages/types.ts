@@ -200,35 +200,21 @@ export interface ResendRequest {
   readonly topic: string
   /** As in `MessageQuery`. */
   readonly topicId?: string | undefined
-  /** Single records to copy. */
-  readonly records?: readonly ShownRecord[]
-  /** Also copies all matching records, the oldest first. `{}` matches the whole topic. */
-  readonly matching?: Pick<
-    MessageQuery,
-    'partitions' | 'since' | 'until' | 'before' | 'filter' | 'isCommittedOnly'
-  > & { readonly from?: { readonly newer: Positions } }
-  /**
-   * A topic, or the header with its name. By default the header in which Spring, Kafka Connect or
-   * Kafka Streams put the original topic of a dead letter.
-   */
-  readonly to?: { readonly topic: string } | { readonly header: string }
+  readonly records: readonly ShownRecord[]
+  /** By default, the original topic that the headers of each dead letter name. */
+  readonly to?: { readonly topic: string }
   /** The targets that a form has shown. Nothing is sent if one has been recreated since. */
   readonly targets?: readonly ShownTopic[]
-  /** Whether to keep the timestamps of the records. Retention may then delete them immediately. */
-  readonly keepsTime?: boolean
   /** Only find out to which topics the records would go. */
   readonly isDryRun?: boolean
 }
 
-export interface ResendProgress {
+export interface ResendResult {
   /** The number of written records by topic. With `isDryRun`, the records that would be written. */
   readonly sent: readonly { readonly topic: string; readonly count: number }[]
   /** The number of records without the name of a topic, or whose topic cannot be written to. */
   readonly withoutTarget: number
-}
-
-export interface ResendResult extends ResendProgress {
-  /** A sentence for each topic that got no records, and if a tombstone may have left a value. */
+  /** Sentences about skipped records and topics, and a tombstone that may have left a value. */
   readonly problems: readonly string[]
   /** Set by a dry run if records stay in another partition than the partitioner would choose. */
   readonly placement?: string

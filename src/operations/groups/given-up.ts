@@ -100,7 +100,7 @@ export async function sendGivenUp(
       for (const text of [...result.problems, result.error ?? []].flat()) problems.add(text)
       // The result does not say which records got no answer. A copy too many is the smaller harm.
       if (result.uncertain > 0 || result.withoutTarget > 0) break
-      const left = new Set(result.left?.records?.map(placeKey))
+      const left = new Set(result.left?.records.map(placeKey))
       const settled = records.filter((each) => !left.has(placeKey(each)))
       const forgotten = joined(settled.map((each) => ({ topic, ...each, count: 1 })))
       for (const text of await forget(cluster, choice.group, forgotten)) problems.add(text)

@@ -24,8 +24,8 @@ export async function resendMessages(
   request: ResendRequest,
   { signal }: { readonly signal?: AbortSignal } = {},
 ): Promise<ResendResult> {
-  const { topic, topicId, records = [], to, isDryRun = false } = request
-  const target = to !== undefined && 'topic' in to ? to.topic : null
+  const { topic, topicId, records, to, isDryRun = false } = request
+  const target = to?.topic ?? null
   await findShownTopics(cluster, request.targets)
   if (target !== null) {
     await ensureWritable(cluster, { topic: target })

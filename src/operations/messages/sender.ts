@@ -6,7 +6,7 @@ import type { DeliveryFailure } from '../../client/producer/settings.ts'
 import { Producer, type ProducerTopic } from '../../client/producer.ts'
 import { producerOptions } from '../../client/write-records.ts'
 import type { Match } from '../../inspect/messages/scan.ts'
-import type { Positions, ResendProgress } from '../../inspect/messages/types.ts'
+import type { Positions, ResendResult } from '../../inspect/messages/types.ts'
 import { spanWidth } from '../../protocol/batch/spans.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import { ensureWritable } from './produce.ts'
@@ -64,7 +64,7 @@ export class RecordSender {
     })
   }
 
-  get progress(): ResendProgress {
+  get progress(): Pick<ResendResult, 'sent' | 'withoutTarget'> {
     const sent = [...this.#counts].map(([topic, count]) => ({ topic, count }))
     return { sent, withoutTarget: this.#withoutTarget }
   }

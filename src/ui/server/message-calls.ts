@@ -94,7 +94,7 @@ export function messageCalls(cluster: Cluster, decoder: RecordDecoder, findRegis
       run: async (request, { signal }) => {
         const { topic, topicId, records, targets = [], ...copyOptions } = request
         await ensureSameRecords(cluster, request)
-        if (records === undefined || Object.keys(copyOptions).length > 0) {
+        if (Object.keys(copyOptions).length > 0) {
           return resendMessages(cluster, request, { signal })
         }
         const { sendBack } = await import('../../operations/redrive/send-back.ts')

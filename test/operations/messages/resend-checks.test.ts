@@ -17,7 +17,7 @@ function simulatedTest(title: string, play: (kafka: TestCluster) => Promise<void
 }
 
 const resend = ({ cluster }: TestCluster, request: Partial<ResendRequest>) =>
-  resendMessages(cluster, { topic: 'source', to: { topic: 'target' }, ...request })
+  resendMessages(cluster, { topic: 'source', records: [], to: { topic: 'target' }, ...request })
 
 /** The markers have the offsets 2 and 4. Returns the function that ends the open transaction. */
 async function writeTransactions(kafka: TestCluster) {
@@ -63,7 +63,7 @@ simulatedTest('sending back tells uncommitted dead letters from deleted ones', a
   expect(first.problems).toContain('Skipped 1 record from an aborted transaction.')
   expect(first.problems.join()).toContain('2 records in or behind a transaction')
   await end('abort')
-  const second = await sendBack(kafka.cluster, { topic: 'source', records: first.left!.records! })
+  const second = await sendBack(kafka.cluster, { topic: 'source', records: first.left!.records })
   expect(second).toMatchObject({ sent: [{ count: 1 }], missing: 0, left: null })
   expect(await kafka.readValues('target')).toEqual(['plain', 'behind'])
 })

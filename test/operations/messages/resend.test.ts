@@ -34,7 +34,7 @@ async function begin() {
   const [orders] = scripted.addTopic('orders', [1])
   const cluster = new Cluster(scripted.options())
   const resend = (request: Partial<ResendRequest>) =>
-    play(scripted.clock, resendMessages(cluster, { topic: 'dead', ...request }))
+    play(scripted.clock, resendMessages(cluster, { topic: 'dead', records: [], ...request }))
   return { scripted, cluster, dead: dead!, orders: orders!, resend }
 }
 

@@ -146,7 +146,7 @@ function listFaults({
 }
 
 function describeLeft({ left }: ResendResult): string[] {
-  const count = left?.records?.length ?? 0
+  const count = left?.records.length ?? 0
   return count === 0
     ? []
     : [`${plural(count, 'record')} ${count === 1 ? 'is' : 'are'} left to send.`]
