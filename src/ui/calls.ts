@@ -64,9 +64,9 @@ export interface CallTypes {
   record: Read<api.RecordPlace & api.FormatChoice, api.FullRecord>
   topicSchemas: Read<{ readonly topic: string }, api.TopicSchemas>
   produce: Change<api.ProduceInput, api.Produced>
-  /** With `isToItself`, the records go to their own topic instead of their origins. */
+  /** With `to`, the records go to that topic instead of their origins. */
   previewSendBack: Read<
-    ShownTopic & { readonly records: Positions; readonly isToItself?: boolean },
+    ShownTopic & { readonly records: Positions; readonly to?: string | undefined },
     ResendResult
   >
   resend: Change<ResendRequest, ResendResult>

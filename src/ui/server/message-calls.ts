@@ -102,10 +102,14 @@ export function messageCalls(cluster: Cluster, decoder: RecordDecoder, findRegis
       },
     },
     previewSendBack: {
-      run: async ({ isToItself, topic, topicId, records }, { signal }) => {
+      run: async ({ to, topic, topicId, records }, { signal }) => {
         const request = { topic, topicId, records }
-        if (isToItself)
-          return resendMessages(cluster, { ...request, to: { topic }, isDryRun: true }, { signal })
+        if (to !== undefined)
+          return resendMessages(
+            cluster,
+            { ...request, to: { topic: to }, isDryRun: true },
+            { signal },
+          )
         const { sendBack } = await import('../../operations/redrive/send-back.ts')
         return sendBack(cluster, request, { signal, isDryRun: true })
       },

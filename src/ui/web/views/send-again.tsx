@@ -11,6 +11,8 @@ import { call } from '../server.ts'
 import { groups } from '../state.ts'
 import { TopicNames, useShownTopics } from './produce.tsx'
 
+const typingMs = 250
+
 export function SendAgain({
   topic,
   topicId,
@@ -30,23 +32,18 @@ export function SendAgain({
   /** More than one if the first attempt has left some records. */
   const [results, setResults] = useState<readonly ResendResult[]>([])
   const last = results.at(-1)
-  // Of the targets that a user can name, only the records' own topic has more to show than a count.
-  const isPreviewed = last === undefined && (target === '' || target === topic)
   const { value, error } = usePreview(
     'previewSendBack',
-    isPreviewed ? { ...chosen, isToItself: target !== '' } : null,
+    last === undefined ? { ...chosen, to: target || undefined } : null,
+    { delayMs: target === '' ? 0 : typingMs },
   )
-  const sent =
-    target === '' ? (value?.sent ?? []) : [{ topic: target, count: chosen.records.length }]
-  const targets = useShownTopics(
-    sent.map(({ topic }) => topic),
-    chosen,
-  )
+  const sent = value?.sent ?? []
+  const targets = useShownTopics(target === '' ? sent.map(({ topic }) => topic) : [target], chosen)
   return (
     <Dialog
       title={`Resend ${plural(chosen.records.length, 'record')}`}
       action={last === undefined ? 'Send' : 'Send the rest'}
-      canAct={!isPreviewed || (value !== null && value.error === null)}
+      canAct={last !== undefined || (value !== null && value.error === null)}
       isDone={last?.left === null}
       onClose={onClose}
       onAction={async () => {
@@ -80,7 +77,7 @@ export function SendAgain({
         />
         <TopicNames />
       </Field>
-      {last === undefined && <Preview sent={sent} result={value} error={error} />}
+      {last === undefined && <Preview result={value} error={error} />}
       {results.map((result, index) => (
         <Outcome key={index} result={result} />
       ))}
@@ -92,19 +89,11 @@ export function SendAgain({
 const groupsShownMax = 10
 
 /** Where the records would go, and who would get them there. */
-function Preview({
-  sent,
-  result,
-  error,
-}: {
-  sent: ResendResult['sent']
-  result: ResendResult | null
-  error: string | null
-}) {
-  const problems = [result?.problems ?? [], result?.error ?? error ?? []].flat()
+function Preview({ result, error }: { result: ResendResult | null; error: string | null }) {
+  const problems = result === null ? [error ?? 'loading …'] : listFaults(result)
   return (
     <section aria-label="Preview">
-      {sent.map(({ topic, count }) => (
+      {result?.sent.map(({ topic, count }) => (
         <p key={topic}>
           {plural(count, 'record')} will go to {plain(topic)}. {plain(describeReaders(topic))}
         </p>
