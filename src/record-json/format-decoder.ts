@@ -48,6 +48,10 @@ export function withFormats(
   const normalizeKey = formats.key?.normalize ?? fallback?.normalizeKey
   return {
     ...(normalizeKey && { normalizeKey }),
+    formatNames: {
+      key: formats.key?.name ?? fallback?.formatNames?.key,
+      value: formats.value?.name ?? fallback?.formatNames?.value,
+    },
     mayHaveSchema: () => true,
     decode(record, use) {
       const key = decodeOrReport('key', record)

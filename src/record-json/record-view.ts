@@ -60,6 +60,8 @@ export const forFilter: DecodingUse = { awaitsRetry: true }
 /** Finds the schemas of records. */
 export interface RecordDecoder {
   mayHaveSchema(record: CurrentRecord): boolean
+  /** The names of the formats that the user chose. A form writes in them. */
+  readonly formatNames?: { readonly [side in 'key' | 'value']: string | undefined }
   /** Set if keys have a format. Rewrites a key that a user has typed the way it is decoded. */
   readonly normalizeKey?: (text: string) => string
   /**

@@ -239,6 +239,8 @@ export interface FullRecord extends MessageView {
 export interface Written {
   readonly text: string
   readonly isHex: boolean
+  /** Encodes the text as `--key-format` and `--value-format` do. */
+  readonly format?: string
   /** Present if the text is JSON to encode with the topic's subject. */
   readonly schema?: {
     readonly message?: string | undefined
@@ -258,7 +260,7 @@ export interface PartSchema {
 
 export type TopicSchemas = { readonly [side in 'key' | 'value']: PartSchema | null }
 
-/** Why a key or value doesn't fit its schema. */
+/** Why a key or value doesn't fit its schema or format. */
 export interface PartFault {
   readonly side: 'key' | 'value'
   /** Such as `items[3].price`. */

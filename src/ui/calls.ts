@@ -62,6 +62,8 @@ export interface CallTypes {
   recordLines: Stream<api.SaveInput, string | api.Saved>
   fields: Read<api.FieldsInput, readonly string[]>
   record: Read<api.RecordPlace & api.FormatChoice, api.FullRecord>
+  /** The server's own, from its command line. */
+  formats: Read<null, api.FormatChoice>
   topicSchemas: Read<{ readonly topic: string }, api.TopicSchemas>
   produce: Change<api.ProduceInput, api.Produced>
   /** With `to`, the records go to that topic instead of their origins. */

@@ -1,6 +1,7 @@
 /** Forms that change the cluster, or go to a place in it. */
 
 import { bytesText, formatRecordsMax, plural } from '../../base/format.ts'
+import { isFormatName } from '../../base/format-names.ts'
 import { momentForms, momentText, parseMoment } from '../../base/moment.ts'
 import { createTopics } from '../../client/admin/topics.ts'
 import type { Cluster } from '../../client/cluster.ts'
@@ -20,6 +21,8 @@ import {
   removeRecords,
 } from '../../operations/removal.ts'
 import type { Header } from '../../protocol/batch/headers.ts'
+import { encodeTyped } from '../../record-json/part-encodings.ts'
+import type { RecordDecoder } from '../../record-json/record-view.ts'
 import type { Side } from '../../registry/client/frames.ts'
 import type { Console, FormOptions } from './view.ts'
 
@@ -112,12 +115,27 @@ type WrittenTo = {
    * The record that is written again. Fields that the user does not change keep its exact bytes.
    */
   readonly like?: MessageView
+  /** Replaces the console's decoder. Typed parts are written in its formats. */
+  readonly decoder?: RecordDecoder
 }
 
 export function produceForm(
-  { cluster, findSubjects }: Console,
-  { topic, topicId, like }: WrittenTo,
+  { cluster, findSubjects, decoder: usualDecoder }: Console,
+  { topic, topicId, like, decoder = usualDecoder }: WrittenTo,
 ): FormOptions {
+  const findFormat = (side: Side) => {
+    const name = decoder?.formatNames?.[side] ?? ''
+    // A part that doesn't fit the format is shown as text, and is edited as text.
+    const isMisfit = textOf(like?.[side]) !== null
+    return isFormatName(name) && !isMisfit ? name : 'string'
+  }
+  const addFormat = (label: string, side: Side) =>
+    findFormat(side) === 'string' ? label : `${label} (${findFormat(side)})`
+  const encode = (side: Side, text: string) => {
+    const encoded = encodeTyped(side, findFormat(side), text)
+    if ('fault' in encoded) throw refused(encoded.fault)
+    return encoded.bytes
+  }
   const texts = {
     key: textOf(like?.key) ?? '',
     value: textOf(like?.value) ?? '',
@@ -132,8 +150,18 @@ export function produceForm(
   return {
     title: `Produce a record to ${topic}`,
     fields: [
-      { name: 'key', label: 'Key', text: texts.key, hint: hintOf(like?.key) ?? 'none' },
-      { name: 'value', label: 'Value', text: texts.value, hint: hintOf(like?.value) ?? valueHint },
+      {
+        name: 'key',
+        label: addFormat('Key', 'key'),
+        text: texts.key,
+        hint: hintOf(like?.key) ?? 'none',
+      },
+      {
+        name: 'value',
+        label: addFormat('Value', 'value'),
+        text: texts.value,
+        hint: hintOf(like?.value) ?? (findFormat('value') === 'string' ? valueHint : ''),
+      },
       {
         name: 'headers',
         label: 'Headers',
@@ -154,7 +182,9 @@ export function produceForm(
       const placement = isCopied ? await original! : []
       subjects ??= findSubjects?.(topic)
       // The registry may be slow, and an unchanged part keeps its bytes.
-      const typed = (['key', 'value'] as const).filter((side) => fields[side] !== texts[side])
+      const typed = (['key', 'value'] as const).filter(
+        (side) => fields[side] !== texts[side] && findFormat(side) === 'string',
+      )
       const encoded = typed.length === 0 ? [] : ((await subjects) ?? [])
       const hints = typed.flatMap((side) =>
         encoded.includes(side)
@@ -175,8 +205,8 @@ export function produceForm(
         topic,
         topicId,
         partition: number.trim() === '' ? null : Number(number),
-        key: old !== null && key === texts.key ? old.key : key === '' ? null : Buffer.from(key),
-        value: old !== null && value === texts.value ? old.value : Buffer.from(value),
+        key: old !== null && key === texts.key ? old.key : key === '' ? null : encode('key', key),
+        value: old !== null && value === texts.value ? old.value : encode('value', value),
         headers: old !== null && headers === texts.headers ? old.headers : headersOf(headers),
       })
       return (

@@ -116,7 +116,9 @@ export class RecordView implements View {
       void this.#showPassages()
     } else if (key === 'w') {
       const { topic, topicId } = this.#message
-      this.#console.showForm(produceForm(this.#console, { topic, topicId, like: this.#message }))
+      this.#console.showForm(
+        produceForm(this.#console, { topic, topicId, like: this.#message, decoder: this.#decoder }),
+      )
     } else return this.#pages.press(key)
     return true
   }

@@ -301,7 +301,11 @@ export class RecordsView implements View {
       this.#console.showForm(goToForm(this.#console, (time) => this.#begin({ time })))
     } else if (key === 'w') {
       this.#console.showForm(
-        produceForm(this.#console, { topic: this.#of.topic, topicId: this.#topicId }),
+        produceForm(this.#console, {
+          topic: this.#of.topic,
+          topicId: this.#topicId,
+          decoder: this.#decoder,
+        }),
       )
     } else if ((key === 'enter' || key === 'right' || key === 'l') && selected !== undefined) {
       this.#open()

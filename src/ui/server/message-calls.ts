@@ -1,6 +1,6 @@
 /** Calls for records: search them, read one, produce one, and send records again. */
 
-import { isFormatName } from '../../base/format-names.ts'
+import { type FormatName, isFormatName } from '../../base/format-names.ts'
 import { isDate } from '../../base/is-date.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { findKeyPartition } from '../../client/producer/key-partition.ts'
@@ -24,6 +24,7 @@ import { withFormats } from '../../record-json/format-decoder.ts'
 import { revealCharacters } from '../../record-json/json-escapes.ts'
 import { jsonLayout } from '../../record-json/json-layout.ts'
 import { fieldPaths, fieldTexts, pathSteps } from '../../record-json/json-path.ts'
+import { encodeTyped } from '../../record-json/part-encodings.ts'
 import { partFormats } from '../../record-json/part-formats.ts'
 import type { RecordDecoder } from '../../record-json/record-view.ts'
 import { mentionsTime } from '../../record-json/where-times.ts'
@@ -83,6 +84,12 @@ export function messageCalls(cluster: Cluster, decoder: RecordDecoder, findRegis
       isChange: true,
       run: (input) => produce(cluster, input, findRegistry),
     },
+    formats: {
+      run: async () => ({
+        keyFormat: decoder.formatNames?.key,
+        valueFormat: decoder.formatNames?.value,
+      }),
+    },
     topicSchemas: {
       async run({ topic }) {
         const { readTopicSchemas } = await import('./encode-parts.ts')
@@ -117,7 +124,7 @@ export function messageCalls(cluster: Cluster, decoder: RecordDecoder, findRegis
   } satisfies Partial<CallTable>
 }
 
-/** Writes nothing unless both the key and the value fit their schemas. */
+/** Writes nothing unless both the key and the value fit their schemas or formats. */
 async function produce(
   cluster: Cluster,
   input: ProduceInput,
@@ -132,6 +139,11 @@ async function produce(
   const faults: PartFault[] = []
   for (const side of ['key', 'value'] as const) {
     const written = input[side]
+    if (written?.format !== undefined) {
+      const encoded = encodeTyped(side, parseFormatName(written.format), written.text)
+      if ('fault' in encoded) faults.push({ side, path: null, text: encoded.fault })
+      else parts[side] = encoded.bytes
+    }
     if (written?.schema === undefined) continue
     const { encodePart } = await import('./encode-parts.ts')
     const encoded = await encodePart(await findRegistry('write'), { topic, side, written, headers })
@@ -143,10 +155,13 @@ async function produce(
 }
 
 /** A browser can't name a schema file, because it must not read the server's files. */
-function findFormat(name: string | undefined) {
-  if (name === undefined || isFormatName(name)) return name && partFormats[name]
+function parseFormatName(name: string): FormatName {
+  if (isFormatName(name)) return name
   throw new KafkaError('INVALID_REQUEST', `there is no format "${name}"`)
 }
+
+const findFormat = (name: string | undefined) =>
+  name === undefined ? undefined : partFormats[parseFormatName(name)]
 
 /** How long a live search keeps its connection if other requests need one. */
 const turnMs = 500

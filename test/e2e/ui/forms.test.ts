@@ -93,6 +93,44 @@ describe.skipIf(!hasBrowser)(`forms in the web UI${missingBrowser}`, () => {
   })
 
   describe('Produce', () => {
+    test("a key and a value are encoded in the list's formats, or refused", async () => {
+      await openProduce('numbers', '?keyFormat=long&valueFormat=short')
+      await dialog().getByRole('textbox', { name: /^Key/ }).fill('42')
+      expect(await box('Key (long)').count()).toBe(1)
+      await box('Value (short)').fill('70000')
+      await button('Produce').click()
+      await shows('The value must be a whole number from -32768 to 32767.')
+      await box('Value (short)').fill('7')
+      await produce(0)
+      await dialog().getByLabel('no value (a tombstone)').check()
+      await produce(1, 'Produce another')
+      expect(await readHex('numbers')).toBe('000000000000002a:0007 000000000000002a: ')
+    })
+
+    test("the server's format applies unless the menu names another", async () => {
+      await ui.restart('--key-format int')
+      onTestFinished(() => ui.restart())
+      for (const [offset, query] of ['', '?keyFormat=string'].entries()) {
+        await openProduce('ints', query)
+        await dialog().getByRole('textbox', { name: /^Key/ }).fill('42')
+        await produce(offset)
+      }
+      expect(await readHex('ints')).toBe('0000002a: 3432: ')
+    })
+
+    test('a copy keeps the bytes of a formatted part, unless it is edited', async () => {
+      const uuid = '00112233445566778899aabbccddeeff'
+      await run(
+        `jackdaw produce copied --key ${uuid} --value 5 --key-format hex --value-format int`,
+      )
+      await openCopy('copied', '&keyFormat=uuid&valueFormat=int')
+      await dialog()
+        .getByRole('textbox', { name: /^Value/ })
+        .fill('10')
+      await produce(1)
+      expect(await readHex('copied')).toBe(`${uuid}:00000005 ${uuid}:0000000a `)
+    })
+
     test('the second half of a double click writes nothing', async () => {
       await openProduce('clicked')
       await produce(0)

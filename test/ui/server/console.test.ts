@@ -42,6 +42,7 @@ test('a read-only console only runs calls that change nothing', () => {
     ...[
       'fields',
       'focus',
+      'formats',
       'lanes',
       'messages',
       'passages',

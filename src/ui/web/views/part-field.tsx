@@ -1,5 +1,6 @@
 /** The key or the value in the form that produces a record. */
 import { useEffect, useId, useRef } from 'preact/hooks'
+import { isFormatName } from '../../../base/format-names.ts'
 import type { PartFault, PartSchema, Written } from '../../api.ts'
 import { findField } from '../find-field.ts'
 import { applyEdit, type Control, showIn } from '../line-breaks.ts'
@@ -36,13 +37,16 @@ interface PartFieldOptions {
   readonly isOneLine?: boolean
   readonly written: Written | null
   readonly schema: PartSchema | null
+  /** The format in which the list shows this part. It applies unless the schema does. */
+  readonly format: string | null
   readonly original: Original | null
   readonly fault: PartFault | null
   readonly onChange: (written: Written | null) => void
 }
 
 export function PartField(options: PartFieldOptions) {
-  const { label, without, rows, isOneLine, written, schema, original, fault, onChange } = options
+  const { label, without, rows, isOneLine, written, schema, format, original, fault, onChange } =
+    options
   const faultId = useId()
   const box = useRef<HTMLTextAreaElement>(null)
   useEffect(() => {
@@ -62,8 +66,10 @@ export function PartField(options: PartFieldOptions) {
   const example = isOpaque
     ? original.raw
     : (decoded ?? (schema && fillExample(schema, Math.max(0, chosen))))
+  const hasEncoding = format !== null && isFormatName(format)
+  const first = hasEncoding ? null : example
   /** Typing into a part that is absent adds it, with the schema that the checkbox would give it. */
-  const blank = example && { ...example, text: '' }
+  const blank = first && { ...first, text: '' }
   const isEncoded = written?.schema !== undefined
   const toggleSchema = ({ text, isHex }: Written): Written | null => {
     if (isEncoded) return (text === example?.text && original?.raw) || { text, isHex: false }
@@ -71,9 +77,11 @@ export function PartField(options: PartFieldOptions) {
   }
   const lineCount = showIn('textarea', written?.text ?? '').split('\n').length
   const isLaidOut = lineCount > 1 || (isEncoded && /^\s*[[{]/.test(written.text))
+  const notation = written?.isHex ? 'hex' : hasEncoding && !isEncoded ? format : null
+  const isPlain = written !== null && notation === null && !isEncoded
   return (
     <div class="part">
-      <Field label={written?.isHex ? `${label} (hex)` : label}>
+      <Field label={notation === null ? label : `${label} (${notation})`}>
         <textarea
           ref={box}
           autofocus={options.isFirst}
@@ -102,7 +110,7 @@ export function PartField(options: PartFieldOptions) {
           <input
             type="checkbox"
             checked={written === null}
-            onChange={() => onChange(written === null ? (example ?? nothing) : null)}
+            onChange={() => onChange(written === null ? (first ?? nothing) : null)}
           />
           {without}
         </label>
@@ -128,7 +136,7 @@ export function PartField(options: PartFieldOptions) {
           </select>
         )}
       </div>
-      {written !== null && !written.isHex && !isEncoded && title !== undefined && (
+      {isPlain && (title ?? format) !== null && (
         <p class="warning">
           This is written as plain text, so deserializers for the schema will fail.
         </p>
