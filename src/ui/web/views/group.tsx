@@ -28,7 +28,7 @@ import { Empty, Facts, Header, NameLink, Notes } from '../parts/parts.tsx'
 import { SortedTable, Table } from '../parts/table.tsx'
 import { plain } from '../plain.ts'
 import { call, messageOf } from '../server.ts'
-import { cluster, focus, groupDetail, groups, mayChange } from '../state.ts'
+import { cluster, focus, groupDetail, groups, mayChange, recoveries } from '../state.ts'
 import { DeliveryTables } from './deliveries.tsx'
 import { GroupLanes } from './lanes.tsx'
 import { DeleteGroup } from './removal.tsx'
@@ -204,7 +204,7 @@ function Rebalances({ group, state, members }: { group: string; state: string; m
         error.value = messageOf(cause)
       },
     )
-  }, [group, state, members])
+  }, [group, state, members, recoveries.value])
   const { events = [], missing = null } = timeline.value ?? {}
   return (
     <section class="timeline">
