@@ -1,8 +1,9 @@
 /** A command's safety checks need no permission, API, leader or wait that its work doesn't. */
+import { inspect } from 'node:util'
 import { expect, test } from 'vitest'
 import { parseBootstrap } from '../../src/client/bootstrap.ts'
 import { Cluster } from '../../src/client/cluster.ts'
-import { coordinatorOf } from '../../src/client/coordinators.ts'
+import { type CoordinatorKind, coordinatorOf } from '../../src/client/coordinators.ts'
 import { NotYet } from '../../src/client/unavailable.ts'
 import { previewGroup, removeGroup } from '../../src/operations/groups/removal.ts'
 import { previewRecords } from '../../src/operations/removal.ts'
@@ -11,17 +12,25 @@ import { initProducerId } from '../../src/protocol/apis/init-producer-id.ts'
 import { offsetForLeaderEpoch } from '../../src/protocol/apis/offset-for-leader-epoch.ts'
 import { streamsGroupHeartbeat } from '../../src/protocol/apis/streams-group-heartbeat.ts'
 import { txnOffsetCommit } from '../../src/protocol/apis/txn-offset-commit.ts'
+import type { AnyApi, SentRequestOf } from '../../src/protocol/schema.ts'
 import { topology } from '../groups/streams/topologies.ts'
 import { Shell } from './simulated/shell.ts'
 import { Stage } from './simulated/stage.ts'
 
 /** Repeats the request until its coordinator has loaded. */
-const ask = (cluster: Cluster, kind, key: string, api, request, options = {}) =>
+const ask = <A extends AnyApi>(
+  cluster: Cluster,
+  kind: CoordinatorKind,
+  key: string,
+  api: A,
+  request: SentRequestOf<A>,
+  options = {},
+) =>
   cluster.retrying({ callName: api.name, retriable: ['coordinatorChange'] }, async () => {
     const { id } = await coordinatorOf(cluster, kind, key)
     const answer = await (await cluster.broker(id)).call(api, request, options)
-    const code = answer.errorCode ?? answer.topics[0].partitions[0].errorCode
-    if (code !== 0) throw new NotYet(`${api.name} got the error ${code}`)
+    const text = inspect(answer, { depth: null })
+    if (/errorCode: [^0]/.test(text)) throw new NotYet(text)
     return answer
   })
 
