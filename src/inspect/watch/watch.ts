@@ -13,7 +13,6 @@ import { silenceMs } from '../../client/health.ts'
 import { within } from '../../client/within.ts'
 import type { Cancel, Clock } from '../../host/clock.ts'
 import { KafkaError } from '../../protocol/errors.ts'
-import { debuggingConsumer } from '../../protocol/replica-ids.ts'
 import type { Connection } from '../../wire/connection.ts'
 import { checkQuorum, quorumTimeoutsMs } from '../check-quorum.ts'
 import { Denials } from '../denials.ts'
@@ -39,8 +38,9 @@ import { Events } from './events.ts'
 import { GroupSamples } from './group-samples.ts'
 import { readPast } from './past.ts'
 import { isSilence } from './problems.ts'
-import { earliest, latest, ledBy, readOffsetsOn, requestTimeoutMs } from './read-offsets.ts'
+import { requestTimeoutMs } from './read-offsets.ts'
 import { Sizes } from './sizes.ts'
+import { partitionsPerRound, TopicOffsets } from './topic-offsets.ts'
 import { TopicSamples } from './topic-samples.ts'
 
 export interface WatchOptions {
@@ -52,14 +52,8 @@ export interface WatchOptions {
 
 const roundMs = 1000
 const lateRoundMs = 4000
-/**
- * The maximum number of partitions in each round. Jackdaw needs 1.5 µs for one partition in a
- * Metadata or ListOffsets request. With these limits, a console uses at most 2 % of a core.
- */
-const partitionsPerRound = 5000
 const groupsPerRound = 50
-/** How often to read start offsets and configs, which change slowly. */
-const slowMs = 10_000
+const minIsrsIntervalMs = 10_000
 const pastPartitionsMax = 500
 /** For the share group in focus: how many ranges of records each broker lists. */
 const deliveryRangesMax = 200
@@ -85,12 +79,9 @@ export class Watch {
   readonly #topics = new Map<string, TopicSamples>()
   readonly #groups = new Map<string, GroupSamples>()
   readonly #sizes: Sizes
-  /** The end offset of each replica of the topics in focus, by topic, broker and partition. */
-  readonly #replicaEnds = new Map<string, Map<number, ReadonlyMap<number, bigint>>>()
+  readonly #offsets: TopicOffsets
   /** Why a broker's last listing of its groups failed, or null if it succeeded. */
   readonly #listingErrors = new Map<number, KafkaError | null>()
-  /** The brokers whose last lookup of offsets failed. The error only counts once it has repeated. */
-  readonly #offsetErrors = new Map<number, KafkaError | null>()
   readonly #listeners = new Set<() => void>()
   readonly #denials: Denials
   readonly #sampler: LagSampler
@@ -98,7 +89,7 @@ export class Watch {
   #sampling: Promise<void> | null = null
   #groupPasses = 0
   #hasPast = false
-  readonly #due = { metadata: 0, starts: 0, minIsrs: 0 }
+  readonly #due = { metadata: 0, minIsrs: 0 }
   readonly #events = new Events()
   #local: readonly LocalBroker[] = []
   /** Null until the first check of the quorum has ended. */
@@ -112,7 +103,6 @@ export class Watch {
   #measuredAt = 0
   #awaitsMetadata = true
   #focus = mergeFocus([])
-  #nextTopic = 0
   #nextGroup = 0
   #failure: KafkaError | null = null
   /** The time of the last round in which a broker has answered. */
@@ -141,6 +131,14 @@ export class Watch {
     this.#sampler = new LagSampler({ cluster: this.#cluster }, { hasMetadata: true, denials })
     this.#sampler.answers.patience = 'moment'
     this.#sizes = new Sizes(this.#cluster, { brokers: this.#brokers, denials }, this.#topics)
+    this.#offsets = new TopicOffsets({
+      clock: this.#clock,
+      brokers: this.#brokers,
+      topics: this.#topics,
+      onNewError: () => {
+        this.#due.metadata = 0
+      },
+    })
     this.#options = { name, local }
     this.#view = this.#build()
     void this.#run()
@@ -184,8 +182,7 @@ export class Watch {
     const { isEverything, detailedTopics, detailedGroups } = this.#focus
     this.#brokers.isPatient = isEverything
     this.#sampler.answers.patience = isEverything ? 'all' : 'moment'
-    for (const name of this.#replicaEnds.keys())
-      if (!detailedTopics.has(name)) this.#replicaEnds.delete(name)
+    this.#offsets.filterReplicaEnds((topic) => detailedTopics.has(topic))
     const hasNew = (now: ReadonlySet<string>, known: ReadonlySet<string>) =>
       [...now].some((name) => !known.has(name))
     if (
@@ -198,7 +195,7 @@ export class Watch {
   /** Measures immediately, for example after the console has changed something. */
   refresh(): void {
     // Records may have been deleted, or a permission granted.
-    this.#due.starts = 0
+    this.#offsets.refreshStarts()
     this.#due.minIsrs = 0
     this.#denials.clear()
     this.#measureNow()
@@ -213,7 +210,7 @@ export class Watch {
   topic(name: string): TopicDetail | null {
     const samples = this.#topics.get(name)
     if (samples === undefined) return null
-    const partitions = samples.partitionViews(this.#replicaEnds.get(name) ?? new Map())
+    const partitions = samples.partitionViews(this.#offsets.findReplicaEnds(name))
     if (!this.#judgment?.outage && (this.#failure === null || this.#view.isSilent))
       return { name, partitions }
     return { name, partitions: partitions.map((view) => ({ ...view, isUnconfirmed: true })) }
@@ -298,7 +295,7 @@ export class Watch {
     await Promise.all([
       checking,
       this.#brokers.awaitBriefly(this.#sampling),
-      this.#readEnds(ids),
+      this.#offsets.read(ids, this.#focus),
       sizing,
     ])
     if (this.#hasPast || this.#groupPasses === 0) return
@@ -370,7 +367,7 @@ export class Watch {
   async #readReplication(): Promise<void> {
     const now = this.#clock.monotonic()
     const isDue = now >= this.#due.minIsrs
-    if (isDue) this.#due.minIsrs = now + slowMs
+    if (isDue) this.#due.minIsrs = now + minIsrsIntervalMs
     const topics = [...this.#topics.values()].map(({ listed }) => listed)
     this.#replication = await readReplication(this.#cluster, topics, {
       asksController: !this.#judgment?.outage,
@@ -432,78 +429,6 @@ export class Watch {
     }
     const now = this.#clock.monotonic()
     for (const group of due) group.dueAt ??= now
-  }
-
-  async #readEnds(ids: readonly number[]): Promise<void> {
-    const now = this.#clock.monotonic()
-    const due = this.#dueTopics()
-    for (const topic of due) topic.markDue(now)
-    const isSlowDue = now >= this.#due.starts
-    const startsDue = [...due].filter(({ lacksStart }) => isSlowDue || lacksStart)
-    if (isSlowDue) this.#due.starts = now + slowMs
-    const { detailedTopics } = this.#focus
-    const at = this.#clock.now()
-    const ended = await this.#brokers.each('ends', ids, async (connection, id) => {
-      const errors: KafkaError[] = []
-      const onError = (error: KafkaError) => void errors.push(error)
-      const ends = await readOffsetsOn(connection, ledBy(due, id), latest, { onError })
-      for (const [name, offsets] of ends) {
-        this.#topics.get(name)?.setEnds(at, offsets, { isDetailed: detailedTopics.has(name) })
-      }
-      const wanted = ledBy(startsDue, id)
-      const starts = await readOffsetsOn(connection, wanted, earliest, { onError })
-      for (const [name, partitions] of wanted) {
-        const unknown = partitions.map((partition) => ({ partition, offset: null }))
-        this.#topics.get(name)?.setStarts([...unknown, ...(starts.get(name) ?? [])])
-      }
-      this.#noteOffsetError(id, errors[0])
-    })
-    for (const topic of due) {
-      topic.expire((_, id) => ended.has(id) || this.#brokers.findOutage(id) !== null)
-      topic.finish(at)
-    }
-    for (const name of detailedTopics) await this.#readReplicas(ids, name)
-  }
-
-  /** After an election or a deletion, new metadata ends the errors. */
-  #noteOffsetError(id: number, error: KafkaError | undefined): void {
-    if (error === undefined) this.#offsetErrors.delete(id)
-    else if (this.#offsetErrors.has(id)) this.#offsetErrors.set(id, error)
-    else {
-      this.#offsetErrors.set(id, null)
-      this.#due.metadata = 0
-    }
-  }
-
-  /** The topics on the screen, those that lack an answer, and the next part of the others. */
-  #dueTopics(): ReadonlySet<TopicSamples> {
-    const all = [...this.#topics.values()]
-    const { topics, isEverything } = this.#focus
-    if (isEverything) return new Set(all)
-    const due = new Set([...topics].flatMap((name) => this.#topics.get(name) ?? []))
-    for (const topic of all) if (topic.isDue) due.add(topic)
-    let partitions = 0
-    for (let i = 0; i < all.length && partitions < partitionsPerRound; i++) {
-      const next = all[this.#nextTopic++ % all.length]!
-      partitions += next.metadata.partitions.length
-      due.add(next)
-    }
-    return due
-  }
-
-  async #readReplicas(ids: readonly number[], name: string): Promise<void> {
-    const partitions = this.#topics.get(name)?.metadata.partitions ?? []
-    const byBroker = this.#replicaEnds.get(name) ?? new Map()
-    this.#replicaEnds.set(name, byBroker)
-    await this.#brokers.each(`replicas ${name}`, ids, async (connection, id) => {
-      const own = partitions.filter(({ replicas }) => replicas.includes(id))
-      const wanted = new Map([[name, own.map(({ partition }) => partition)]])
-      const ends = await readOffsetsOn(connection, wanted, latest, { replicaId: debuggingConsumer })
-      const found = (ends.get(name) ?? []).map(
-        ({ partition, offset }) => [partition, offset] as const,
-      )
-      byBroker.set(id, new Map(found))
-    })
   }
 
   async #measureGroups(): Promise<void> {
@@ -568,9 +493,7 @@ export class Watch {
     for (const topic of this.#topics.values()) {
       if (topic.expire((dueAt) => dueAt <= dueBefore) || isBlocked) topic.finish(at)
     }
-    for (const byBroker of this.#replicaEnds.values()) {
-      for (const id of byBroker.keys()) if (!isCurrent(id)) byBroker.delete(id)
-    }
+    this.#offsets.filterReplicaEnds((_, id) => isCurrent(id))
     this.#sizes.expire(dueBefore)
   }
 
@@ -594,7 +517,7 @@ export class Watch {
       disks: this.#sizes.unusableDisks,
       connections: this.#brokers,
       listingErrors: this.#listingErrors,
-      offsetErrors: this.#offsetErrors,
+      offsetErrors: this.#offsets.errors,
       events: this.#events,
       judgment: this.#judgment,
       failure: this.#failure,
