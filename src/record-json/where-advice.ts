@@ -89,7 +89,10 @@ function adviseQuotes({ value, text }: Incomparable, orders: readonly CompiledOr
     return /^\d\d+[-:]/.test(wanted) && beginsAlike(own, wanted) && /^([:.,]\d+)*$/.test(rest)
   }
   if (!orders.every(isAlike)) return null
-  const quote = ({ field, operator, wanted }: Comparison) => `${field}${operator}"${wanted}"`
+  // As text, 17:00:00 is after 17:00.
+  const pad = (wanted: string) => wanted + own.slice(wanted.length).replace(/\d/g, '0')
+  const quote = ({ field, operator, wanted }: Comparison) =>
+    `${field}${operator}"${operator === '<=' || operator === '>' ? pad(wanted) : wanted}"`
   return ['To compare them as text, use this condition:', `  ${rewrite(text, orders, quote)}`]
 }
 
@@ -114,5 +117,9 @@ function advisePattern({ value, text }: Incomparable, orders: readonly CompiledO
     const guard = buildGuard(order)
     return isJoined && buildGuard(next) === guard ? source : source + guard
   })
-  return ['To leave out such values, use this condition:', `  ${guarded}`]
+  // A record may have several headers of one name, and the pattern rejects it for any of them.
+  const what = orders[0]!.field.startsWith('header.')
+    ? 'the records with such a value'
+    : 'such values'
+  return [`To leave out ${what}, use this condition:`, `  ${guarded}`]
 }

@@ -9,12 +9,12 @@ export type Readings = { readonly [comma in Comma]: string }
 
 /** Commas group by three, or by two before the last three as in India. Spaces and apostrophes too. */
 const withPoint =
-  /^[-+]?[1-9](?:\d{0,2}([,\x27\u2019 \xa0\u202f])\d{3}(?:\1\d{3})*|\d?(?:,\d\d)+,\d{3})(?:\.\d+)?$/
+  /^[-+]?[1-9](?:\d{0,2}([,\x27\u2019\x20\xa0\u202f])\d{3}(?:\1\d{3})*|\d?(?:,\d\d)+,\d{3})(?:\.\d+)?$/
 /** Dots only group in front of a decimal comma, so versions and IP addresses stay text. */
 const withComma =
-  /^[-+]?(?:\d+|[1-9]\d{0,2}(?<s>[.\x27\u2019 \xa0\u202f])\d{3}(?:\k<s>\d{3})*),\d+$/
+  /^[-+]?(?:\d+|[1-9]\d{0,2}(?<s>[.\x27\u2019\x20\xa0\u202f])\d{3}(?:\k<s>\d{3})*),\d+$/
 
-/** Advice joins their sources in this order, and a user puts that between apostrophes. */
+/** Advice joins their sources in this order, and a user copies that from a wrapped line into apostrophes. */
 export const amountPatterns = [withPoint, withComma]
 
 /** Null unless the text is an amount with separators. */

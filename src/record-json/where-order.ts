@@ -129,13 +129,22 @@ export function chooseColumn(value: NonNullable<Candidate>, isQuoted: boolean): 
   return anyDigit.test(value) ? 'digits' : 'words'
 }
 
+/** An age in another unit, or a date with the year last. Neither sorts as text. */
+const otherTime =
+  /^(?:[\d.]+ ?(?:y|yr|year|mo|month|w|wk|week|day|hr|hour|min|minute|sec|second)s?\b|\d\d?[./-]\d\d?[./-]\d{4}\b)/i
+
 function refuseValue(comparison: Comparison, text: string, name: string): ConditionError {
   const { field, operator, wanted } = comparison
   const quoted = rewrite(text, [comparison], () => `${field}${operator}"${wanted}"`)
+  if (wanted === '') {
+    return new ConditionError(
+      `${name} needs a value after ${field}${operator}; if you mean the empty text, write ${quoted}`,
+    )
+  }
+  const problem = `${name} can't read ${wanted} as a number or as ${momentForms}`
+  const isTime = otherTime.test(wanted) || mayMeanTime(wanted, true)
   return new ConditionError(
-    wanted === ''
-      ? `${name} needs a value after ${field}${operator}; if you mean the empty text, write ${quoted}`
-      : `${name} can't read ${wanted} as a number or as ${momentForms}; to order text character by character, write ${quoted}`,
+    isTime ? problem : `${problem}; to order text character by character, write ${quoted}`,
   )
 }
 

@@ -32,6 +32,7 @@ test.each([
   ],
   ['$.x>1970-01-02T00:00Z', 17, ['$.x>000086400', '$.x>000086400000']],
   ['$.x>=09:00 and $.x<17:00', '10:30:00', ['$.x>="09:00" and $.x<"17:00"']],
+  ['$.x>09:00 and $.x<=17:00', '17:00:00', ['$.x>"09:00:00" and $.x<="17:00:00"']],
 ])('for %s on %j, the advice is %j', (condition, x, expected) => {
   const { advised } = explain(condition, x)
   expect(advised).toEqual(expected)

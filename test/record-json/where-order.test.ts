@@ -79,8 +79,6 @@ test.each([
 test.each([
   ['$.x>1.9.1', 'write $.x>"1.9.1"'],
   ['key=a or ($.x <= 1k and $.y)', 'write key=a or ($.x<="1k" and $.y)'],
-  ['$.x>2 days ago', 'write $.x>"2 days ago"'],
-  ['$.x>04.01.2027', 'write $.x>"04.01.2027"'],
   ['$.x>2027-31-01', 'write $.x>"2027-31-01"'],
   ['key>room 12', 'write key>"room 12"'],
   ['key>/v1/a', 'write key>"/v1/a"'],
@@ -93,6 +91,13 @@ test.each([
   expect(() => answer(condition, '')).toThrow(message)
   if (message.startsWith('write')) expect(answer(message.slice(6), 'text')).toBeTypeOf('boolean')
 })
+
+test.each(['2 days ago', '1y', '3mo', '04.01.2027', '01/04/2027'])(
+  '%s is refused without the advice to quote it, because it does not sort as text',
+  (wanted) => {
+    expect(() => answer(`$.x>${wanted}`, '')).toThrow(/^(?!.*character by character).*can't read/)
+  },
+)
 
 describe('orders that need no advice', () => {
   test.each([
