@@ -105,9 +105,16 @@ function refuseTitle(table: Table): void {
   const hasGaps = measureWidth(header) < names.length || header.slice(0, names.length).includes('')
   const isLikely = hasGaps || isAboveNumbers(names, rows) || names.some(isUsualName)
   if (!isLikely || rows.length === 0 || weighDataAsHeader({ header: names, rows }) !== null) return
+  const skip = `--skip-lines ${firstLine + countLines(header.join(), newline)}`
+  // Several names in a row may as well be a header whose last columns have none.
+  const labels = header.slice(0, measureWidth(header))
+  const asHeader =
+    labels.length > 1 && labels.length < names.length && !labels.includes('')
+      ? ` If those are data, also add ${describeColumns(names.length)}.`
+      : ''
   throw rejectWithAdvice(
     `Line ${firstLine} can't be the header, because it doesn't give each column a name of its own`,
-    `If it is a title above the columns ${listNames(names)}, add --skip-lines ${firstLine + countLines(header.join(), newline)}.`,
+    `If it is a title above the columns ${listNames(names)}, add ${skip}.${asHeader}`,
   )
 }
 
