@@ -51,10 +51,10 @@ async function ask({ plan: { topic }, invocation }: Job, sides: readonly Side[])
 
 /**
  * The sides that a person has typed or passed as arguments, and that nothing encodes. The keys of
- * piped tombstones count too, except in whole records, which may be encoded already.
+ * piped tombstones count too.
  */
 function listTextSides(
-  { plan, reading, hasSchema, invocation: { options, machine } }: Job,
+  { plan, hasSchema, invocation: { options, machine } }: Job,
   { hasTombstones } = { hasTombstones: false },
 ): Side[] {
   const { origin, key, keyFormat, valueFormat } = plan.input
@@ -64,9 +64,10 @@ function listTextSides(
   // Either schema option also encodes the other side, and hexadecimal may be encoded already.
   const isText = (format: FormatName | undefined) =>
     format === undefined ? !hasSchema : format !== 'hex'
-  const hasLineKeys = isGiven || (hasTombstones && reading.meaning === 'value')
   const has = {
-    key: (key.kind === 'fixed' || (hasLineKeys && key.kind !== 'none')) && isText(keyFormat),
+    key:
+      (key.kind === 'fixed' || hasTombstones || (isGiven && key.kind !== 'none')) &&
+      isText(keyFormat),
     value: isGiven && !options.has('no-value') && isText(valueFormat),
   }
   return (['key', 'value'] as const).filter((side) => has[side])

@@ -85,17 +85,19 @@ export class TombstoneRouter {
 
   /**
    * Waits for the rest of the lookup, and warns if a deleted key keeps a value, or may. Resolves with
-   * true if a tombstone may have deleted nothing: its key had no value, or wasn't looked up because
-   * the topic has one partition.
+   * true if a tombstone without a key schema may have deleted nothing: its key had no value, or
+   * wasn't looked up because the topic has one partition.
    */
   async report(warn: Presentation['warn']): Promise<boolean> {
     await this.#lookup?.ended
     const kept: KeptKey[] = []
-    let mayBeAbsent = this.#hasOnePartition
+    let mayBeAbsent = false
     for (const [key, { hasValueIn, tombstone }] of this.#writes) {
       if (tombstone === null) continue
       const { partitions: found = [], failure = null } = this.#lookup?.findValues(key) ?? {}
-      mayBeAbsent ||= this.#lookup !== null && found.length === 0 && failure === null
+      const isAbsent = this.#lookup !== null && found.length === 0 && failure === null
+      // A key with a schema begins with a zero byte.
+      mayBeAbsent ||= (isAbsent || this.#hasOnePartition) && this.#index.keys[key]![0] !== 0
       const partitions = [...new Set([...found, ...hasValueIn.keys()])]
         .filter((partition) => hasValueIn.get(partition) ?? true)
         .sort((a, b) => a - b)

@@ -78,10 +78,12 @@ export function PartField(options: PartFieldOptions) {
   const lineCount = showIn('textarea', written?.text ?? '').split('\n').length
   const isLaidOut = lineCount > 1 || (isEncoded && /^\s*[[{]/.test(written.text))
   const notation = written?.isHex ? 'hex' : hasEncoding && !isEncoded ? format : null
+  // The list also shows 16 bytes as a UUID.
+  const notationText = notation === 'uuid' ? 'uuid as text; for 16 bytes, list it as hex' : notation
   const isPlain = written !== null && notation === null && !isEncoded
   return (
     <div class="part">
-      <Field label={notation === null ? label : `${label} (${notation})`}>
+      <Field label={notation === null ? label : `${label} (${notationText})`}>
         <textarea
           ref={box}
           autofocus={options.isFirst}
