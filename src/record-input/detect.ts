@@ -86,10 +86,15 @@ function classify(names: readonly string[]): Detected['items'] {
 function detectObjects(head: Buffer, isComplete: boolean): Detected | null {
   const cutter = new DocumentCutter({ isRecords: true })
   const [first] = cutter.push(head)
-  if (first === undefined) {
-    if (!isComplete) return null
+  if (first === undefined && isComplete) {
     cutter.finish()
     return records
+  }
+  if (first === undefined) {
+    // The braces of an object that was cut off may never close.
+    const lines = head.subarray(0, head.lastIndexOf(0x0a, examinedBytesMax) + 1)
+    if (new JsonSyntax().read(lines, 0, lines.length) !== invalid) return null
+    throw kafkaException(describeInvalidJson(lines, 1)!)
   }
   const bytes = Buffer.from(first.source.subarray(first.bounds[0], first.bounds[1]))
   const firstObject = bytes.toString()
@@ -117,7 +122,7 @@ export function adviseFallback(head: Buffer, key: KeySource): Doubt {
     return { ...doubt, advice: 'Correct the JSON. --key-field needs a JSON object in each record.' }
   // `--input plain` would cut JSON that spans lines into pieces.
   const start = head.toString('latin1', 0, 4096)
-  const isRow = /^\s*\{.*\},[ \t]*[\r\n]+\{/.test(start)
+  const isRow = /^\s*\{.*,[ \t]*[\r\n]+\{/.test(start)
   const advice =
     !isRow && /^\s*([[{].*[[{,]|[[{])[ \t]*[\r\n]/.test(start)
       ? 'Correct the JSON, or use --input file to write the input as one record.'
