@@ -33,8 +33,6 @@ export class Cluster {
   readonly outages: Outages
   readonly details: Details
   readonly delays: Delays
-  /** Set by a live view, whose requests must not all wait behind one slow kind. */
-  keepsRequestsApart = false
   readonly #connections: Connections
   readonly #anyBroker: AnyBroker
   readonly #watched = new Set<string>()
@@ -91,9 +89,14 @@ export class Cluster {
     return Promise.reject(new KafkaError('NETWORK_EXCEPTION', `broker ${id} is not known`))
   }
 
+  /** For a live view, whose requests must not all wait behind one that is slow or held. */
+  keepRequestsApart(): void {
+    this.#connections.keepsRequestsApart = true
+  }
+
   /** Requests share the general connection until a broker has held one of a live view. */
   choosePurpose(own: Purpose): Purpose {
-    return this.keepsRequestsApart && this.delays.hasSeenHold ? own : 'general'
+    return this.#connections.keepsRequestsApart && this.delays.hasSeenHold ? own : 'general'
   }
 
   /**
@@ -140,6 +143,13 @@ export class Cluster {
   get longestRoundTripMs(): number {
     const all = this.#connections.listAddresses().map((at) => this.#connections.findHealth(at))
     return Math.max(0, ...all.map(({ roundTripMs }) => roundTripMs ?? 0))
+  }
+
+  /** The same for the latest responses of the brokers that are working. */
+  get recentRoundTripMs(): number {
+    const all = this.#connections.listAddresses().map((at) => this.#connections.findHealth(at))
+    const working = all.filter(({ isTroubled }) => !isTroubled)
+    return Math.max(this.longestRoundTripMs, ...working.map((at) => at.recentRoundTrip.ms))
   }
 
   /** Whether a leader or coordinator that was found at this time needs no new lookup. */

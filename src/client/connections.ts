@@ -12,7 +12,7 @@ import { Connection } from '../wire/connection.ts'
 import { backoffMs, jitter } from './backoff.ts'
 import { controllersOf } from './controllers.ts'
 import { Delays, type Hold } from './delays.ts'
-import { Details, isBehindDetail } from './details.ts'
+import { Details, isBehindDetail, isBehindRead } from './details.ts'
 import { BrokerHealth, checkIntervalMs, roundTripsAllowed, silenceMs } from './health.ts'
 import type { MetadataCache } from './metadata-cache.ts'
 import type { ClientSettings } from './settings.ts'
@@ -54,6 +54,8 @@ type Slot = {
 export class Connections {
   /** How often a broker has become silent. */
   silences = 0
+  /** Whether the requests behind any held read move to a new connection, as those behind a detail do. */
+  keepsRequestsApart = false
   /** Called after each check of the brokers, with whether one is slow or out. */
   onCheck: (isWaiting: boolean) => void = () => {}
   readonly details: Details
@@ -288,11 +290,11 @@ export class Connections {
     const all = [...this.#health.values()]
     // A broker that has never responded is probably as far away as the others.
     const farthestMs = Math.max(0, ...all.map(({ roundTripMs }) => roundTripMs ?? 0))
-    const behindDetails = this.#listBehindDetails()
+    const movable = this.#listMovable()
     for (const health of all) {
       const { address } = health
       health.wasListed ||= this.#findId(address) !== undefined
-      const urgent = health.connections.filter((connection) => behindDetails.has(connection))
+      const urgent = health.connections.filter((connection) => movable.has(connection))
       if (health.check(health.roundTripMs ?? farthestMs, urgent)) void this.#probe(health)
       if (health.silentMs === 0) this.silences++
       this.#warnIfOut(health)
@@ -301,7 +303,7 @@ export class Connections {
     }
     this.delays.noteHolds(all.flatMap((health) => this.#listHolds(health)))
     this.details.check()
-    for (const connection of behindDetails.keys()) this.#hurry(connection)
+    for (const connection of movable.keys()) this.#hurry(connection)
     this.onCheck(all.some(({ isQuiet, isTroubled }) => isQuiet || isTroubled))
   }
 
@@ -317,11 +319,12 @@ export class Connections {
   }
 
   /** A consumer's fetches are no detail, and have nothing behind them. */
-  #listBehindDetails(): Map<Connection, Slot> {
+  #listMovable(): Map<Connection, Slot> {
+    const isMovable = this.keepsRequestsApart ? isBehindRead : isBehindDetail
     return new Map(
       [...this.#slots.values()].flatMap((slot) => {
         const { connection, purpose } = slot
-        return connection && purpose !== 'fetch' && isBehindDetail(connection)
+        return connection && purpose !== 'fetch' && isMovable(connection)
           ? [[connection, slot]]
           : []
       }),
@@ -339,15 +342,16 @@ export class Connections {
     const waitMs = hurriedMs + roundTripsAllowed * (health.roundTripMs ?? 0)
     this.#settings.host.clock.schedule(waitMs, () => {
       this.#hurried.delete(connection)
-      if (!this.#listBehindDetails().has(connection) || health.isTroubled) return
+      if (!this.#listMovable().has(connection) || !isBehindDetail(connection) || health.isTroubled)
+        return
       if (!isStuck(connection)) this.#hurry(connection)
       else if (health.probes === 0) void this.#probe(health, isStuck)
     })
   }
 
-  #setAsideDetails(health: BrokerHealth, isStuck?: (connection: Connection) => boolean): void {
+  #setAsideHeld(health: BrokerHealth, isStuck?: (connection: Connection) => boolean): void {
     const brokerName = this.#formatName(health.address)
-    for (const [connection, slot] of this.#listBehindDetails()) {
+    for (const [connection, slot] of this.#listMovable()) {
       if (!health.isOverdue(connection) && !isStuck?.(connection)) continue
       slot.connection = null
       const findSuccessor = () => this.get(slot.address, slot.purpose)
@@ -376,7 +380,7 @@ export class Connections {
       else await probe.call(metadata, { topics: [], allowAutoTopicCreation: false })
       health.noteProbeAnswer()
       for (const other of health.connections) if (this.#probes.has(other)) other.close()
-      this.#setAsideDetails(health, isStuck)
+      this.#setAsideHeld(health, isStuck)
       const forgotten = health.findForgotten().filter(({ hasPendingWrite }) => !hasPendingWrite)
       for (const connection of forgotten) connection.close()
       if (forgotten.length > 0) this.#discardIdle()

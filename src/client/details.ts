@@ -4,6 +4,7 @@
  * A broker answers a connection's requests in order. If it answers a probe while a detail is
  * overdue, the detail keeps its connection, and everything else moves to a new one. That fails
  * nothing, so it applies to every command. One that has called `doWithout` also stops waiting.
+ * A live view moves the requests behind any read in this way.
  */
 import { groupBy } from '../base/group-by.ts'
 import type { listOffsets } from '../protocol/apis/list-offsets.ts'
@@ -53,9 +54,12 @@ function findDetail({ name }: AnyApi, body: unknown): Detail | null {
 const findPendingDetail = (request: PendingRequest | undefined): Detail | null =>
   request?.read ? findDetail(request.api, request.read.body) : null
 
-/** A write that is pending behind the detail couldn't be sent again. */
+/** A write that is pending behind the read couldn't be sent again. */
+export const isBehindRead = (connection: Connection): boolean =>
+  connection.firstAwaited?.read !== undefined && !connection.hasPendingWrite
+
 export const isBehindDetail = (connection: Connection): boolean =>
-  findPendingDetail(connection.firstAwaited) !== null && !connection.hasPendingWrite
+  isBehindRead(connection) && findPendingDetail(connection.firstAwaited) !== null
 
 export interface MissingDetail {
   readonly detail: Detail
@@ -103,20 +107,23 @@ export class Details {
     return this.#isLocal === true && this.#waitMsMin === 0 && this.#listRecent().length > 0
   }
 
-  /** Call this if a broker has answered a probe while the connection `isBehindDetail`. */
+  /** Call this if a broker has answered a probe while the connection `isBehindRead`. */
   async setAside(
     at: Pick<Held, 'connection' | 'health' | 'brokerName'>,
     findSuccessor: () => Promise<Connection>,
   ): Promise<void> {
     const { connection, health } = at
-    const { answerCount } = connection
-    const detail = findPendingDetail(connection.firstAwaited)!
+    const { answerCount, firstAwaited } = connection
+    const detail = findPendingDetail(firstAwaited)
+    connection.onClose(() => {
+      if (!connection.hasTimedOut && connection.answerCount > answerCount) health.noteLateAnswer()
+    })
+    if (detail === null) return connection.divert(findSuccessor, (at) => at === firstAwaited)
     const held = { ...at, detail, receivedBytes: connection.receivedBytes, waitedMs: 0 }
     this.#held.add(held)
     connection.onClose(() => {
       this.#held.delete(held)
       if (connection.hasTimedOut) this.#noteGivenUp(held)
-      else if (connection.answerCount > answerCount) health.noteLateAnswer()
     })
     connection.divert(findSuccessor, (request) => findPendingDetail(request) === detail)
     this.#isLocal ??= Boolean(await this.#settings.findLocalCluster?.())

@@ -9,6 +9,7 @@
 import type { Address } from '../host/net.ts'
 import type { KafkaError } from '../protocol/errors.ts'
 import type { Connection } from '../wire/connection.ts'
+import { RecentRoundTrip } from './recent-round-trip.ts'
 
 export const checkIntervalMs = 500
 const probeAfterMs = 1000
@@ -50,6 +51,7 @@ export class BrokerHealth {
   wasListed = false
   /** The number of probes that are running. */
   probes = 0
+  readonly recentRoundTrip = new RecentRoundTrip()
   readonly #connections = new Map<Connection, Watched>()
   #closedRoundTripMs = Number.POSITIVE_INFINITY
   #quietMs = 0
@@ -101,6 +103,7 @@ export class BrokerHealth {
       quietMs: 0,
       probedMs: 0,
     })
+    connection.onRoundTrip((sentAt, answeredAt) => this.recentRoundTrip.note(sentAt, answeredAt))
     connection.onClose(() => {
       this.#closedRoundTripMs = Math.min(this.#closedRoundTripMs, connection.roundTripMs)
       this.#connections.delete(connection)

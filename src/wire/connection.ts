@@ -185,6 +185,10 @@ export class Connection {
     return this.#pending.roundTripMs
   }
 
+  onRoundTrip(listener: Pending['onRoundTrip']): void {
+    this.#pending.onRoundTrip = listener
+  }
+
   /** The broker asks for no requests before this time of the monotonic clock (KIP-219). */
   get throttledUntil(): number {
     return this.#throttledUntil

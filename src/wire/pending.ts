@@ -42,6 +42,8 @@ export class Pending {
   readonly #waiting: Waiting[] = []
   /** The shortest time that a response has taken. */
   roundTripMs = Number.POSITIVE_INFINITY
+  /** Called for each response that the broker couldn't hold back on purpose. */
+  onRoundTrip: ((sentAt: number, answeredAt: number) => void) | undefined
 
   /** Calls `late` when a response has not arrived in time. */
   constructor(clock: Clock, late: (request: PendingRequest) => void) {
@@ -129,6 +131,7 @@ export class Pending {
     first.cancelTimer()
     const now = this.#clock.monotonic()
     this.roundTripMs = Math.min(this.roundTripMs, now - first.sentAt)
+    if (findWaitEnd(first) === first.sentAt) this.onRoundTrip?.(first.sentAt, now)
     // The requests behind it don't keep the part of its wait that the broker hasn't used.
     if (findWaitEnd(first) > now) this.postpone(now - findWaitEnd(first))
     resolve(answer)

@@ -15,7 +15,7 @@ import { within } from '../../client/within.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 
 /** The time that a measurement may spend on its round trips. */
-export const findDistanceMs = (cluster: Cluster): number => 10 * cluster.longestRoundTripMs
+const findDistanceMs = (cluster: Cluster): number => 10 * cluster.recentRoundTripMs
 
 /** How long a figure may wait for its request before it counts as unknown. */
 export const findOverdueMs = (cluster: Cluster): number => 5000 + findDistanceMs(cluster)
@@ -28,8 +28,9 @@ const restMs = 2000
 
 /** An item has no recent answer, but its call isn't overdue. */
 export class Pending extends Unanswered {
-  constructor() {
-    super('no answer yet')
+  constructor({ delays, settings }: Cluster) {
+    const since = settings.host.clock.monotonic() - restMs
+    super(delays.lastAt >= since ? delays.explain(since).message : 'no answer yet')
   }
 }
 
@@ -156,7 +157,7 @@ export class Answers {
       if (!isOverdue && entry.answer !== null) return entry.answer
       const kind = isOverdue && (findRefusal(entry)?.error ?? entry.dueAt)
       if (!errors.has(kind))
-        errors.set(kind, failed(isOverdue ? this.#explain(entry) : new Pending()))
+        errors.set(kind, failed(isOverdue ? this.#explain(entry) : new Pending(this.#cluster)))
       return errors.get(kind)!
     }
     return new Map(entries.map(([item, entry]) => [item, findResult(entry)]))

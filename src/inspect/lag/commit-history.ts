@@ -52,7 +52,7 @@ export class CommitHistory {
       const reading = readings.findLast(({ at }) => at <= log.endReadAt)
       // A log's other lookups can take long after its end has come.
       if (reading === undefined || committedAt - log.endReadAt > 2 * overdueMs) {
-        unpaired ??= new Pending()
+        unpaired ??= new Pending(this.#cluster)
         return { ...pair, log: unpaired }
       }
       const earlier = reading.commits.get(row)

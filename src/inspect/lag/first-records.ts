@@ -52,10 +52,13 @@ type Memory = {
 type Searched = { readonly from: bigint; readonly version: string; readonly first: FirstRecord }
 
 export class FirstRecords {
+  /** While set, a partition whose last fetch has failed counts as late, without another wait. */
+  skipsFailed = false
   readonly #source: LagSource
   readonly #denials: Denials
   readonly #answers: Answers
   readonly #memories = new Map<string, Memory>()
+  readonly #failed = new Set<string>()
   #prunedAt = 0
 
   constructor(source: LagSource, denials: Denials, answers: Answers) {
@@ -126,18 +129,25 @@ export class FirstRecords {
           (level ?? lookup.isolationLevel) === isolationLevel &&
           this.#denials.find('fetch', lookup.topic) === null,
       )
-      const results = await this.#answers.ask<L, Searched>(lookups, {
+      const skipped = new Set(
+        lookups.filter((at) => this.skipsFailed && this.#failed.has(keyOf(at))),
+      )
+      for (const lookup of skipped) found.set(lookup, { first: null, timestamp: null })
+      const due = lookups.filter((lookup) => !skipped.has(lookup))
+      const results = await this.#answers.ask<L, Searched>(due, {
         name: `records ${level ?? 'own'}`,
         identify: (lookup) => `${keyOf(lookup)} ${lookup.group}`,
-        send: (due, progress) => this.#fetch(due, offsets, isolationLevel, progress),
+        send: (some, progress) => this.#fetch(some, offsets, isolationLevel, progress),
       })
       for (const [lookup, result] of results) {
         if (!result.ok) {
+          this.#failed.add(keyOf(lookup))
           this.#denials.note(result.error, 'fetch', lookup.topic)
           if (result.error instanceof Unanswered)
             found.set(lookup, { first: null, timestamp: null })
           continue
         }
+        this.#failed.delete(keyOf(lookup))
         const { from, version, first } = result.value
         const isSameLog = version === lookup.version
         found.set(lookup, {
@@ -184,6 +194,7 @@ export class FirstRecords {
   #prune(now: number): void {
     if (now - this.#prunedAt < rememberedMs) return
     this.#prunedAt = now
+    this.#failed.clear()
     for (const [key, { at }] of this.#memories) {
       if (now - at >= rememberedMs) this.#memories.delete(key)
     }

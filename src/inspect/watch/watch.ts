@@ -122,7 +122,7 @@ export class Watch {
       requestTimeoutMs: Math.max(requestTimeoutMs, silenceMs, settings.userTimeoutMs),
       warn: () => {},
     })
-    this.#cluster.keepsRequestsApart = true
+    this.#cluster.keepRequestsApart()
     this.#clock = cluster.settings.host.clock
     this.#answeredAt = this.#clock.now()
     this.#brokers = new Brokers(this.#cluster)

@@ -142,3 +142,21 @@ test("Kafka's report keeps looking for a partition that has gone missing", async
   expect(await finish(stage, report)).toMatchObject({ code: 0 })
   expect(String(report.read('stdout'))).toMatch(/g +t +0 +0 +3 +3/)
 })
+
+test.for([
+  ['--max-lag 10', 0, 0, 33_000],
+  ['--max-lag 10', 500, 1, 33_000],
+  ['--until-lag 10 --timeout 5s', 0, 0, 7000],
+  ['--until-lag 10 --timeout 5s', 500, 1, 7000],
+] as const)(
+  'lag %s waits only once for a fetch that never comes, and counts %i new records',
+  async ([limit, count, code, ms]) => {
+    const stage = await open()
+    await stage.fault('Fetch', { hold: true })
+    const gate = stage.run(`lag g ${limit}`)
+    await stage.sim.sleep(1000)
+    if (count > 0) await stage.write('t', count)
+    await stage.sim.sleep(ms - 1000)
+    expect(gate.code).toBe(code)
+  },
+)

@@ -207,3 +207,45 @@ test('a screen of lag --watch replaces its figures with the reason', async () =>
   const frame = String(screen.read('stdout')).split('\x1b[H').at(-1)!
   expect(frame).toMatch(/f {2}lag unknown.*\n.*no answer for group f: .* didn't answer OffsetFetch/)
 })
+
+test.for([700, 1000])(
+  'a view keeps its figures if each request begins to take %i ms',
+  async (ms) => {
+    const { stage, show } = await open()
+    await stage.write('far', 7)
+    await stage.sim.sleep(3000)
+    stage.sim.net.slowMs = ms / 2
+    for (let second = 0; second < 60; second++) {
+      await stage.sim.sleep(1000)
+      expect(show('l'), `after ${second + 1} s`).toEqual(['7', '7'])
+    }
+  },
+)
+
+test('the late answers of a pause do not make the next hold look like distance', async () => {
+  const { stage, far, show } = await open()
+  await stage.fault('ListOffsets', { hold: true })
+  await stage.sim.sleep(20_000)
+  await stage.fault('ListOffsets', null)
+  await stage.sim.sleep(100)
+  await stage.fault('ListOffsets', { hold: true }, { brokers: [far] })
+  await stage.sim.sleep(9000)
+  expect(show('i')).toEqual(['?', '?'])
+})
+
+test.for(['DescribeShareGroupOffsets', 'ListGroups'])(
+  'a held %s leaves the consumer groups current',
+  async (api) => {
+    const { stage, show } = await open()
+    // This name has the same coordinator as f.
+    await stage.sh(`jackdaw configs --alter --group o --add-config share.auto.offset.reset=earliest;
+      jackdaw produce far x; console-share-consumer --topic far --group o --max-messages 1`)
+    await stage.sim.sleep(3000)
+    await stage.fault(api, { hold: true })
+    for (let written = 1; written <= 12; written++) {
+      await stage.write('near', 1)
+      await stage.sim.sleep(5000)
+      expect(show('f')).toEqual([`${written}`, `${written}`])
+    }
+  },
+)

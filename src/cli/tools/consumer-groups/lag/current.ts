@@ -2,7 +2,6 @@
 
 import type { Cluster } from '../../../../client/cluster.ts'
 import { Unanswered } from '../../../../client/unavailable.ts'
-import { findDistanceMs } from '../../../../inspect/lag/answers.ts'
 import { type Measurement, type Meter, withoutFigures } from './measure.ts'
 
 /**
@@ -18,6 +17,8 @@ interface Gate {
   /** Takes the first measurement. The others stand alone, because they are too close for rates. */
   readonly begin: () => Promise<Measurement>
   readonly passes: (measurement: Measurement) => boolean
+  /** On the monotonic clock. The first measurement is repeated even afterwards. */
+  readonly deadline?: number
 }
 
 /** Repeats a passing measurement that is outdated. If the last one is too, the lag is unknown. */
@@ -26,20 +27,21 @@ export async function measureCurrent({
   meter: { sampler, measure },
   begin,
   passes,
+  deadline = Number.POSITIVE_INFINITY,
 }: Gate): Promise<Measurement> {
   const { delays, settings } = cluster
   const { clock } = settings.host
   for (let index = 0; ; index++) {
     const beganAt = clock.monotonic()
-    sampler.keepsExtras = index > 0
+    sampler.isRepeating = index > 0
     const measurement = await (index === 0 ? begin() : measure({ mustConfirm: true }))
     if (!passes(measurement)) return measurement
     const hasChanged = await sampler.hasChangedTopics(Math.max(beganAt, delays.lastAt))
     const readAt = index === 0 ? beganAt : sampler.endsReadAt
-    const limitMs = ageLimitsMs[index]! + findDistanceMs(cluster)
+    const limitMs = ageLimitsMs[index]! + 10 * cluster.longestRoundTripMs
     const hasWaited = delays.lastAt >= readAt && clock.monotonic() - readAt > limitMs
     if (!hasChanged && !hasWaited) return measurement
-    if (index < ageLimitsMs.length - 1) continue
+    if (index === 0 || (index < ageLimitsMs.length - 1 && clock.monotonic() < deadline)) continue
     const reason = hasWaited
       ? delays.explain(readAt)
       : new Unanswered('the partitions keep changing')

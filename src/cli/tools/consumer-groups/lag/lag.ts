@@ -220,7 +220,7 @@ async function watch(request: Run, { sampler, measure }: Meter): Promise<number>
   const untilSignal = listenForSignal(machine)
   const show = createWatchScreen(request)
   const { cluster } = request.admin
-  cluster.keepsRequestsApart = true
+  cluster.keepRequestsApart()
   const denials = new Denials(clock)
   const lookAround = async () => {
     const look = await lookOnce(() => measure({ mustConfirm: false }))
@@ -336,7 +336,7 @@ async function until(request: Run, meter: Meter): Promise<number> {
     return scope === null ? measure({ mustConfirm: true }) : { ...measurement, scope }
   }
   const passes = (measurement: Measurement) => listObstacles(measurement).length === 0
-  const gate = { cluster: admin.cluster, meter, begin: poll, passes }
+  const gate = { cluster: admin.cluster, meter, begin: poll, passes, deadline }
   for (;;) {
     const look = await untilSignal(lookOnce(() => measureCurrent(gate)))
     if (typeof look === 'string') return exitCodeOf[look]

@@ -96,7 +96,7 @@ type Listing = Pick<LagScope, 'unlisted'> & {
 
 type ListOptions = { readonly mustConfirm: boolean }
 
-/** While a list is overdue, a watch goes on with the groups that it knows. */
+/** While a list is overdue or incomplete, a watch goes on with the groups that it knows. */
 export function createLister(
   run: Run,
   answers: Answers,
@@ -104,11 +104,23 @@ export function createLister(
   let last: Listing | null = null
   return async (options) => {
     const found = await answers.askOnce('groups', () => listWanted(run, options))
-    if (found.ok) last = found.value
-    if (found.ok || last === null || found.error.fate === 'final') return orThrow(found)
-    const listed = last.listed.map((group) => ({ ...group, state: null }))
-    return { ...last, listed, unlisted: [toMissing({ part: 'some groups' }, found.error)] }
+    if (last === null || answers.patience === 'all') last = orThrow(found)
+    else if (found.ok || found.error.fate === 'final') last = addKnown(orThrow(found), last)
+    else {
+      const unlisted = [toMissing({ part: 'some groups' }, found.error)]
+      last = addKnown({ ...last, listed: [], unlisted }, last)
+    }
+    return last
   }
+}
+
+/** Only a complete list shows that a group is gone. */
+function addKnown(listing: Listing, earlier: Listing): Listing {
+  if (listing.unlisted.length === 0) return listing
+  const ids = new Set(listing.listed.map(({ groupId }) => groupId))
+  const known = earlier.listed.filter(({ groupId }) => !ids.has(groupId))
+  const listed = [...listing.listed, ...known.map((group) => ({ ...group, state: null }))]
+  return { ...listing, listed }
 }
 
 async function listWanted({ options, admin }: Run, { mustConfirm }: ListOptions): Promise<Listing> {
