@@ -86,15 +86,10 @@ function classify(names: readonly string[]): Detected['items'] {
 function detectObjects(head: Buffer, isComplete: boolean): Detected | null {
   const cutter = new DocumentCutter({ isRecords: true })
   const [first] = cutter.push(head)
-  if (first === undefined && isComplete) {
+  if (first === undefined) {
+    if (!isComplete) return null
     cutter.finish()
     return records
-  }
-  if (first === undefined) {
-    // The braces of an object that was cut off may never close.
-    const lines = head.subarray(0, head.lastIndexOf(0x0a, examinedBytesMax) + 1)
-    if (new JsonSyntax().read(lines, 0, lines.length) !== invalid) return null
-    throw kafkaException(describeInvalidJson(lines, 1)!)
   }
   const bytes = Buffer.from(first.source.subarray(first.bounds[0], first.bounds[1]))
   const firstObject = bytes.toString()

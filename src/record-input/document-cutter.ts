@@ -1,7 +1,14 @@
 /** Cuts JSON documents byte by byte, so that an array may have any size and any layout. */
 import { isUtf8 } from 'node:buffer'
 import { windowSize } from '../protocol/batch/engine/engine.ts'
-import { isBlank, openBrace, openBracket, quote } from '../record-json/json-syntax.ts'
+import {
+  invalid,
+  isBlank,
+  JsonSyntax,
+  openBrace,
+  openBracket,
+  quote,
+} from '../record-json/json-syntax.ts'
 import { isJson, withoutBlanks } from '../record-json/json-text.ts'
 import { EncodingAdvice } from './encodings.ts'
 import { describeInvalidJson } from './invalid-json.ts'
@@ -42,7 +49,12 @@ export class DocumentCutter {
   /** The parts of an unfinished record from earlier chunks. */
   #rest: Uint8Array[] = []
   #restBytes = 0
+  /** The state after the complete lines of `#rest`, and the bytes that follow them. */
+  #syntax = new JsonSyntax()
+  #unchecked: Uint8Array[] = []
   #recordLine = 0
+  /** Whether the record is an object that starts its line. */
+  #isDocument = false
   /** The number of open braces and brackets in the record. */
   #depth = 0
   #isInRecord = false
@@ -67,7 +79,10 @@ export class DocumentCutter {
     copy.#last = this.#last
     copy.#rest = [...this.#rest]
     copy.#restBytes = this.#restBytes
+    copy.#syntax = this.#syntax.clone()
+    copy.#unchecked = [...this.#unchecked]
     copy.#recordLine = this.#recordLine
+    copy.#isDocument = this.#isDocument
     copy.#depth = this.#depth
     copy.#isInRecord = this.#isInRecord
     copy.#isText = this.#isText
@@ -78,6 +93,16 @@ export class DocumentCutter {
 
   countOpenLines(): number {
     return this.#isInRecord ? this.#line - this.#recordLine : 0
+  }
+
+  /** Returns the bytes of an unfinished object up to this size, as if they hadn't been pushed. */
+  takeBack(bytesMax: number): Uint8Array[] {
+    if (!this.#isInRecord || !this.#isDocument || this.#restBytes > bytesMax) return []
+    this.#line = this.#recordLine
+    this.#depth = 0
+    this.#isInRecord = this.#isText = this.#isEscaped = false
+    this.#isAtLine = true
+    return this.#takeRest()
   }
 
   ensureFits(recordBytesMax: number): void {
@@ -111,6 +136,7 @@ export class DocumentCutter {
     while (at < chunk.length) {
       if (!this.#isInRecord) {
         if (this.#isAtLine && !continues(chunk, at)) break
+        this.#isDocument = this.#isAtLine
         if (this.#readBetween(chunk[at]!)) start = at
         else at++
         continue
@@ -125,11 +151,27 @@ export class DocumentCutter {
       this.#note(chunk, start, at)
     }
     if (this.#numbers.length > 0) yield this.#takeRecords(chunk)
-    if (this.#isInRecord) {
-      this.#rest.push(new Uint8Array(chunk.subarray(start)))
-      this.#restBytes += chunk.length - start
-    }
+    if (this.#isInRecord) this.#keepRest(new Uint8Array(chunk.subarray(start)))
     return at
+  }
+
+  /** The brackets of a record that was cut off may never close, so its lines are checked at once. */
+  #keepRest(part: Uint8Array): void {
+    this.#rest.push(part)
+    this.#restBytes += part.length
+    const end = Math.max(part.lastIndexOf(newline), part.lastIndexOf(carriageReturn)) + 1
+    if (end === 0) return void this.#unchecked.push(part)
+    const lines = Buffer.concat([...this.#unchecked, part.subarray(0, end)])
+    this.#unchecked = [part.subarray(end)]
+    if (this.#syntax.read(lines, 0, lines.length) === invalid)
+      throw kafkaException(describeInvalidJson(Buffer.concat(this.#rest), this.#recordLine)!)
+  }
+
+  #takeRest(): Uint8Array[] {
+    this.#restBytes = 0
+    this.#unchecked = []
+    this.#syntax.reset()
+    return this.#rest.splice(0)
   }
 
   /** Reads a byte between records. Returns true if it begins a record. */
@@ -261,9 +303,7 @@ export class DocumentCutter {
   }
 
   #restWith(end: Uint8Array): CutLines {
-    const source = Buffer.concat([...this.#rest, end])
-    this.#rest = []
-    this.#restBytes = 0
+    const source = Buffer.concat([...this.#takeRest(), end])
     this.#note(source, 0, source.length)
     return this.#takeRecords(source)
   }

@@ -136,8 +136,11 @@ export class JsonCutter implements Cutter {
 
   /** Returns what follows the documents, if they end in this chunk. */
   *#cutDocuments(cutter: DocumentCutter, chunk: Uint8Array): Generator<CutLines, Uint8Array> {
-    const bytes = this.#undecided.length === 0 ? chunk : Buffer.concat([this.#undecided, chunk])
     const isFlowing = this.#options.isFlowing?.()
+    // An object may have begun before the input was flowing.
+    const earlier = isFlowing ? cutter.takeBack(validatedBytesMax) : []
+    if (this.#undecided.length > 0) earlier.push(this.#undecided)
+    const bytes = earlier.length === 0 ? chunk : Buffer.concat([...earlier, chunk])
     const continues = (at: number) =>
       this.#opensDocument(bytes, at) && (!isFlowing || this.#isValidDocument(bytes, at))
     const at = yield* cutter.push(bytes, (_, at) => continues(at) === true)
