@@ -33,7 +33,8 @@ interface Registry {
 }
 
 async function startRegistry(...options: string[]): Promise<Registry> {
-  const running = start(command('jackdaw', 'schemas', 'serve', '--port', '0', ...options))
+  const port = options.includes('--port') ? [] : ['--port', '0']
+  const running = start(command('jackdaw', 'schemas', 'serve', ...port, ...options))
   registries.push(running)
   await running.outputs((output) => /http:\S+\n/.test(output), waitMs)
   return { url: /http:\S+/.exec(running.stdout().toString())![0], running }
