@@ -12,8 +12,13 @@ export const missingBrowser = hasBrowser ? '' : ' (skipped: this machine has no 
 export function startBrowser(): Promise<Browser> {
   return chromium.launch({
     executablePath: executablePath!,
-    // Root, as in a container, cannot use the sandbox.
-    args: ['--no-sandbox'],
+    args: [
+      // Root, as in a container, cannot use the sandbox.
+      '--no-sandbox',
+      // Chromium's own services stay off the network.
+      '--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1, EXCLUDE localhost',
+      '--no-proxy-server',
+    ],
     // As for a user, the browser keeps old pages for its Back button.
     ignoreDefaultArgs: ['--disable-back-forward-cache'],
   })
