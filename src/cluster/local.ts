@@ -32,8 +32,6 @@ export interface LocalOptions {
   readonly advice?: string
 }
 
-const usualAdvice = 'start one with "jackdaw start", or specify a cluster with --bootstrap-server'
-
 /** A larger replication factor is more likely a mistake than a wish for that many processes. */
 export const impliedBrokersMax = 5
 
@@ -50,7 +48,7 @@ export async function findOrStartLocal(options: LocalOptions): Promise<Address[]
 }
 
 async function findOrStart(home: Home, options: LocalOptions): Promise<Address[]> {
-  const { host, autoStart, onStarting, advice = usualAdvice, explainsPorts = false } = options
+  const { host, autoStart, onStarting, advice, explainsPorts = false } = options
   const count = chooseBrokerCount(options.brokers)
   let current = await settledStatusOf(host, home)
   const runningCount = current.filter(({ state }) => state === 'running').length
@@ -67,7 +65,9 @@ async function findOrStart(home: Home, options: LocalOptions): Promise<Address[]
   if (paused.length > 0) throw allPaused(paused, home, options)
   const starting = brokers.some(({ state }) => state === 'starting')
   if (!autoStart && !starting) {
-    throw new ClusterError(`no broker is running in ${home.root}; ${advice}`)
+    const start = `"jackdaw start${formatHomeOption(home, options)}"`
+    const usual = `start one with ${start}, or specify a cluster with --bootstrap-server`
+    throw new ClusterError(`no broker is running in ${home.root}; ${advice ?? usual}`)
   }
   const known = brokerIds(host, home)
   const all = known.length === 0 ? Array.from({ length: count }, (_, index) => index + 1) : known
@@ -88,9 +88,12 @@ async function findOrStart(home: Home, options: LocalOptions): Promise<Address[]
   return brokerProcesses.map(({ socket }) => ({ path: socket }))
 }
 
-function allPaused(ids: readonly number[], { root }: Home, { env }: LocalOptions): ClusterError {
+/** What a suggested command needs to reach this cluster instead of the default one. */
+const formatHomeOption = ({ root }: Home, { env }: LocalOptions): string =>
+  root === findHome(undefined, env).root ? '' : ` --home ${plainWord(root)}`
+
+function allPaused(ids: readonly number[], home: Home, options: LocalOptions): ClusterError {
   const list = ids.join(' ')
   const which = ids.length === 1 ? `broker ${list} is paused` : `brokers ${list} are paused`
-  const where = root === findHome(undefined, env).root ? '' : ` --home ${plainWord(root)}`
-  return new ClusterError(`${which}: jackdaw resume ${list}${where}`)
+  return new ClusterError(`${which}: jackdaw resume ${list}${formatHomeOption(home, options)}`)
 }
