@@ -19,7 +19,7 @@ const downloadFields = ['__confluent_index', 'stringValue', 'partitionID']
 export function adviseOnDownload(problem: string, names: readonly string[]): AdvisedError | null {
   if (!names.some((name) => downloadFields.includes(name))) return null
   return new AdvisedError(
-    `${problem}. To keep the keys and headers of a web UI's download, convert it with the jq filter under "Downloads from web UIs" in docs/reference/records.md`,
+    `${problem}. To keep the keys and headers of a web UI's download, convert it with the jq filter under "Downloads from web UIs" in docs/reference/producing.md`,
     valuesAdvice,
   )
 }

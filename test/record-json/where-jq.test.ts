@@ -52,7 +52,7 @@ const comparisons = fc.sample(
 
 const isNumeric = (value: unknown) => value !== '' && /^-?\d[\d.e]*$/.test(String(value))
 
-/** The table "Differences from jq" in docs/reference/records.md. */
+/** The table "Differences from jq" in docs/reference/conditions.md. */
 const differences: Record<string, (value: unknown, wanted: unknown, orders: boolean) => boolean> = {
   'equal by text': (value, wanted, orders) =>
     !orders && typeof value !== typeof wanted && String(value) === String(wanted),

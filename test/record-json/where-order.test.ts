@@ -1,4 +1,4 @@
-/** The table of orders in docs/reference/records.md, and the rules around it. */
+/** The table of orders in docs/reference/conditions.md, and the rules around it. */
 import fc from 'fast-check'
 import { afterEach, describe, expect, test, vi } from 'vitest'
 import { parseWhere } from '../../src/record-json/where.ts'

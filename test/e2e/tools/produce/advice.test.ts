@@ -617,7 +617,7 @@ test.skipIf(which('jq') === null).each([
   ['Redpanda Console', { partitionID: 0, offset: 0, timestamp, headers: [{ key: 'trace', value: wrap('"a1"') }], key: wrap(key), value: wrap(value) }],
 ])("the refusal of a download from %s points to a filter that converts it", async (name, message) => {
   const input = JSON.stringify([message])
-  const page = readFileSync(join(projectRoot, 'docs/reference/records.md'), 'utf8')
+  const page = readFileSync(join(projectRoot, 'docs/reference/producing.md'), 'utf8')
   for (const options of ['', '--input jsonl']) {
     const { code, said } = await run(options, input)
     expect([code, page]).toEqual([1, expect.stringContaining(`### ${/under "(.*?)"/.exec(said)?.[1]}\n`)])
@@ -629,7 +629,7 @@ test.skipIf(which('jq') === null).each([
 })
 
 test("the manual's command resumes a CSV import at the next record, under the header's names", async () => {
-  const page = readFileSync(join(projectRoot, 'docs/reference/records.md'), 'utf8')
+  const page = readFileSync(join(projectRoot, 'docs/reference/producing.md'), 'utf8')
   const stored = Number(/Everything up to record (\d+) was stored/.exec(page)![1])
   const command = /^\(head -1 orders\.csv.*/m.exec(page)![0]
   const lines = Array.from({ length: stored + 2 }, (_, index) => `r${index + 1},open\n`)
