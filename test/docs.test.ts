@@ -130,6 +130,21 @@ describe('links and paths in the documentation exist', () => {
   })
 })
 
+test('the pages and headings that comments and messages name exist', () => {
+  const references = ['src', 'bin', 'scripts']
+    .flatMap((name) => readdirSync(join(root, name), { recursive: true, withFileTypes: true }))
+    .filter((entry) => entry.isFile())
+    .map((entry) => readFileSync(join(entry.parentPath, entry.name), 'utf8'))
+    .flatMap((text) => [...text.matchAll(/(?:"([^"\n]+)" in )?\b(docs\/[\w/-]+\.md)/g)])
+  const broken = references.filter(
+    ([, heading, page]) =>
+      !docPages.includes(page!) ||
+      (heading !== undefined && !readPage(page!).includes(`# ${heading}\n`)),
+  )
+  expect(references.length).toBeGreaterThan(30)
+  expect(broken.map(([found]) => found)).toEqual([])
+})
+
 test('examples write "jackdaw topics", because the bare names only work after "jackdaw shims"', () => {
   const bare = new RegExp(`(?:^ *(?:\\$ )?|[|;&] )(?:${toolNames.join('|')}) .*-.*$`, 'gm')
   const findBareCommands = (page: string) => {
