@@ -55,3 +55,5 @@ export const topologyDescription = struct({
   subtopologies: structs({ subtopologyId: string, nodes: array(topologyNode) }),
   globalStores: structs({ source: topologyNode, processor: topologyNode }),
 })
+
+export const taskAssignment = { activeTasks: taskIds, standbyTasks: taskIds, warmupTasks: taskIds }

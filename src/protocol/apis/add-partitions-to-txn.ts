@@ -1,6 +1,5 @@
 import {
   api,
-  array,
   boolean,
   defaulted,
   ignorable,
@@ -12,6 +11,12 @@ import {
   structs,
   until,
 } from '../schema.ts'
+import { partitionsByName } from '../structs.ts'
+
+const topicResults = structs({
+  name: string,
+  resultsByPartition: structs({ partitionIndex: int32, partitionErrorCode: int16 }),
+})
 
 /** Adds partitions to a transaction; v4: in batches by brokers, to verify (KIP-890). */
 export const addPartitionsToTxn = api({
@@ -23,13 +28,7 @@ export const addPartitionsToTxn = api({
     v3AndBelowTransactionalId: until(3, string),
     v3AndBelowProducerId: until(3, int64),
     v3AndBelowProducerEpoch: until(3, int16),
-    v3AndBelowTopics: until(
-      3,
-      structs({
-        name: string,
-        partitions: array(int32),
-      }),
-    ),
+    v3AndBelowTopics: until(3, partitionsByName),
     transactions: since(
       4,
       structs({
@@ -37,37 +36,19 @@ export const addPartitionsToTxn = api({
         producerId: int64,
         producerEpoch: int16,
         verifyOnly: boolean,
-        topics: structs({
-          name: string,
-          partitions: array(int32),
-        }),
+        topics: partitionsByName,
       }),
     ),
   },
   response: {
     throttleTimeMs: defaulted(int32, 0),
-    resultsByTopicV3AndBelow: until(
-      3,
-      structs({
-        name: string,
-        resultsByPartition: structs({
-          partitionIndex: int32,
-          partitionErrorCode: int16,
-        }),
-      }),
-    ),
+    resultsByTopicV3AndBelow: until(3, topicResults),
     errorCode: ignorable(since(4, int16)),
     resultsByTransaction: since(
       4,
       structs({
         transactionalId: string,
-        topicResults: structs({
-          name: string,
-          resultsByPartition: structs({
-            partitionIndex: int32,
-            partitionErrorCode: int16,
-          }),
-        }),
+        topicResults,
       }),
     ),
   },

@@ -1,16 +1,5 @@
-import {
-  api,
-  boolean,
-  defaulted,
-  int16,
-  int32,
-  nullableString,
-  since,
-  string,
-  structs,
-  uint16,
-  uuid,
-} from '../schema.ts'
+import { listenerEndpoints, membershipResponse } from '../quorum-structs.ts'
+import { api, boolean, int32, nullableString, since, uuid } from '../schema.ts'
 
 /** Adds a voter to the metadata quorum (KIP-853). */
 export const addRaftVoter = api({
@@ -25,16 +14,8 @@ export const addRaftVoter = api({
     timeoutMs: int32,
     voterId: int32,
     voterDirectoryId: uuid,
-    listeners: structs({
-      name: string,
-      host: string,
-      port: uint16,
-    }),
+    listeners: listenerEndpoints,
     ackWhenCommitted: since(1, boolean, true),
   },
-  response: {
-    throttleTimeMs: defaulted(int32, 0),
-    errorCode: int16,
-    errorMessage: nullableString,
-  },
+  response: membershipResponse,
 })

@@ -9,6 +9,7 @@ import {
   string,
   structs,
 } from '../schema.ts'
+import { quotaEntity } from '../structs.ts'
 
 /** Changes quotas (KIP-546). */
 export const alterClientQuotas = api({
@@ -20,10 +21,7 @@ export const alterClientQuotas = api({
   forwardable: true,
   request: {
     entries: structs({
-      entity: structs({
-        entityType: string,
-        entityName: nullableString,
-      }),
+      entity: quotaEntity,
       ops: structs({
         key: string,
         value: float64,
@@ -37,10 +35,7 @@ export const alterClientQuotas = api({
     entries: structs({
       errorCode: int16,
       errorMessage: nullableString,
-      entity: structs({
-        entityType: string,
-        entityName: nullableString,
-      }),
+      entity: quotaEntity,
     }),
   },
 })

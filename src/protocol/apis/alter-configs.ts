@@ -1,14 +1,5 @@
-import {
-  api,
-  boolean,
-  defaulted,
-  int8,
-  int16,
-  int32,
-  nullableString,
-  string,
-  structs,
-} from '../schema.ts'
+import { api, boolean, int8, nullableString, string, structs } from '../schema.ts'
+import { alterConfigsResponse } from '../structs.ts'
 
 /** Replaces all configurations of a resource (KIP-133). */
 export const alterConfigs = api({
@@ -29,13 +20,5 @@ export const alterConfigs = api({
     }),
     validateOnly: boolean,
   },
-  response: {
-    throttleTimeMs: defaulted(int32, 0),
-    responses: structs({
-      errorCode: int16,
-      errorMessage: nullableString,
-      resourceType: int8,
-      resourceName: string,
-    }),
-  },
+  response: alterConfigsResponse,
 })

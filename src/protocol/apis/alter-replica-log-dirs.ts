@@ -1,4 +1,5 @@
-import { api, array, defaulted, int16, int32, string, structs } from '../schema.ts'
+import { api, defaulted, int32, string, structs } from '../schema.ts'
+import { partitionErrors, partitionsByName } from '../structs.ts'
 
 /** Moves replicas between the log directories of a broker (KIP-113). */
 export const alterReplicaLogDirs = api({
@@ -9,20 +10,14 @@ export const alterReplicaLogDirs = api({
   request: {
     dirs: structs({
       path: string,
-      topics: structs({
-        name: string,
-        partitions: array(int32),
-      }),
+      topics: partitionsByName,
     }),
   },
   response: {
     throttleTimeMs: defaulted(int32, 0),
     results: structs({
       topicName: string,
-      partitions: structs({
-        partitionIndex: int32,
-        errorCode: int16,
-      }),
+      partitions: partitionErrors,
     }),
   },
 })

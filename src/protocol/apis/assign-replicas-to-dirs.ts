@@ -1,4 +1,5 @@
 import { api, defaulted, int16, int32, int64, structs, uuid } from '../schema.ts'
+import { partitionErrors } from '../structs.ts'
 
 /** A broker reports the log directories of its replicas (KIP-858). */
 export const assignReplicasToDirs = api({
@@ -27,10 +28,7 @@ export const assignReplicasToDirs = api({
       id: uuid,
       topics: structs({
         topicId: uuid,
-        partitions: structs({
-          partitionIndex: int32,
-          errorCode: int16,
-        }),
+        partitions: partitionErrors,
       }),
     }),
   },

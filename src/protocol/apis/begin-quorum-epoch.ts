@@ -1,16 +1,5 @@
-import {
-  api,
-  ignorable,
-  int16,
-  int32,
-  optional,
-  since,
-  string,
-  structs,
-  tagged,
-  uint16,
-  uuid,
-} from '../schema.ts'
+import { listenerEndpoints, quorumEpochResponse } from '../quorum-structs.ts'
+import { api, ignorable, int32, optional, since, string, structs, uuid } from '../schema.ts'
 
 /** A new leader announces itself to the voters (KIP-595). */
 export const beginQuorumEpoch = api({
@@ -32,36 +21,7 @@ export const beginQuorumEpoch = api({
         leaderEpoch: int32,
       }),
     }),
-    leaderEndpoints: ignorable(
-      since(
-        1,
-        structs({
-          name: string,
-          host: string,
-          port: uint16,
-        }),
-      ),
-    ),
+    leaderEndpoints: ignorable(since(1, listenerEndpoints)),
   },
-  response: {
-    errorCode: int16,
-    topics: structs({
-      topicName: string,
-      partitions: structs({
-        partitionIndex: int32,
-        errorCode: int16,
-        leaderId: int32,
-        leaderEpoch: int32,
-      }),
-    }),
-    nodeEndpoints: tagged(
-      0,
-      1,
-      structs({
-        nodeId: int32,
-        host: string,
-        port: uint16,
-      }),
-    ),
-  },
+  response: quorumEpochResponse,
 })

@@ -1,3 +1,4 @@
+import { registeredFeatures, registeredListeners } from '../quorum-structs.ts'
 import {
   api,
   array,
@@ -10,8 +11,6 @@ import {
   nullableString,
   since,
   string,
-  structs,
-  uint16,
   uuid,
 } from '../schema.ts'
 
@@ -30,17 +29,8 @@ export const brokerRegistration = api({
     brokerId: int32,
     clusterId: string,
     incarnationId: uuid,
-    listeners: structs({
-      name: string,
-      host: string,
-      port: uint16,
-      securityProtocol: int16,
-    }),
-    features: structs({
-      name: string,
-      minSupportedVersion: int16,
-      maxSupportedVersion: int16,
-    }),
+    listeners: registeredListeners,
+    features: registeredFeatures,
     rack: nullableString,
     isMigratingZkBroker: since(1, boolean),
     logDirs: ignorable(since(2, array(uuid))),

@@ -10,10 +10,9 @@ import {
   optional,
   since,
   string,
-  struct,
   structs,
-  uuid,
 } from '../schema.ts'
+import { describedAssignment } from '../structs.ts'
 
 /** State and members of consumer groups (KIP-848). */
 export const consumerGroupDescribe = api({
@@ -44,20 +43,8 @@ export const consumerGroupDescribe = api({
         clientHost: string,
         subscribedTopicNames: array(string),
         subscribedTopicRegex: optional(string),
-        assignment: struct({
-          topicPartitions: structs({
-            topicId: uuid,
-            topicName: string,
-            partitions: array(int32),
-          }),
-        }),
-        targetAssignment: struct({
-          topicPartitions: structs({
-            topicId: uuid,
-            topicName: string,
-            partitions: array(int32),
-          }),
-        }),
+        assignment: describedAssignment,
+        targetAssignment: describedAssignment,
         memberType: ignorable(since(1, int8, -1)),
       }),
       authorizedOperations: defaulted(int32, -2147483648),

@@ -1,17 +1,5 @@
-import {
-  api,
-  array,
-  defaulted,
-  int16,
-  int32,
-  nullableString,
-  optional,
-  since,
-  string,
-  struct,
-  structs,
-  uuid,
-} from '../schema.ts'
+import { api, array, defaulted, int32, nullableString, optional, since, string } from '../schema.ts'
+import { groupHeartbeatResponse, partitionsById } from '../structs.ts'
 
 /**
  * A member of the consumer protocol joins, reports and leaves (KIP-848); v1: regular expressions,
@@ -32,27 +20,7 @@ export const consumerGroupHeartbeat = api({
     subscribedTopicNames: optional(array(string)),
     subscribedTopicRegex: since(1, nullableString, null),
     serverAssignor: optional(string),
-    topicPartitions: optional(
-      structs({
-        topicId: uuid,
-        partitions: array(int32),
-      }),
-    ),
+    topicPartitions: optional(partitionsById),
   },
-  response: {
-    throttleTimeMs: defaulted(int32, 0),
-    errorCode: int16,
-    errorMessage: optional(string),
-    memberId: optional(string),
-    memberEpoch: int32,
-    heartbeatIntervalMs: int32,
-    assignment: optional(
-      struct({
-        topicPartitions: structs({
-          topicId: uuid,
-          partitions: array(int32),
-        }),
-      }),
-    ),
-  },
+  response: groupHeartbeatResponse,
 })

@@ -1,15 +1,5 @@
-import {
-  api,
-  boolean,
-  defaulted,
-  int16,
-  int32,
-  nullableString,
-  string,
-  structs,
-  uint16,
-  uuid,
-} from '../schema.ts'
+import { membershipResponse, registeredFeatures, registeredListeners } from '../quorum-structs.ts'
+import { api, boolean, int32, uuid } from '../schema.ts'
 
 /** A controller registers its endpoints and features (KIP-919). */
 export const controllerRegistration = api({
@@ -22,21 +12,8 @@ export const controllerRegistration = api({
     controllerId: int32,
     incarnationId: uuid,
     zkMigrationReady: boolean,
-    listeners: structs({
-      name: string,
-      host: string,
-      port: uint16,
-      securityProtocol: int16,
-    }),
-    features: structs({
-      name: string,
-      minSupportedVersion: int16,
-      maxSupportedVersion: int16,
-    }),
+    listeners: registeredListeners,
+    features: registeredFeatures,
   },
-  response: {
-    throttleTimeMs: defaulted(int32, 0),
-    errorCode: int16,
-    errorMessage: nullableString,
-  },
+  response: membershipResponse,
 })

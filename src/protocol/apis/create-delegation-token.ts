@@ -8,8 +8,8 @@ import {
   nullableString,
   since,
   string,
-  structs,
 } from '../schema.ts'
+import { principals } from '../structs.ts'
 
 /** Issues a delegation token (KIP-48). */
 export const createDelegationToken = api({
@@ -22,10 +22,7 @@ export const createDelegationToken = api({
   request: {
     ownerPrincipalType: since(3, nullableString),
     ownerPrincipalName: since(3, nullableString),
-    renewers: structs({
-      principalType: string,
-      principalName: string,
-    }),
+    renewers: principals,
     maxLifetimeMs: int64,
   },
   response: {

@@ -1,4 +1,5 @@
 import { api, defaulted, int8, int16, int32, nullableString, string, structs } from '../schema.ts'
+import { aclFilter } from '../structs.ts'
 
 /** Deletes access control entries (KIP-140). */
 export const deleteAcls = api({
@@ -9,15 +10,7 @@ export const deleteAcls = api({
   listeners: ['broker', 'controller'],
   forwardable: true,
   request: {
-    filters: structs({
-      resourceTypeFilter: int8,
-      resourceNameFilter: nullableString,
-      patternTypeFilter: defaulted(int8, 3),
-      principalFilter: nullableString,
-      hostFilter: nullableString,
-      operation: int8,
-      permissionType: int8,
-    }),
+    filters: structs(aclFilter),
   },
   response: {
     throttleTimeMs: defaulted(int32, 0),

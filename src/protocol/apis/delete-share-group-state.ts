@@ -1,4 +1,5 @@
-import { api, int16, int32, optional, string, structs, uuid } from '../schema.ts'
+import { api, int32, string, structs, uuid } from '../schema.ts'
+import { stateResults } from '../share-structs.ts'
 
 /** Deletes the state of a share partition (KIP-932). */
 export const deleteShareGroupState = api({
@@ -17,13 +18,6 @@ export const deleteShareGroupState = api({
     }),
   },
   response: {
-    results: structs({
-      topicId: uuid,
-      partitions: structs({
-        partition: int32,
-        errorCode: int16,
-        errorMessage: optional(string),
-      }),
-    }),
+    results: stateResults,
   },
 })

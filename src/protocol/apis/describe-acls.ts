@@ -1,4 +1,5 @@
 import { api, defaulted, int8, int16, int32, nullableString, string, structs } from '../schema.ts'
+import { aclFilter } from '../structs.ts'
 
 /** Lists access control entries (KIP-140). */
 export const describeAcls = api({
@@ -7,15 +8,7 @@ export const describeAcls = api({
   versions: [1, 3],
   flexible: 2,
   listeners: ['broker', 'controller'],
-  request: {
-    resourceTypeFilter: int8,
-    resourceNameFilter: nullableString,
-    patternTypeFilter: defaulted(int8, 3),
-    principalFilter: nullableString,
-    hostFilter: nullableString,
-    operation: int8,
-    permissionType: int8,
-  },
+  request: aclFilter,
   response: {
     throttleTimeMs: defaulted(int32, 0),
     errorCode: int16,

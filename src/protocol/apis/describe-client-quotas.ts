@@ -11,6 +11,7 @@ import {
   string,
   structs,
 } from '../schema.ts'
+import { quotaEntity } from '../structs.ts'
 
 /** Quotas of users, client ids and addresses (KIP-546). */
 export const describeClientQuotas = api({
@@ -32,10 +33,7 @@ export const describeClientQuotas = api({
     errorMessage: nullableString,
     entries: nullable(
       structs({
-        entity: structs({
-          entityType: string,
-          entityName: nullableString,
-        }),
+        entity: quotaEntity,
         values: structs({
           key: string,
           value: float64,

@@ -10,6 +10,7 @@ import {
   string,
   structs,
 } from '../schema.ts'
+import { principals } from '../structs.ts'
 
 /** Lists delegation tokens (KIP-48). */
 export const describeDelegationToken = api({
@@ -19,12 +20,7 @@ export const describeDelegationToken = api({
   flexible: 2,
   listeners: ['broker', 'controller'],
   request: {
-    owners: nullable(
-      structs({
-        principalType: string,
-        principalName: string,
-      }),
-    ),
+    owners: nullable(principals),
   },
   response: {
     errorCode: int16,
@@ -38,10 +34,7 @@ export const describeDelegationToken = api({
       maxTimestamp: int64,
       tokenId: string,
       hmac: bytes,
-      renewers: structs({
-        principalType: string,
-        principalName: string,
-      }),
+      renewers: principals,
     }),
     throttleTimeMs: defaulted(int32, 0),
   },

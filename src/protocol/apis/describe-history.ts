@@ -1,14 +1,5 @@
-import {
-  api,
-  array,
-  int16,
-  int32,
-  int64,
-  nullableString,
-  since,
-  string,
-  structs,
-} from '../schema.ts'
+import { api, int16, int32, int64, nullableString, since, string, structs } from '../schema.ts'
+import { partitionsByName } from '../structs.ts'
 
 const trails = structs({
   name: string,
@@ -36,7 +27,7 @@ export const describeHistory = api({
     /** Null: only the end offsets of logs are requested. */
     groupId: nullableString,
     since: int64,
-    topics: structs({ name: string, partitions: array(int32) }),
+    topics: partitionsByName,
   },
   response: {
     throttleTimeMs: int32,

@@ -1,6 +1,5 @@
 import {
   api,
-  array,
   boolean,
   defaulted,
   ignorable,
@@ -12,6 +11,7 @@ import {
   string,
   structs,
 } from '../schema.ts'
+import { partitionsByTopic } from '../structs.ts'
 
 /**
  * Log directories of a broker and the size of what they hold (KIP-113); v4: total and usable bytes
@@ -23,12 +23,7 @@ export const describeLogDirs = api({
   versions: [1, 5],
   flexible: 2,
   request: {
-    topics: nullable(
-      structs({
-        topic: string,
-        partitions: array(int32),
-      }),
-    ),
+    topics: nullable(partitionsByTopic),
   },
   response: {
     throttleTimeMs: defaulted(int32, 0),

@@ -1,4 +1,5 @@
-import { api, array, defaulted, int16, int32, int64, optional, string, structs } from '../schema.ts'
+import { api, defaulted, int16, int32, int64, optional, string, structs } from '../schema.ts'
+import { partitionIndexesByName } from '../structs.ts'
 
 /** Active producers of partitions (KIP-664). */
 export const describeProducers = api({
@@ -7,10 +8,7 @@ export const describeProducers = api({
   versions: [0, 0],
   flexible: 0,
   request: {
-    topics: structs({
-      name: string,
-      partitionIndexes: array(int32),
-    }),
+    topics: partitionIndexesByName,
   },
   response: {
     throttleTimeMs: defaulted(int32, 0),

@@ -1,3 +1,4 @@
+import { listenerEndpoints } from '../quorum-structs.ts'
 import {
   api,
   ignorable,
@@ -8,9 +9,16 @@ import {
   since,
   string,
   structs,
-  uint16,
   uuid,
 } from '../schema.ts'
+
+const replicaStates = structs({
+  replicaId: int32,
+  replicaDirectoryId: since(2, uuid),
+  logEndOffset: int64,
+  lastFetchTimestamp: ignorable(since(1, int64, -1n)),
+  lastCaughtUpTimestamp: ignorable(since(1, int64, -1n)),
+})
 
 /** State of the metadata quorum (KIP-595, KIP-836, KIP-853). */
 export const describeQuorum = api({
@@ -41,31 +49,15 @@ export const describeQuorum = api({
         leaderId: int32,
         leaderEpoch: int32,
         highWatermark: int64,
-        currentVoters: structs({
-          replicaId: int32,
-          replicaDirectoryId: since(2, uuid),
-          logEndOffset: int64,
-          lastFetchTimestamp: ignorable(since(1, int64, -1n)),
-          lastCaughtUpTimestamp: ignorable(since(1, int64, -1n)),
-        }),
-        observers: structs({
-          replicaId: int32,
-          replicaDirectoryId: since(2, uuid),
-          logEndOffset: int64,
-          lastFetchTimestamp: ignorable(since(1, int64, -1n)),
-          lastCaughtUpTimestamp: ignorable(since(1, int64, -1n)),
-        }),
+        currentVoters: replicaStates,
+        observers: replicaStates,
       }),
     }),
     nodes: since(
       2,
       structs({
         nodeId: int32,
-        listeners: structs({
-          name: string,
-          host: string,
-          port: uint16,
-        }),
+        listeners: listenerEndpoints,
       }),
     ),
   },

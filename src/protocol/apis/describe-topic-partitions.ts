@@ -14,6 +14,8 @@ import {
   uuid,
 } from '../schema.ts'
 
+const cursor = struct({ topicName: string, partitionIndex: int32 })
+
 /** Partitions of topics, page by page, with eligible leader replicas (KIP-966). */
 export const describeTopicPartitions = api({
   key: 75,
@@ -25,12 +27,7 @@ export const describeTopicPartitions = api({
       name: string,
     }),
     responsePartitionLimit: defaulted(int32, 2000),
-    cursor: optional(
-      struct({
-        topicName: string,
-        partitionIndex: int32,
-      }),
-    ),
+    cursor: optional(cursor),
   },
   response: {
     throttleTimeMs: defaulted(int32, 0),
@@ -55,11 +52,6 @@ export const describeTopicPartitions = api({
       ),
       topicAuthorizedOperations: defaulted(int32, -2147483648),
     }),
-    nextCursor: optional(
-      struct({
-        topicName: string,
-        partitionIndex: int32,
-      }),
-    ),
+    nextCursor: optional(cursor),
   },
 })

@@ -1,4 +1,5 @@
 import { api, array, defaulted, int16, int32, int64, string, structs } from '../schema.ts'
+import { partitionsByTopic } from '../structs.ts'
 
 /** State of transactions by id (KIP-664). */
 export const describeTransactions = api({
@@ -19,10 +20,7 @@ export const describeTransactions = api({
       transactionStartTimeMs: int64,
       producerId: int64,
       producerEpoch: int16,
-      topics: structs({
-        topic: string,
-        partitions: array(int32),
-      }),
+      topics: partitionsByTopic,
     }),
   },
 })

@@ -1,6 +1,5 @@
 import {
   api,
-  array,
   defaulted,
   int8,
   int16,
@@ -11,6 +10,7 @@ import {
   string,
   structs,
 } from '../schema.ts'
+import { partitionsByTopic } from '../structs.ts'
 
 /** Elects preferred leaders, or allows unclean elections (KIP-183, KIP-460). */
 export const electLeaders = api({
@@ -22,12 +22,7 @@ export const electLeaders = api({
   forwardable: true,
   request: {
     electionType: since(1, int8),
-    topicPartitions: nullable(
-      structs({
-        topic: string,
-        partitions: array(int32),
-      }),
-    ),
+    topicPartitions: nullable(partitionsByTopic),
     timeoutMs: defaulted(int32, 60000),
   },
   response: {

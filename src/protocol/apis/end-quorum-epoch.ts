@@ -1,15 +1,13 @@
+import { listenerEndpoints, quorumEpochResponse } from '../quorum-structs.ts'
 import {
   api,
   array,
   ignorable,
-  int16,
   int32,
   optional,
   since,
   string,
   structs,
-  tagged,
-  uint16,
   until,
   uuid,
 } from '../schema.ts'
@@ -42,36 +40,7 @@ export const endQuorumEpoch = api({
         ),
       }),
     }),
-    leaderEndpoints: ignorable(
-      since(
-        1,
-        structs({
-          name: string,
-          host: string,
-          port: uint16,
-        }),
-      ),
-    ),
+    leaderEndpoints: ignorable(since(1, listenerEndpoints)),
   },
-  response: {
-    errorCode: int16,
-    topics: structs({
-      topicName: string,
-      partitions: structs({
-        partitionIndex: int32,
-        errorCode: int16,
-        leaderId: int32,
-        leaderEpoch: int32,
-      }),
-    }),
-    nodeEndpoints: tagged(
-      0,
-      1,
-      structs({
-        nodeId: int32,
-        host: string,
-        port: uint16,
-      }),
-    ),
-  },
+  response: quorumEpochResponse,
 })

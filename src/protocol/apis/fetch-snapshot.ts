@@ -1,3 +1,4 @@
+import { voterEndpoints } from '../quorum-structs.ts'
 import {
   api,
   defaulted,
@@ -11,9 +12,11 @@ import {
   struct,
   structs,
   tagged,
-  uint16,
   uuid,
 } from '../schema.ts'
+import { currentLeader } from '../structs.ts'
+
+const snapshotId = struct({ endOffset: int64, epoch: int32 })
 
 /** Reads a part of a metadata snapshot (KIP-630). */
 export const fetchSnapshot = api({
@@ -30,10 +33,7 @@ export const fetchSnapshot = api({
       partitions: structs({
         partition: int32,
         currentLeaderEpoch: int32,
-        snapshotId: struct({
-          endOffset: int64,
-          epoch: int32,
-        }),
+        snapshotId,
         position: int64,
         replicaDirectoryId: ignorable(tagged(0, 1, uuid)),
       }),
@@ -48,31 +48,13 @@ export const fetchSnapshot = api({
       partitions: structs({
         index: int32,
         errorCode: int16,
-        snapshotId: struct({
-          endOffset: int64,
-          epoch: int32,
-        }),
+        snapshotId,
         size: int64,
         position: int64,
         unalignedRecords: defaulted(records, null),
-        currentLeader: tagged(
-          0,
-          0,
-          struct({
-            leaderId: int32,
-            leaderEpoch: int32,
-          }),
-        ),
+        currentLeader: tagged(0, 0, currentLeader),
       }),
     }),
-    nodeEndpoints: tagged(
-      0,
-      1,
-      structs({
-        nodeId: int32,
-        host: string,
-        port: uint16,
-      }),
-    ),
+    nodeEndpoints: tagged(0, 1, voterEndpoints),
   },
 })

@@ -19,6 +19,7 @@ import {
   until,
   uuid,
 } from '../schema.ts'
+import { brokerEndpoints, leaderHint } from '../structs.ts'
 
 /**
  * Reads record batches, for consumers, followers and the metadata quorum. v7: sessions (KIP-227);
@@ -101,14 +102,7 @@ export const fetch = api({
             endOffset: defaulted(int64, -1n),
           }),
         ),
-        currentLeader: tagged(
-          1,
-          12,
-          struct({
-            leaderId: defaulted(int32, -1),
-            leaderEpoch: defaulted(int32, -1),
-          }),
-        ),
+        currentLeader: tagged(1, 12, leaderHint),
         snapshotId: tagged(
           2,
           12,
@@ -119,16 +113,7 @@ export const fetch = api({
         ),
       }),
     }),
-    nodeEndpoints: tagged(
-      0,
-      16,
-      structs({
-        nodeId: int32,
-        host: string,
-        port: int32,
-        rack: optional(string),
-      }),
-    ),
+    nodeEndpoints: tagged(0, 16, brokerEndpoints),
   },
 })
 

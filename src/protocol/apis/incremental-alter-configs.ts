@@ -1,14 +1,5 @@
-import {
-  api,
-  boolean,
-  defaulted,
-  int8,
-  int16,
-  int32,
-  nullableString,
-  string,
-  structs,
-} from '../schema.ts'
+import { api, boolean, int8, nullableString, string, structs } from '../schema.ts'
+import { alterConfigsResponse } from '../structs.ts'
 
 /** Sets, deletes, appends or subtracts single configurations (KIP-339). */
 export const incrementalAlterConfigs = api({
@@ -30,13 +21,5 @@ export const incrementalAlterConfigs = api({
     }),
     validateOnly: boolean,
   },
-  response: {
-    throttleTimeMs: defaulted(int32, 0),
-    responses: structs({
-      errorCode: int16,
-      errorMessage: nullableString,
-      resourceType: int8,
-      resourceName: string,
-    }),
-  },
+  response: alterConfigsResponse,
 })

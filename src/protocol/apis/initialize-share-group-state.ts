@@ -1,4 +1,5 @@
-import { api, int16, int32, int64, optional, string, structs, uuid } from '../schema.ts'
+import { api, int32, int64, string, structs, uuid } from '../schema.ts'
+import { stateResults } from '../share-structs.ts'
 
 /** Initializes the state of a share partition (KIP-932). */
 export const initializeShareGroupState = api({
@@ -19,13 +20,6 @@ export const initializeShareGroupState = api({
     }),
   },
   response: {
-    results: structs({
-      topicId: uuid,
-      partitions: structs({
-        partition: int32,
-        errorCode: int16,
-        errorMessage: optional(string),
-      }),
-    }),
+    results: stateResults,
   },
 })

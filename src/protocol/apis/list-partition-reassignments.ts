@@ -9,6 +9,7 @@ import {
   string,
   structs,
 } from '../schema.ts'
+import { partitionIndexesByName } from '../structs.ts'
 
 /** Lists running reassignments (KIP-455). */
 export const listPartitionReassignments = api({
@@ -20,12 +21,7 @@ export const listPartitionReassignments = api({
   forwardable: true,
   request: {
     timeoutMs: defaulted(int32, 60000),
-    topics: optional(
-      structs({
-        name: string,
-        partitionIndexes: array(int32),
-      }),
-    ),
+    topics: optional(partitionIndexesByName),
   },
   response: {
     throttleTimeMs: defaulted(int32, 0),

@@ -2,7 +2,6 @@ import {
   api,
   defaulted,
   ignorable,
-  int16,
   int32,
   int64,
   nullableString,
@@ -12,6 +11,7 @@ import {
   until,
   uuid,
 } from '../schema.ts'
+import { partitionErrors } from '../structs.ts'
 
 /** Commits offsets of a group. v7: static members; v9: member epochs of KIP-848; v10: topic ids. */
 export const offsetCommit = api({
@@ -41,10 +41,7 @@ export const offsetCommit = api({
     topics: structs({
       name: ignorable(until(9, string)),
       topicId: ignorable(since(10, uuid)),
-      partitions: structs({
-        partitionIndex: int32,
-        errorCode: int16,
-      }),
+      partitions: partitionErrors,
     }),
   },
 })

@@ -1,4 +1,5 @@
 import { api, defaulted, int16, int32, never, string, structs } from '../schema.ts'
+import { partitionErrors } from '../structs.ts'
 
 /** Deletes committed offsets of a group (KIP-496). Never flexible. */
 export const offsetDelete = api({
@@ -20,10 +21,7 @@ export const offsetDelete = api({
     throttleTimeMs: defaulted(int32, 0),
     topics: structs({
       name: string,
-      partitions: structs({
-        partitionIndex: int32,
-        errorCode: int16,
-      }),
+      partitions: partitionErrors,
     }),
   },
 })

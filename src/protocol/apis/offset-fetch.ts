@@ -16,6 +16,7 @@ import {
   until,
   uuid,
 } from '../schema.ts'
+import { partitionIndexesByName } from '../structs.ts'
 
 /**
  * Reads committed offsets. v7: requireStable (KIP-447); v8: several groups; v9: member epochs;
@@ -28,16 +29,7 @@ export const offsetFetch = api({
   flexible: 6,
   request: {
     groupId: until(7, string),
-    topics: until(
-      7,
-      nullable(
-        structs({
-          name: string,
-          partitionIndexes: array(int32),
-        }),
-        2,
-      ),
-    ),
+    topics: until(7, nullable(partitionIndexesByName, 2)),
     groups: since(
       8,
       structs({

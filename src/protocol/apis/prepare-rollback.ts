@@ -14,6 +14,7 @@ import {
   tagged,
   uuid,
 } from '../schema.ts'
+import { partitionsByName, quotaEntity } from '../structs.ts'
 import { savedGroups, savedShareGroups } from './save-checkpoint.ts'
 
 /** The metadata of a checkpoint. */
@@ -26,7 +27,7 @@ export const savedMetadata = struct({
   }),
   configs: structs({ resourceType: int8, resourceName: string, name: string, value: string }),
   quotas: structs({
-    entity: structs({ entityType: string, entityName: nullableString }),
+    entity: quotaEntity,
     key: string,
     value: float64,
   }),
@@ -73,7 +74,7 @@ export const prepareRollback = api({
     abortedTransactions: int32,
     metadata: savedMetadata,
     groups: savedGroups,
-    changed: structs({ name: string, partitions: array(int32) }),
+    changed: partitionsByName,
     shareGroups: savedShareGroups,
     ranges: tagged(1, 0, savedRanges),
     /** The time of a checkpoint that the broker has but can't restore, and the reason. */

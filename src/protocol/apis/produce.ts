@@ -10,12 +10,12 @@ import {
   records,
   since,
   string,
-  struct,
   structs,
   tagged,
   until,
   uuid,
 } from '../schema.ts'
+import { brokerEndpoints, leaderHint } from '../structs.ts'
 
 /**
  * Appends record batches to partitions. v13: topics by id (KIP-516); v12: implicit
@@ -59,26 +59,10 @@ export const produce = api({
           ),
         ),
         errorMessage: ignorable(since(8, nullableString, null)),
-        currentLeader: tagged(
-          0,
-          10,
-          struct({
-            leaderId: defaulted(int32, -1),
-            leaderEpoch: defaulted(int32, -1),
-          }),
-        ),
+        currentLeader: tagged(0, 10, leaderHint),
       }),
     }),
     throttleTimeMs: defaulted(int32, 0),
-    nodeEndpoints: tagged(
-      0,
-      10,
-      structs({
-        nodeId: int32,
-        host: string,
-        port: int32,
-        rack: optional(string),
-      }),
-    ),
+    nodeEndpoints: tagged(0, 10, brokerEndpoints),
   },
 })

@@ -10,6 +10,7 @@ import {
   structs,
   uuid,
 } from '../schema.ts'
+import { readStateRequest } from '../share-structs.ts'
 
 /** Reads the start offset of a share partition (KIP-932). */
 export const readShareGroupStateSummary = api({
@@ -18,16 +19,7 @@ export const readShareGroupStateSummary = api({
   versions: [0, 1],
   flexible: 0,
   clusterAction: true,
-  request: {
-    groupId: string,
-    topics: structs({
-      topicId: uuid,
-      partitions: structs({
-        partition: int32,
-        leaderEpoch: int32,
-      }),
-    }),
-  },
+  request: readStateRequest,
   response: {
     results: structs({
       topicId: uuid,

@@ -1,4 +1,5 @@
-import { api, int8, int16, int32, int64, optional, string, structs, uuid } from '../schema.ts'
+import { api, int16, int32, int64, optional, string, structs, uuid } from '../schema.ts'
+import { readStateRequest, stateBatches } from '../share-structs.ts'
 
 /** Reads the state of a share partition (KIP-932). */
 export const readShareGroupState = api({
@@ -7,16 +8,7 @@ export const readShareGroupState = api({
   versions: [0, 0],
   flexible: 0,
   clusterAction: true,
-  request: {
-    groupId: string,
-    topics: structs({
-      topicId: uuid,
-      partitions: structs({
-        partition: int32,
-        leaderEpoch: int32,
-      }),
-    }),
-  },
+  request: readStateRequest,
   response: {
     results: structs({
       topicId: uuid,
@@ -26,12 +18,7 @@ export const readShareGroupState = api({
         errorMessage: optional(string),
         stateEpoch: int32,
         startOffset: int64,
-        stateBatches: structs({
-          firstOffset: int64,
-          lastOffset: int64,
-          deliveryState: int8,
-          deliveryCount: int16,
-        }),
+        stateBatches,
       }),
     }),
   },

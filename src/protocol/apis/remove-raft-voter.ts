@@ -1,4 +1,5 @@
-import { api, defaulted, int16, int32, nullableString, uuid } from '../schema.ts'
+import { membershipResponse } from '../quorum-structs.ts'
+import { api, int32, nullableString, uuid } from '../schema.ts'
 
 /** Removes a voter from the metadata quorum (KIP-853). */
 export const removeRaftVoter = api({
@@ -13,9 +14,5 @@ export const removeRaftVoter = api({
     voterId: int32,
     voterDirectoryId: uuid,
   },
-  response: {
-    throttleTimeMs: defaulted(int32, 0),
-    errorCode: int16,
-    errorMessage: nullableString,
-  },
+  response: membershipResponse,
 })

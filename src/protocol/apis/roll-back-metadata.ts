@@ -6,11 +6,10 @@ import {
   int32,
   int64,
   nullableString,
-  string,
-  structs,
   tagged,
   uuid,
 } from '../schema.ts'
+import { partitionsByName } from '../structs.ts'
 import { savedMetadata, savedRanges } from './prepare-rollback.ts'
 
 /**
@@ -26,7 +25,7 @@ export const rollBackMetadata = api({
   request: {
     rollbackId: uuid,
     metadata: savedMetadata,
-    changed: structs({ name: string, partitions: array(int32) }),
+    changed: partitionsByName,
     /** The brokers that have the checkpoint. Only their replicas can lead. */
     brokerIds: array(int32),
     /** For a revert: existing topics stay, and only missing ones are created. */

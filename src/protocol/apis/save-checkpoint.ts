@@ -1,7 +1,6 @@
 import {
   api,
   boolean,
-  int8,
   int16,
   int32,
   int64,
@@ -10,6 +9,7 @@ import {
   structs,
   tagged,
 } from '../schema.ts'
+import { stateBatches } from '../share-structs.ts'
 
 /** The groups of a checkpoint with their committed offsets. */
 export const savedGroups = structs({
@@ -33,12 +33,7 @@ export const savedShareGroups = tagged(
       topic: string,
       partition: int32,
       startOffset: int64,
-      batches: structs({
-        firstOffset: int64,
-        lastOffset: int64,
-        deliveryState: int8,
-        deliveryCount: int16,
-      }),
+      batches: stateBatches,
     }),
   }),
 )

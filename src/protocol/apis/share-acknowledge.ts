@@ -1,21 +1,19 @@
 import {
   api,
-  array,
   boolean,
   defaulted,
   ignorable,
-  int8,
   int16,
   int32,
-  int64,
   nullableString,
   optional,
   since,
   string,
-  struct,
   structs,
   uuid,
 } from '../schema.ts'
+import { acknowledgedTopics } from '../share-structs.ts'
+import { brokerEndpoints, currentLeader } from '../structs.ts'
 
 /** Acknowledges records of a share group (KIP-932). */
 export const shareAcknowledge = api({
@@ -28,17 +26,7 @@ export const shareAcknowledge = api({
     memberId: nullableString,
     shareSessionEpoch: int32,
     isRenewAck: since(2, boolean),
-    topics: structs({
-      topicId: uuid,
-      partitions: structs({
-        partitionIndex: int32,
-        acknowledgementBatches: structs({
-          firstOffset: int64,
-          lastOffset: int64,
-          acknowledgeTypes: array(int8),
-        }),
-      }),
-    }),
+    topics: acknowledgedTopics,
   },
   response: {
     throttleTimeMs: defaulted(int32, 0),
@@ -51,17 +39,9 @@ export const shareAcknowledge = api({
         partitionIndex: int32,
         errorCode: int16,
         errorMessage: optional(string),
-        currentLeader: struct({
-          leaderId: int32,
-          leaderEpoch: int32,
-        }),
+        currentLeader,
       }),
     }),
-    nodeEndpoints: structs({
-      nodeId: int32,
-      host: string,
-      port: int32,
-      rack: optional(string),
-    }),
+    nodeEndpoints: brokerEndpoints,
   },
 })

@@ -1,6 +1,5 @@
 import {
   api,
-  array,
   boolean,
   defaulted,
   ignorable,
@@ -13,10 +12,11 @@ import {
   records,
   since,
   string,
-  struct,
   structs,
   uuid,
 } from '../schema.ts'
+import { acknowledgedTopics } from '../share-structs.ts'
+import { brokerEndpoints, currentLeader, partitionsById } from '../structs.ts'
 
 /** Acquires records of a share group (KIP-932). */
 export const shareFetch = api({
@@ -35,21 +35,8 @@ export const shareFetch = api({
     batchSize: int32,
     shareAcquireMode: ignorable(since(2, int8)),
     isRenewAck: since(2, boolean),
-    topics: structs({
-      topicId: uuid,
-      partitions: structs({
-        partitionIndex: int32,
-        acknowledgementBatches: structs({
-          firstOffset: int64,
-          lastOffset: int64,
-          acknowledgeTypes: array(int8),
-        }),
-      }),
-    }),
-    forgottenTopicsData: structs({
-      topicId: uuid,
-      partitions: array(int32),
-    }),
+    topics: acknowledgedTopics,
+    forgottenTopicsData: partitionsById,
   },
   response: {
     throttleTimeMs: defaulted(int32, 0),
@@ -64,10 +51,7 @@ export const shareFetch = api({
         errorMessage: optional(string),
         acknowledgeErrorCode: int16,
         acknowledgeErrorMessage: optional(string),
-        currentLeader: struct({
-          leaderId: int32,
-          leaderEpoch: int32,
-        }),
+        currentLeader,
         records: defaulted(records, null),
         acquiredRecords: structs({
           firstOffset: int64,
@@ -76,11 +60,6 @@ export const shareFetch = api({
         }),
       }),
     }),
-    nodeEndpoints: structs({
-      nodeId: int32,
-      host: string,
-      port: int32,
-      rack: optional(string),
-    }),
+    nodeEndpoints: brokerEndpoints,
   },
 })

@@ -7,10 +7,9 @@ import {
   int32,
   optional,
   string,
-  struct,
   structs,
-  uuid,
 } from '../schema.ts'
+import { describedAssignment } from '../structs.ts'
 
 /** State and members of share groups (KIP-932). */
 export const shareGroupDescribe = api({
@@ -39,13 +38,7 @@ export const shareGroupDescribe = api({
         clientId: string,
         clientHost: string,
         subscribedTopicNames: array(string),
-        assignment: struct({
-          topicPartitions: structs({
-            topicId: uuid,
-            topicName: string,
-            partitions: array(int32),
-          }),
-        }),
+        assignment: describedAssignment,
       }),
       authorizedOperations: defaulted(int32, -2147483648),
     }),

@@ -1,15 +1,5 @@
-import {
-  api,
-  array,
-  defaulted,
-  int16,
-  int32,
-  optional,
-  string,
-  struct,
-  structs,
-  uuid,
-} from '../schema.ts'
+import { api, array, int32, optional, string } from '../schema.ts'
+import { groupHeartbeatResponse } from '../structs.ts'
 
 /** A member of a share group joins, reports and leaves (KIP-932). */
 export const shareGroupHeartbeat = api({
@@ -24,20 +14,5 @@ export const shareGroupHeartbeat = api({
     rackId: optional(string),
     subscribedTopicNames: optional(array(string)),
   },
-  response: {
-    throttleTimeMs: defaulted(int32, 0),
-    errorCode: int16,
-    errorMessage: optional(string),
-    memberId: optional(string),
-    memberEpoch: int32,
-    heartbeatIntervalMs: int32,
-    assignment: optional(
-      struct({
-        topicPartitions: structs({
-          topicId: uuid,
-          partitions: array(int32),
-        }),
-      }),
-    ),
-  },
+  response: groupHeartbeatResponse,
 })

@@ -17,7 +17,7 @@ import {
 } from '../schema.ts'
 import {
   keyValues,
-  taskIds,
+  taskAssignment,
   taskOffsets,
   topicInfos,
   topologyDescription,
@@ -79,16 +79,8 @@ export const streamsGroupDescribe = api({
         clientTags: keyValues,
         taskOffsets,
         taskEndOffsets: taskOffsets,
-        assignment: struct({
-          activeTasks: taskIds,
-          standbyTasks: taskIds,
-          warmupTasks: taskIds,
-        }),
-        targetAssignment: struct({
-          activeTasks: taskIds,
-          standbyTasks: taskIds,
-          warmupTasks: taskIds,
-        }),
+        assignment: struct(taskAssignment),
+        targetAssignment: struct(taskAssignment),
         isClassic: boolean,
       }),
       authorizedOperations: defaulted(int32, -2147483648),

@@ -1,6 +1,5 @@
 import {
   api,
-  array,
   boolean,
   defaulted,
   ignorable,
@@ -17,6 +16,7 @@ import {
   until,
 } from '../schema.ts'
 import { keyValues, subtopologies, taskIds, taskOffsets, userEndpoint } from '../streams-structs.ts'
+import { partitionsByTopic } from '../structs.ts'
 
 /** A member of a streams group joins, reports and leaves (KIP-1071). */
 export const streamsGroupHeartbeat = api({
@@ -72,14 +72,8 @@ export const streamsGroupHeartbeat = api({
     partitionsByUserEndpoint: optional(
       structs({
         userEndpoint,
-        activePartitions: structs({
-          topic: string,
-          partitions: array(int32),
-        }),
-        standbyPartitions: structs({
-          topic: string,
-          partitions: array(int32),
-        }),
+        activePartitions: partitionsByTopic,
+        standbyPartitions: partitionsByTopic,
       }),
     ),
   },

@@ -12,6 +12,7 @@ import {
   until,
   uuid,
 } from '../schema.ts'
+import { partitionErrors } from '../structs.ts'
 
 /** Commits offsets of a group inside a transaction (KIP-98, KIP-447). v6: topic IDs (KIP-1319). */
 export const txnOffsetCommit = api({
@@ -43,10 +44,7 @@ export const txnOffsetCommit = api({
     topics: structs({
       name: ignorable(until(5, string)),
       topicId: ignorable(since(6, uuid)),
-      partitions: structs({
-        partitionIndex: int32,
-        errorCode: int16,
-      }),
+      partitions: partitionErrors,
     }),
   },
 })

@@ -1,4 +1,5 @@
-import { api, defaulted, int16, int32, nullableString } from '../schema.ts'
+import { membershipResponse } from '../quorum-structs.ts'
+import { api, int32 } from '../schema.ts'
 
 /** Removes the registration of a controller that has left the cluster (KIP-1312). */
 export const unregisterController = api({
@@ -11,9 +12,5 @@ export const unregisterController = api({
   request: {
     controllerId: int32,
   },
-  response: {
-    throttleTimeMs: defaulted(int32, 0),
-    errorCode: int16,
-    errorMessage: nullableString,
-  },
+  response: membershipResponse,
 })

@@ -1,3 +1,4 @@
+import { listenerEndpoints, versionRange } from '../quorum-structs.ts'
 import {
   api,
   defaulted,
@@ -6,9 +7,7 @@ import {
   nullableString,
   string,
   struct,
-  structs,
   tagged,
-  uint16,
   uuid,
 } from '../schema.ts'
 
@@ -24,15 +23,8 @@ export const updateRaftVoter = api({
     currentLeaderEpoch: int32,
     voterId: int32,
     voterDirectoryId: uuid,
-    listeners: structs({
-      name: string,
-      host: string,
-      port: uint16,
-    }),
-    kRaftVersionFeature: struct({
-      minSupportedVersion: int16,
-      maxSupportedVersion: int16,
-    }),
+    listeners: listenerEndpoints,
+    kRaftVersionFeature: versionRange,
   },
   response: {
     throttleTimeMs: defaulted(int32, 0),

@@ -1,3 +1,4 @@
+import { voterEndpoints } from '../quorum-structs.ts'
 import {
   api,
   boolean,
@@ -10,7 +11,6 @@ import {
   string,
   structs,
   tagged,
-  uint16,
   uuid,
 } from '../schema.ts'
 
@@ -51,14 +51,6 @@ export const vote = api({
         voteGranted: boolean,
       }),
     }),
-    nodeEndpoints: tagged(
-      0,
-      1,
-      structs({
-        nodeId: int32,
-        host: string,
-        port: uint16,
-      }),
-    ),
+    nodeEndpoints: tagged(0, 1, voterEndpoints),
   },
 })

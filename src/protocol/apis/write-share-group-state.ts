@@ -1,16 +1,5 @@
-import {
-  api,
-  ignorable,
-  int8,
-  int16,
-  int32,
-  int64,
-  optional,
-  since,
-  string,
-  structs,
-  uuid,
-} from '../schema.ts'
+import { api, ignorable, int32, int64, since, string, structs, uuid } from '../schema.ts'
+import { stateBatches, stateResults } from '../share-structs.ts'
 
 /** Writes the state of a share partition (KIP-932). */
 export const writeShareGroupState = api({
@@ -29,23 +18,11 @@ export const writeShareGroupState = api({
         leaderEpoch: int32,
         startOffset: int64,
         deliveryCompleteCount: ignorable(since(1, int32, -1)),
-        stateBatches: structs({
-          firstOffset: int64,
-          lastOffset: int64,
-          deliveryState: int8,
-          deliveryCount: int16,
-        }),
+        stateBatches,
       }),
     }),
   },
   response: {
-    results: structs({
-      topicId: uuid,
-      partitions: structs({
-        partition: int32,
-        errorCode: int16,
-        errorMessage: optional(string),
-      }),
-    }),
+    results: stateResults,
   },
 })

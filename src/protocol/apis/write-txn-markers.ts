@@ -1,6 +1,5 @@
 import {
   api,
-  array,
   boolean,
   ignorable,
   int8,
@@ -11,6 +10,7 @@ import {
   string,
   structs,
 } from '../schema.ts'
+import { partitionErrors, partitionIndexesByName } from '../structs.ts'
 
 /** The transaction coordinator writes markers into the logs (KIP-98). */
 export const writeTxnMarkers = api({
@@ -24,10 +24,7 @@ export const writeTxnMarkers = api({
       producerId: int64,
       producerEpoch: int16,
       transactionResult: boolean,
-      topics: structs({
-        name: string,
-        partitionIndexes: array(int32),
-      }),
+      topics: partitionIndexesByName,
       coordinatorEpoch: int32,
       transactionVersion: ignorable(since(2, int8)),
     }),
@@ -37,10 +34,7 @@ export const writeTxnMarkers = api({
       producerId: int64,
       topics: structs({
         name: string,
-        partitions: structs({
-          partitionIndex: int32,
-          errorCode: int16,
-        }),
+        partitions: partitionErrors,
       }),
     }),
   },

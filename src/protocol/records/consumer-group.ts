@@ -15,6 +15,7 @@ import {
   tagged,
   uuid,
 } from '../schema.ts'
+import { partitionsById } from '../structs.ts'
 
 export const consumerGroupMetadata = keyedRecord({
   name: 'ConsumerGroupMetadata',
@@ -87,11 +88,14 @@ export const consumerGroupTargetAssignmentMember = keyedRecord({
   type: 7,
   key: { groupId: string, memberId: string },
   value: {
-    topicPartitions: structs({
-      topicId: uuid,
-      partitions: array(int32),
-    }),
+    topicPartitions: partitionsById,
   },
+})
+
+const partitionsWithEpochs = structs({
+  topicId: uuid,
+  partitions: array(int32),
+  assignmentEpochs: tagged(0, 0, nullable(array(int32))),
 })
 
 export const consumerGroupCurrentMemberAssignment = keyedRecord({
@@ -102,16 +106,8 @@ export const consumerGroupCurrentMemberAssignment = keyedRecord({
     memberEpoch: int32,
     previousMemberEpoch: int32,
     state: int8,
-    assignedPartitions: structs({
-      topicId: uuid,
-      partitions: array(int32),
-      assignmentEpochs: tagged(0, 0, nullable(array(int32))),
-    }),
-    partitionsPendingRevocation: structs({
-      topicId: uuid,
-      partitions: array(int32),
-      assignmentEpochs: tagged(0, 0, nullable(array(int32))),
-    }),
+    assignedPartitions: partitionsWithEpochs,
+    partitionsPendingRevocation: partitionsWithEpochs,
   },
 })
 

@@ -13,8 +13,8 @@ import {
   optional,
   since,
   string,
-  structs,
 } from '../schema.ts'
+import { partitionsByTopic } from '../structs.ts'
 
 export const consumerProtocolSubscription = message({
   name: 'ConsumerProtocolSubscription',
@@ -23,15 +23,7 @@ export const consumerProtocolSubscription = message({
   fields: {
     topics: array(string),
     userData: optional(bytes),
-    ownedPartitions: ignorable(
-      since(
-        1,
-        structs({
-          topic: string,
-          partitions: array(int32),
-        }),
-      ),
-    ),
+    ownedPartitions: ignorable(since(1, partitionsByTopic)),
     generationId: ignorable(since(2, int32, -1)),
     rackId: ignorable(since(3, nullableString, null)),
   },
@@ -42,10 +34,7 @@ export const consumerProtocolAssignment = message({
   versions: [0, 3],
   flexible: never,
   fields: {
-    assignedPartitions: structs({
-      topic: string,
-      partitions: array(int32),
-    }),
+    assignedPartitions: partitionsByTopic,
     userData: optional(bytes),
   },
 })

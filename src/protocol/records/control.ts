@@ -2,20 +2,9 @@
  * Control records: transaction markers (KIP-98) and the records of the metadata quorum (KIP-595,
  * 630, 853).
  */
-import {
-  int16,
-  int32,
-  int64,
-  message,
-  never,
-  record,
-  since,
-  string,
-  struct,
-  structs,
-  uint16,
-  uuid,
-} from '../schema.ts'
+
+import { listenerEndpoints, versionRange } from '../quorum-structs.ts'
+import { int16, int32, int64, message, never, record, since, structs, uuid } from '../schema.ts'
 
 export const endTxnMarker = message({
   name: 'EndTxnMarker',
@@ -26,6 +15,8 @@ export const endTxnMarker = message({
   },
 })
 
+const voterKeys = structs({ voterId: int32, voterDirectoryId: since(1, uuid) })
+
 export const leaderChangeMessage = record({
   name: 'LeaderChangeMessage',
   type: 2,
@@ -34,14 +25,8 @@ export const leaderChangeMessage = record({
   fields: {
     version: int16,
     leaderId: int32,
-    voters: structs({
-      voterId: int32,
-      voterDirectoryId: since(1, uuid),
-    }),
-    grantingVoters: structs({
-      voterId: int32,
-      voterDirectoryId: since(1, uuid),
-    }),
+    voters: voterKeys,
+    grantingVoters: voterKeys,
   },
 })
 
@@ -87,15 +72,8 @@ export const votersRecord = record({
     voters: structs({
       voterId: int32,
       voterDirectoryId: uuid,
-      endpoints: structs({
-        name: string,
-        host: string,
-        port: uint16,
-      }),
-      kRaftVersionFeature: struct({
-        minSupportedVersion: int16,
-        maxSupportedVersion: int16,
-      }),
+      endpoints: listenerEndpoints,
+      kRaftVersionFeature: versionRange,
     }),
   },
 })

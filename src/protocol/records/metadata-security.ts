@@ -7,12 +7,11 @@ import {
   int8,
   int32,
   int64,
-  nullableString,
   record,
   string,
-  structs,
   uuid,
 } from '../schema.ts'
+import { quotaEntity } from '../structs.ts'
 
 export const delegationTokenRecord = record({
   name: 'DelegationTokenRecord',
@@ -51,10 +50,7 @@ export const clientQuotaRecord = record({
   versions: [0, 0],
   flexible: 0,
   fields: {
-    entity: structs({
-      entityType: string,
-      entityName: nullableString,
-    }),
+    entity: quotaEntity,
     key: string,
     value: float64,
     remove: boolean,

@@ -2,6 +2,8 @@
  * Records of __cluster_metadata and its snapshots about nodes, topics, configurations and features
  * (KIP-631 and later).
  */
+
+import { registeredFeatures, registeredListeners } from '../quorum-structs.ts'
 import {
   array,
   boolean,
@@ -19,7 +21,6 @@ import {
   struct,
   structs,
   tagged,
-  uint16,
   uuid,
 } from '../schema.ts'
 
@@ -33,17 +34,8 @@ export const registerBrokerRecord = record({
     isMigratingZkBroker: since(2, boolean),
     incarnationId: uuid,
     brokerEpoch: int64,
-    endPoints: structs({
-      name: string,
-      host: string,
-      port: uint16,
-      securityProtocol: int16,
-    }),
-    features: structs({
-      name: string,
-      minSupportedVersion: int16,
-      maxSupportedVersion: int16,
-    }),
+    endPoints: registeredListeners,
+    features: registeredFeatures,
     rack: nullableString,
     fenced: defaulted(boolean, true),
     inControlledShutdown: since(1, boolean),
@@ -283,17 +275,8 @@ export const registerControllerRecord = record({
     controllerId: int32,
     incarnationId: uuid,
     zkMigrationReady: boolean,
-    endPoints: structs({
-      name: string,
-      host: string,
-      port: uint16,
-      securityProtocol: int16,
-    }),
-    features: structs({
-      name: string,
-      minSupportedVersion: int16,
-      maxSupportedVersion: int16,
-    }),
+    endPoints: registeredListeners,
+    features: registeredFeatures,
   },
 })
 

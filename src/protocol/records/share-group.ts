@@ -11,6 +11,7 @@ import {
   tagged,
   uuid,
 } from '../schema.ts'
+import { partitionsById, partitionsByIdAndName } from '../structs.ts'
 
 export const shareGroupMemberMetadata = keyedRecord({
   name: 'ShareGroupMemberMetadata',
@@ -49,10 +50,7 @@ export const shareGroupTargetAssignmentMember = keyedRecord({
   type: 13,
   key: { groupId: string, memberId: string },
   value: {
-    topicPartitions: structs({
-      topicId: uuid,
-      partitions: array(int32),
-    }),
+    topicPartitions: partitionsById,
   },
 })
 
@@ -64,10 +62,7 @@ export const shareGroupCurrentMemberAssignment = keyedRecord({
     memberEpoch: int32,
     previousMemberEpoch: int32,
     state: int8,
-    assignedPartitions: structs({
-      topicId: uuid,
-      partitions: array(int32),
-    }),
+    assignedPartitions: partitionsById,
   },
 })
 
@@ -76,16 +71,8 @@ export const shareGroupStatePartitionMetadata = keyedRecord({
   type: 15,
   key: { groupId: string },
   value: {
-    initializingTopics: structs({
-      topicId: uuid,
-      topicName: string,
-      partitions: array(int32),
-    }),
-    initializedTopics: structs({
-      topicId: uuid,
-      topicName: string,
-      partitions: array(int32),
-    }),
+    initializingTopics: partitionsByIdAndName,
+    initializedTopics: partitionsByIdAndName,
     deletingTopics: structs({
       topicId: uuid,
       topicName: string,

@@ -1,5 +1,6 @@
 /** Records of __share_group_state (KIP-932). */
-import { int8, int16, int32, int64, keyedRecord, string, structs, tagged, uuid } from '../schema.ts'
+import { int32, int64, keyedRecord, string, tagged, uuid } from '../schema.ts'
+import { stateBatches } from '../share-structs.ts'
 
 export const shareSnapshot = keyedRecord({
   name: 'ShareSnapshot',
@@ -13,12 +14,7 @@ export const shareSnapshot = keyedRecord({
     deliveryCompleteCount: tagged(0, 0, int32, -1),
     createTimestamp: int64,
     writeTimestamp: int64,
-    stateBatches: structs({
-      firstOffset: int64,
-      lastOffset: int64,
-      deliveryState: int8,
-      deliveryCount: int16,
-    }),
+    stateBatches,
   },
 })
 
@@ -31,11 +27,6 @@ export const shareUpdate = keyedRecord({
     leaderEpoch: int32,
     startOffset: int64,
     deliveryCompleteCount: tagged(0, 0, int32, -1),
-    stateBatches: structs({
-      firstOffset: int64,
-      lastOffset: int64,
-      deliveryState: int8,
-      deliveryCount: int16,
-    }),
+    stateBatches,
   },
 })

@@ -14,7 +14,7 @@ import {
   structs,
   tagged,
 } from '../schema.ts'
-import { keyValues, subtopologies, taskIds, userEndpoint } from '../streams-structs.ts'
+import { keyValues, subtopologies, taskAssignment, userEndpoint } from '../streams-structs.ts'
 
 export const streamsGroupMetadata = keyedRecord({
   name: 'StreamsGroupMetadata',
@@ -61,11 +61,13 @@ export const streamsGroupTargetAssignmentMember = keyedRecord({
   name: 'StreamsGroupTargetAssignmentMember',
   type: 21,
   key: { groupId: string, memberId: string },
-  value: {
-    activeTasks: taskIds,
-    standbyTasks: taskIds,
-    warmupTasks: taskIds,
-  },
+  value: taskAssignment,
+})
+
+const tasksWithEpochs = structs({
+  subtopologyId: string,
+  partitions: array(int32),
+  assignmentEpochs: tagged(0, 0, nullable(array(int32))),
 })
 
 export const streamsGroupCurrentMemberAssignment = keyedRecord({
@@ -76,36 +78,12 @@ export const streamsGroupCurrentMemberAssignment = keyedRecord({
     memberEpoch: int32,
     previousMemberEpoch: int32,
     state: int8,
-    activeTasks: structs({
-      subtopologyId: string,
-      partitions: array(int32),
-      assignmentEpochs: tagged(0, 0, nullable(array(int32))),
-    }),
-    standbyTasks: structs({
-      subtopologyId: string,
-      partitions: array(int32),
-      assignmentEpochs: tagged(0, 0, nullable(array(int32))),
-    }),
-    warmupTasks: structs({
-      subtopologyId: string,
-      partitions: array(int32),
-      assignmentEpochs: tagged(0, 0, nullable(array(int32))),
-    }),
-    activeTasksPendingRevocation: structs({
-      subtopologyId: string,
-      partitions: array(int32),
-      assignmentEpochs: tagged(0, 0, nullable(array(int32))),
-    }),
-    standbyTasksPendingRevocation: structs({
-      subtopologyId: string,
-      partitions: array(int32),
-      assignmentEpochs: tagged(0, 0, nullable(array(int32))),
-    }),
-    warmupTasksPendingRevocation: structs({
-      subtopologyId: string,
-      partitions: array(int32),
-      assignmentEpochs: tagged(0, 0, nullable(array(int32))),
-    }),
+    activeTasks: tasksWithEpochs,
+    standbyTasks: tasksWithEpochs,
+    warmupTasks: tasksWithEpochs,
+    activeTasksPendingRevocation: tasksWithEpochs,
+    standbyTasksPendingRevocation: tasksWithEpochs,
+    warmupTasksPendingRevocation: tasksWithEpochs,
   },
 })
 
