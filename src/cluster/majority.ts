@@ -72,8 +72,7 @@ export function listConnected(brokers: readonly BrokerStatus[]): BrokerStatus[] 
 export function isMajorityLost(brokers: readonly BrokerStatus[]): boolean {
   const absent = new Set(listAbsent(brokers).map(({ id }) => id))
   const voterSets = brokers.flatMap(({ state, brokerProcess }) => {
-    // A broker of an earlier release only names the voters while there is no leader.
-    const voters = brokerProcess?.voters ?? brokerProcess?.standing?.voters.map(({ id }) => id)
+    const voters = brokerProcess?.voters
     return state === 'running' && voters?.length ? [voters] : []
   })
   return (

@@ -8,6 +8,7 @@ import { isSocketMissing } from '../host/socket-files.ts'
 import { isConfirmed } from './broker-identity.ts'
 import { type BrokerProcess, ClusterError, type ClusterHost, statusOf } from './brokers.ts'
 import { foregroundSocketPath, type Home } from './home.ts'
+import type { LocalCluster } from './local-cluster.ts'
 import { bundle } from './start.ts'
 
 const restartService = 'restart "jackdaw start --foreground", or the service that runs it'
@@ -56,6 +57,11 @@ function findMissingForForeground(host: ClusterHost, broker: BrokerProcess): str
 export function listRestartAdvice(host: ClusterHost, home: Home): string[] {
   const reasons = describeOtherBuilds(host, home)
   if (reasons.length === 0) return []
+  const remedy = chooseRestart(host, home)
+  return reasons.map((text) => `${text}; ${remedy}`)
+}
+
+function chooseRestart(host: ClusterHost, home: Home): string {
   const ownId = readBuild(host.disk)?.id
   const staysOutdated = (broker: BrokerProcess) =>
     broker.starter !== undefined &&
@@ -63,8 +69,26 @@ export function listRestartAdvice(host: ClusterHost, home: Home): string[] {
       (broker.build && readBuild(host.disk, broker.build.directory)?.id !== ownId))
   const needsService =
     !isSocketMissing(foregroundSocketPath(home)) && listRunning(host, home).some(staysOutdated)
-  return reasons.map(
-    (text) => `${text}; ${needsService ? restartService : 'run "jackdaw restart"'}`,
+  return needsService ? restartService : 'run "jackdaw restart"'
+}
+
+/**
+ * Throws if a running broker is from a release without overrides files. It doesn't record the
+ * settings that it has read, and creates the coordinators' topics for the size at its start.
+ * `outcome` is a clause such as `no broker was added`.
+ */
+export function assertResizable({ host, home }: LocalCluster, outcome: string): void {
+  const own = readBuild(host.disk)
+  const older = listRunning(host, home).find(
+    (broker) =>
+      !broker.hasOverridesFile &&
+      broker.containerRegistryPort === undefined &&
+      findReason(host, broker, own) !== null,
+  )
+  if (older === undefined) return
+  throw new ClusterError(
+    `${outcome}, because broker ${older.id} is running an older release of Jackdaw\n` +
+      `First ${chooseRestart(host, home)}.`,
   )
 }
 

@@ -7,12 +7,11 @@ import { propertiesPath } from '../cluster/home.ts'
 import type { LocalCluster } from '../cluster/local-cluster.ts'
 import { listPresent } from '../cluster/majority.ts'
 import { listDifferences, omitWritten } from '../cluster/settings/differences.ts'
-import { readWritten, type Settings } from '../cluster/settings/file.ts'
+import { readWritten } from '../cluster/settings/file.ts'
 import {
   formatOverrides,
   type Overrides,
   type OverridesByBroker,
-  parseOverrides,
   readRecord,
   readRunningOverrides,
 } from '../cluster/settings/overrides.ts'
@@ -71,37 +70,13 @@ export async function recoverOverrides(
 }
 
 /** What a running broker has instead of the edits to its file. Null for a line that it lacks. */
-export async function readUnapplied(
+export function readUnapplied(
   { host, home }: LocalCluster,
-  broker: BrokerProcess,
-): Promise<Map<string, string | null>> {
-  const { id, hasOverridesFile, startedAt } = broker
-  const overrides = readRunningOverrides(home, broker)
-  // In that case, `recoverOverrides` takes each difference for an override.
-  if (overrides === null) return new Map()
-  const written = readWritten(host, home, id)
-  const recorded = hasOverridesFile && readRecord(home, id)?.applied
-  if (recorded) return findUnapplied(new Map(recorded), written)
-  if (host.disk.stat(propertiesPath(home, id))!.modifiedMs < startedAt) return new Map()
-  return findUnapplied(await inferApplied(broker, written, parseOverrides(overrides)), written)
-}
-
-/** The file as a broker of an earlier release has read it, except for secrets. */
-async function inferApplied(
-  broker: BrokerProcess,
-  written: Settings,
-  overrides: Settings,
-): Promise<Settings> {
-  const configs = await readRunningConfigs(broker)
-  if (configs === null) return written
-  const described = selectSource(configs, 'STATIC_BROKER_CONFIG')
-  // The authorizer's configs are only described if they're set.
-  const isAdded = (name: string) =>
-    !described.has(name) && (configs.has(name) || /^(super\.users|allow\.everyone\.)/.test(name))
-  const applied = new Map([...written].filter(([name]) => !isAdded(name)))
-  for (const [name, value] of omitWritten(described, written, isSameValue))
-    if (value !== null && !overrides.has(name)) applied.set(name, value)
-  return applied
+  { id, hasOverridesFile }: BrokerProcess,
+): Map<string, string | null> {
+  // Without a record, `recoverOverrides` takes each difference for an override.
+  const applied = hasOverridesFile && readRecord(home, id)?.applied
+  return applied ? findUnapplied(new Map(applied), readWritten(host, home, id)) : new Map()
 }
 
 export type DynamicConfigs = ReadonlyMap<string, string | null>

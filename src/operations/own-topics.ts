@@ -180,15 +180,15 @@ async function finish(
 }
 
 /**
- * A running broker of an earlier release would create the coordinators' topics for the size at its
- * start. Asking for a coordinator creates them now, so that they follow the size.
+ * A container's broker, which has no overrides file, would create the coordinators' topics for the
+ * size at its start. Asking for a coordinator creates them now, so that they follow the size.
  */
-export async function createForOlderBrokers({ host, home }: LocalCluster): Promise<void> {
-  const older = listPresent(statusOf(host, home)).find(({ hasOverridesFile }) => !hasOverridesFile)
-  if (older === undefined) return
+export async function createForContainer({ host, home }: LocalCluster): Promise<void> {
+  const broker = listPresent(statusOf(host, home)).find(({ hasOverridesFile }) => !hasOverridesFile)
+  if (broker === undefined) return
   // A share partition's key has a group, a topic ID and a partition. The others take any text.
   const key = `jackdaw:${'A'.repeat(22)}:0`
-  await askBroker(older, askTimeoutMs, async (cluster) => {
+  await askBroker(broker, askTimeoutMs, async (cluster) => {
     for (const kind of ['group', 'transaction', 'sharePartition'] as const)
       await findCoordinators(cluster, await cluster.any(), kind, [key])
   })

@@ -34,7 +34,6 @@ export const createWarn =
     warnAboutData(context.machine, 'jackdaw', text, ...hints)
   }
 
-/** A broker of an earlier release creates the coordinators' topics for the size at its start. */
 export function warnOfOtherBuilds(context: Context): void {
   for (const advice of listRestartAdvice(context.host, context.home)) createWarn(context)(advice)
 }

@@ -1,4 +1,7 @@
 /** A change to the cluster finishes, or says what it has left. */
+
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { freePorts } from '../../../support/ports.ts'
 import {
@@ -173,7 +176,7 @@ test('the warning about differences only names the files while they differ', asy
 })
 
 test("the brokers that join a container's broker don't disagree with it", slow, async () => {
-  const { run, start, until } = openHome()
+  const { run, start, until, readStatus, describeOwnTopics, home } = openHome()
   const [port, registry] = await freePorts(2)
   start(`export KAFKA_LISTENERS=PLAINTEXT://localhost:${port} JACKDAW_UI_HOST=127.0.0.1
     export KAFKA_JACKDAW_REGISTRY_HOST=127.0.0.1 KAFKA_JACKDAW_REGISTRY_PORT=${registry}
@@ -181,7 +184,12 @@ test("the brokers that join a container's broker don't disagree with it", slow, 
   // Only a clean stop also ends its web UI.
   onTestFinished(async () => void (await run('jackdaw stop')))
   await until('jackdaw status', (text) => text.includes('healthy'))
+  // It has no overrides file, and may be of another build, but it needs no restart.
+  const status = readStatus(1)
+  const other = { ...status, build: { ...status.build, id: 'other' } }
+  writeFileSync(join(home, 'run/1.json'), JSON.stringify(other))
   expect(await run('jackdaw broker add')).not.toContain('disagree')
+  expect(Object.values(await describeOwnTopics())).toEqual(['2/1', '2/1', '2/1'])
   expect(await run('jackdaw stop 2; jackdaw broker add')).toMatch(
     /disagree about .*log.retention.hours/,
   )

@@ -86,14 +86,32 @@ test('a tool finds the registry while another broker takes over its port', async
   ])
 })
 
-test("a broker of an earlier release creates the coordinators' topics before a resize", async () => {
-  const { run, readStatus, describeOwnTopics, home } = openHome()
-  await run(`jackdaw start ${small} --override share.coordinator.state.topic.num.partitions=2
-    echo 'super.users=User:b;User:a' >> home/broker-1.properties; jackdaw restart`)
-  const older = { ...readStatus(1), hasOverridesFile: undefined }
-  writeFileSync(join(home, 'run/1.json'), JSON.stringify(older))
-  expect(await run('touch home/*.properties; jackdaw broker add')).not.toContain('super.users')
-  expect(Object.values(await describeOwnTopics())).toEqual(['2/1', '2/1', '2/1'])
+test('a cluster is only resized once its broker of an early release has been restarted', async () => {
+  const { run, sh, readStatus, describeOwnTopics, home } = openHome()
+  await run(`jackdaw start --brokers 2 ${small}`)
+  const build = { ...readStatus(2).build, id: 'older' }
+  const listState = () => run('ls home home/data; cat home/*.properties; jackdaw topics --list')
+  const older = { ...readStatus(2), build, file: undefined, hasOverridesFile: undefined }
+  writeFileSync(join(home, 'run/2.json'), JSON.stringify(older))
+  const before = await listState()
+  let advice = ''
+  for (const command of ['add', 'remove 1', 'remove 2']) {
+    const { code, stderr } = await sh(`jackdaw broker ${command}`)
+    expect([code, stderr]).toEqual([1, expect.stringContaining('broker 2 is running an older')])
+    advice = /"(jackdaw restart[^"]*)"/.exec(stderr)![1]!
+  }
+  expect(await listState()).toBe(before)
+  await run(`${advice}; jackdaw broker add; ${createCoordinatorTopics}`)
+  expect(Object.values(await describeOwnTopics())).toEqual(['3/1', '3/2'])
+})
+
+test('a cluster is resized beside a broker of another build that records its overrides', async () => {
+  const { run, readStatus, home } = openHome()
+  await run(`jackdaw start ${small}`)
+  const status = readStatus(1)
+  const other = { ...status, build: { ...status.build, id: 'other' } }
+  writeFileSync(join(home, 'run/1.json'), JSON.stringify(other))
+  expect(await run('jackdaw broker add; jackdaw broker remove 2')).toContain('another build')
 })
 
 test("a later override stays with a temporary broker, which ends with the cluster's owner", async () => {
