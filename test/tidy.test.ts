@@ -75,6 +75,9 @@ const variants: { readonly [command: string]: readonly string[] } = {
   'tools/console-share-consumer': ['tools/console-consumer'],
   'tools/share-consumer-perf-test': ['tools/consumer-perf-test'],
   'tools/verifiable-share-consumer': ['tools/verifiable-consumer'],
+  'tools/consumer-perf-test/declaration.ts': ['tools/console-consumer'],
+  'tools/share-groups/declaration.ts': ['tools/consumer-groups'],
+  'tools/verifiable-producer/declaration.ts': ['tools/producer-perf-test'],
   'tools/streams-groups/declaration.ts': ['tools/consumer-groups', 'tools/share-groups'],
 }
 

@@ -1,5 +1,8 @@
 import { bootstrapOption, commandConfigOption, usualOptions } from '../../options/common.ts'
-import type { OptionName, ToolDeclaration } from '../../options/declare.ts'
+import { type OptionName, optionsOf, type ToolDeclaration } from '../../options/declare.ts'
+import { consoleConsumerDeclaration } from '../console-consumer/declaration.ts'
+
+const asInConsoleConsumer = optionsOf(consoleConsumerDeclaration)
 
 export const consumerPerfTestDeclaration = {
   name: 'consumer-perf-test',
@@ -7,16 +10,7 @@ export const consumerPerfTestDeclaration = {
   summary: 'This tool is used to verify the consumer performance.',
   options: [
     ...bootstrapOption('server to connect to'),
-    {
-      name: 'topic',
-      description: 'Topic to consume.',
-      argument: { type: 'String', name: 'topic', completes: 'topic' },
-    },
-    {
-      name: 'include',
-      description: 'Consume all topics whose full name matches this regular expression.',
-      argument: { type: 'String', name: 'Java regex (String)' },
-    },
+    ...asInConsoleConsumer('topic', 'include'),
     {
       name: 'num-records',
       description: 'Number of records to consume.',
@@ -55,12 +49,7 @@ export const consumerPerfTestDeclaration = {
       argument: { type: 'String', name: 'prop1=val1' },
     },
     ...commandConfigOption('config file', 'consumer'),
-    {
-      name: 'consumer.config',
-      description: 'Properties file for the consumer.',
-      argument: { type: 'String', name: 'config file', completes: 'file' },
-      deprecated: 'command-config',
-    },
+    ...asInConsoleConsumer('consumer.config'),
     {
       name: 'print-metrics',
       description:

@@ -1,5 +1,8 @@
 import { bootstrapOption, commandConfigOption, usualOptions } from '../../options/common.ts'
-import type { OptionName, ToolDeclaration } from '../../options/declare.ts'
+import { type OptionName, optionsOf, type ToolDeclaration } from '../../options/declare.ts'
+import { consumerGroupsDeclaration } from '../consumer-groups/declaration.ts'
+
+const asInConsumerGroups = optionsOf(consumerGroupsDeclaration)
 
 export const shareGroupsDeclaration = {
   name: 'share-groups',
@@ -45,18 +48,7 @@ export const shareGroupsDeclaration = {
       description: 'Apply to all partitions that the group has consumed.',
       actions: ['reset-offsets'],
     },
-    {
-      name: 'offsets',
-      description: 'Show offsets and lag. This is the default.',
-      actions: ['describe'],
-      availableIf: ['describe'],
-    },
-    {
-      name: 'members',
-      description: 'Show the group’s members.',
-      actions: ['describe'],
-      availableIf: ['describe'],
-    },
+    ...asInConsumerGroups('offsets', 'members'),
     {
       name: 'state',
       description:
@@ -65,30 +57,7 @@ export const shareGroupsDeclaration = {
       argument: { type: 'String', isList: true, optional: true },
       availableIf: ['describe', 'list'],
     },
-    {
-      name: 'verbose',
-      description: 'Show additional columns.',
-      actions: ['describe'],
-      availableIf: ['describe'],
-    },
-    {
-      name: 'timeout',
-      description: 'How long to wait for a response, in milliseconds.',
-      actions: 'all',
-      argument: { type: 'Long', name: 'timeout (ms)' },
-      default: '30000',
-    },
-    {
-      name: 'dry-run',
-      description: 'Print the plan of --reset-offsets without applying it.',
-      actions: ['reset-offsets'],
-      unsafeWith: ['delete', 'delete-offsets'],
-    },
-    {
-      name: 'execute',
-      description: 'Apply the plan of --reset-offsets.',
-      actions: ['reset-offsets'],
-    },
+    ...asInConsumerGroups('verbose', 'timeout', 'dry-run', 'execute'),
     {
       name: 'to-datetime',
       description:
@@ -96,18 +65,7 @@ export const shareGroupsDeclaration = {
       actions: ['reset-offsets'],
       argument: { type: 'String', name: 'datetime' },
     },
-    {
-      name: 'to-earliest',
-      description: 'Reset to the earliest offset.',
-      actions: ['reset-offsets'],
-    },
-    { name: 'to-latest', description: 'Reset to the latest offset.', actions: ['reset-offsets'] },
-    {
-      name: 'to-offset',
-      description: 'Reset to this offset.',
-      actions: ['reset-offsets'],
-      argument: { type: 'Long', name: 'offset' },
-    },
+    ...asInConsumerGroups('to-earliest', 'to-latest', 'to-offset'),
     {
       name: 'to-current',
       description: 'Reset to the current start offset, discarding later acknowledgements.',
@@ -126,13 +84,7 @@ export const shareGroupsDeclaration = {
       actions: ['reset-offsets'],
       availableIf: ['reset-offsets'],
     },
-    {
-      name: 'wait',
-      description: 'Wait for the group’s members to leave before --reset-offsets resets it.',
-      actions: ['reset-offsets'],
-      availableIf: ['reset-offsets'],
-      ours: true,
-    },
+    ...asInConsumerGroups('wait'),
     ...usualOptions,
   ],
   examples: [

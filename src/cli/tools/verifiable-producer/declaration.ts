@@ -1,5 +1,8 @@
 import { bootstrapOption, commandConfigOption, ownOptions } from '../../options/common.ts'
-import type { OptionName, ToolDeclaration } from '../../options/declare.ts'
+import { type OptionName, optionsOf, type ToolDeclaration } from '../../options/declare.ts'
+import { producerPerfTestDeclaration } from '../producer-perf-test/declaration.ts'
+
+const asInProducerPerfTest = optionsOf(producerPerfTestDeclaration)
 
 export const verifiableProducerDeclaration = {
   name: 'verifiable-producer',
@@ -8,12 +11,7 @@ export const verifiableProducerDeclaration = {
   summary:
     'This tool produces increasing integers to the specified topic and prints JSON metadata to stdout on each "send" request, making externally visible which messages have been acked and which have not.',
   options: [
-    {
-      name: 'topic',
-      description: 'Topic to produce to.',
-      argument: { type: 'String', name: 'TOPIC', completes: 'topic' },
-      required: true,
-    },
+    ...asInProducerPerfTest('topic'),
     {
       name: 'max-messages',
       description: 'Number of records to produce, or -1 for no limit.',
@@ -30,12 +28,7 @@ export const verifiableProducerDeclaration = {
         'Required acknowledgements: 0 for none, 1 for the leader, or -1 for all in-sync replicas.',
       argument: { type: 'Integer', name: 'ACKS', oneOf: ['0', '1', '-1'] },
     },
-    {
-      name: 'producer.config',
-      description: 'Properties file for the producer.',
-      argument: { type: 'String', name: 'CONFIG-FILE', completes: 'file' },
-      deprecated: 'command-config',
-    },
+    ...asInProducerPerfTest('producer.config'),
     {
       name: 'message-create-time',
       description:
