@@ -123,10 +123,6 @@ export class Run {
     }
   }
 
-  get inputPartitions(): readonly Partition[] {
-    return this.#inputPartitions
-  }
-
   get history(): History {
     return {
       recording: this.recording,

@@ -1,6 +1,6 @@
 /**
  * The feature levels of a cluster (KIP-584, KIP-1022): what each metadata.version adds, and the
- * other features. `freshFeatures` are those of a new cluster.
+ * other features.
  */
 export interface MetadataVersion {
   readonly level: number
@@ -131,31 +131,4 @@ export const features: readonly Feature[] = [
 /** The highest level of the feature in a new cluster with this metadata.version. */
 export function freshLevel({ since }: Feature, metadataVersionLevel: number): number {
   return since.findLastIndex((level) => level <= metadataVersionLevel)
-}
-
-/**
- * The levels that `kafka-storage format` writes as FeatureLevelRecords. kraft.version is not one of
- * them: it is a control record of the quorum, and 0 with static voters.
- */
-export function freshFeatures(level = metadataVersionDefault): ReadonlyMap<string, number> {
-  const levels = new Map([['metadata.version', level]])
-  for (const feature of features) {
-    if (feature.name === 'kraft.version') continue
-    const fresh = freshLevel(feature, level)
-    if (fresh > 0) levels.set(feature.name, fresh)
-  }
-  return levels
-}
-
-/**
- * The ranges that a broker or controller supports, including metadata.version (ApiVersions,
- * RegisterBrokerRecord).
- */
-export function supportedFeatures(): { name: string; minimum: number; maximum: number }[] {
-  const metadata = {
-    name: 'metadata.version',
-    minimum: metadataVersionMin,
-    maximum: metadataVersionMax,
-  }
-  return [metadata, ...features.map(({ name, minimum, maximum }) => ({ name, minimum, maximum }))]
 }

@@ -1,14 +1,13 @@
 import { expect, test } from 'vitest'
+import { initialRecords, supportedFeatures } from '../../src/metadata/features.ts'
 import {
   features,
-  freshFeatures,
   freshLevel,
   metadataVersion,
   metadataVersionMax,
   metadataVersionMin,
   metadataVersionOf,
   metadataVersions,
-  supportedFeatures,
 } from '../../src/protocol/features.ts'
 import { referenceJson } from '../support/vectors.ts'
 
@@ -84,7 +83,10 @@ test('the other features have Kafka’s levels and dependencies', () => {
 })
 
 test('a new cluster has the levels of Kafka 4.3', () => {
-  expect(Object.fromEntries(freshFeatures())).toEqual({
+  const levels = initialRecords().flatMap((record) =>
+    record.kind === 'featureLevel' ? [[record.value.name, record.value.featureLevel]] : [],
+  )
+  expect(Object.fromEntries(levels)).toEqual({
     'metadata.version': 30,
     'transaction.version': 2,
     'group.version': 1,
@@ -92,6 +94,11 @@ test('a new cluster has the levels of Kafka 4.3', () => {
     'share.version': 1,
     'streams.version': 1,
   })
-  expect(Object.fromEntries(freshFeatures(21))).toEqual({ 'metadata.version': 21 })
-  expect(supportedFeatures()[0]).toEqual({ name: 'metadata.version', minimum: 7, maximum: 33 })
+  expect(supportedFeatures[0]).toEqual({
+    name: 'metadata.version',
+    minSupportedVersion: 7,
+    maxSupportedVersion: 33,
+  })
+  const atLevel21 = features.filter((feature) => freshLevel(feature, 21) > 0)
+  expect(atLevel21.map(({ name }) => name)).toEqual(['kraft.version'])
 })

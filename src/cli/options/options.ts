@@ -36,11 +36,6 @@ export class Options<Name extends ToolOption = ToolOption> {
     return this.#given.has(name)
   }
 
-  /** Whether the command line has no options. */
-  get isEmpty(): boolean {
-    return this.#given.size === 0
-  }
-
   /** Whether the tool has the option at all. */
   declares(name: ToolOption): boolean {
     return this.#declarations.has(name)

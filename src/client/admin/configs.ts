@@ -273,9 +273,8 @@ export function changed(
 export async function listConfigResources(
   cluster: Cluster,
   types: readonly ResourceType[] = [],
-  { timeoutMs }: TimeoutOption = {},
 ): Promise<Resource[]> {
-  return cluster.atAny({ callName: 'listConfigResources', timeoutMs }, async (connection) => {
+  return cluster.atAny({ callName: 'listConfigResources' }, async (connection) => {
     // Version 0 lists only subscriptions to client metrics.
     const lowest = types.some((type) => type !== 'clientMetrics') ? 1 : 0
     const hasTypes = (connection.version(listConfigResourcesApi) ?? 0) >= 1

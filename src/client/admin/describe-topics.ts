@@ -120,9 +120,8 @@ async function describeByMetadata(
 export async function describeTopicsById(
   cluster: Cluster,
   ids: readonly string[],
-  { timeoutMs }: TimeoutOption = {},
 ): Promise<Map<string, Result<TopicDescription>>> {
-  const call = { callName: 'describeTopicsWithIds', timeoutMs }
+  const call = { callName: 'describeTopicsWithIds' }
   return cluster.requestEach(call, ids, async (left, attempt) => {
     const connection = await cluster.any()
     attempt.begin()

@@ -22,9 +22,9 @@ export type ClusterFeatures = {
 /** The features from the ApiVersions response of this node, or of any. */
 export async function describeFeatures(
   cluster: Cluster,
-  { nodeId, timeoutMs }: TimeoutOption & { nodeId?: number | undefined } = {},
+  { nodeId }: { nodeId?: number | undefined } = {},
 ): Promise<ClusterFeatures> {
-  return cluster.retrying({ callName: 'describeFeatures', timeoutMs }, async (attempt) => {
+  return cluster.retrying({ callName: 'describeFeatures' }, async (attempt) => {
     // With `viaControllers` this request fails if the bootstrap addresses are those of brokers.
     if (nodeId !== undefined || cluster.settings.viaControllers) await cluster.ensureFresh()
     const connection = await (nodeId === undefined ? cluster.any() : cluster.requireBroker(nodeId))

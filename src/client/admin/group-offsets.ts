@@ -29,12 +29,7 @@ export type GroupOffset = TopicPartition & { result: Result<CommittedOffset> }
 export async function groupOffsets(
   cluster: Cluster,
   groups: ReadonlyMap<string, readonly TopicPartition[] | null>,
-  {
-    timeoutMs,
-    requireStable = false,
-    onResult,
-    onRetry,
-  }: TimeoutOption & Progress<string, GroupOffset[]> & { requireStable?: boolean } = {},
+  { timeoutMs, onResult, onRetry }: TimeoutOption & Progress<string, GroupOffset[]> = {},
 ): Promise<Map<string, Result<GroupOffset[]>>> {
   const call = {
     callName: 'listConsumerGroupOffsets',
@@ -48,7 +43,7 @@ export async function groupOffsets(
     fetchCommitted(
       connection,
       groupIds.map((groupId) => ({ groupId, partitions: groups.get(groupId)! })),
-      { requireStable },
+      { requireStable: false },
     ),
   )
 }

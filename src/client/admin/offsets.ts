@@ -161,9 +161,8 @@ export async function replicaEnds(
 export async function deleteRecords<P extends TopicPartition & { readonly beforeOffset: bigint }>(
   cluster: Cluster,
   partitions: readonly P[],
-  { timeoutMs }: TimeoutOption = {},
 ): Promise<Map<P, Result<{ lowWatermark: bigint }>>> {
-  const call = { callName: 'deleteRecords', api: 'DELETE_RECORDS', timeoutMs }
+  const call = { callName: 'deleteRecords', api: 'DELETE_RECORDS' }
   return requestAtLeaders(cluster, call, partitions, async (connection, some, attempt) => {
     const response = await connection.call(deleteRecordsApi, {
       topics: requestTopics(some, ({ partition, beforeOffset }) => ({

@@ -68,9 +68,8 @@ export type Voter = { readonly id: number; readonly directoryId: string }
 export async function addRaftVoter(
   cluster: Cluster,
   { id, directoryId, endpoints }: Voter & { readonly endpoints: readonly Endpoint[] },
-  { timeoutMs }: TimeoutOption = {},
 ): Promise<void> {
-  await cluster.atAny({ callName: 'addRaftVoter', timeoutMs }, async (connection, attempt) => {
+  await cluster.atAny({ callName: 'addRaftVoter' }, async (connection, attempt) => {
     const response = await connection.call(addApi, {
       clusterId: null,
       timeoutMs: Math.ceil(attempt.leftMs),
@@ -82,12 +81,8 @@ export async function addRaftVoter(
   })
 }
 
-export async function removeRaftVoter(
-  cluster: Cluster,
-  { id, directoryId }: Voter,
-  { timeoutMs }: TimeoutOption = {},
-): Promise<void> {
-  await cluster.atAny({ callName: 'removeRaftVoter', timeoutMs }, async (connection) => {
+export async function removeRaftVoter(cluster: Cluster, { id, directoryId }: Voter): Promise<void> {
+  await cluster.atAny({ callName: 'removeRaftVoter' }, async (connection) => {
     const response = await connection.call(removeApi, {
       clusterId: null,
       voterId: id,

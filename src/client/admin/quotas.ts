@@ -3,7 +3,6 @@ import { alterClientQuotas as alterApi } from '../../protocol/apis/alter-client-
 import { describeClientQuotas as describeApi } from '../../protocol/apis/describe-client-quotas.ts'
 import type { Cluster } from '../cluster.ts'
 import { ensureNone } from '../result.ts'
-import type { TimeoutOption } from './topics.ts'
 
 export type QuotaEntityType = 'user' | 'client-id' | 'ip'
 
@@ -24,9 +23,8 @@ const matchTypes = { name: 0, default: 1, any: 2 } as const
 export async function describeClientQuotas(
   cluster: Cluster,
   filter: QuotaFilter,
-  { timeoutMs }: TimeoutOption = {},
 ): Promise<EntityQuotas[]> {
-  return cluster.atAny({ callName: 'describeClientQuotas', timeoutMs }, async (connection) => {
+  return cluster.atAny({ callName: 'describeClientQuotas' }, async (connection) => {
     const response = await connection.call(describeApi, {
       components: [...filter].map(([entityType, match]) => ({
         entityType,
@@ -51,9 +49,9 @@ type QuotaChange = readonly [name: string, value: number | null]
 export async function alterClientQuotas(
   cluster: Cluster,
   { entity, changes }: { entity: QuotaEntity; changes: readonly QuotaChange[] },
-  { timeoutMs, validateOnly = false }: TimeoutOption & { validateOnly?: boolean } = {},
+  { validateOnly = false }: { validateOnly?: boolean } = {},
 ): Promise<void> {
-  await cluster.atController({ callName: 'alterClientQuotas', timeoutMs }, async (connection) => {
+  await cluster.atController({ callName: 'alterClientQuotas' }, async (connection) => {
     const response = await connection.call(alterApi, {
       entries: [
         {

@@ -3,16 +3,14 @@ import type { Cluster } from '../cluster.ts'
 import { orThrow, resultOf } from '../result.ts'
 import { requestAtCoordinators } from './at-coordinators.ts'
 import type { MemberDescription } from './describe-groups.ts'
-import type { TimeoutOption } from './topics.ts'
 
 /** Lets members leave a consumer group (KIP-571). Throws the first error. */
 export async function removeMembers(
   cluster: Cluster,
   groupId: string,
   members: readonly Pick<MemberDescription, 'memberId' | 'instanceId'>[],
-  { timeoutMs }: TimeoutOption = {},
 ): Promise<void> {
-  const call = { callName: 'removeMembersFromConsumerGroup', api: 'LEAVE_GROUP', timeoutMs }
+  const call = { callName: 'removeMembersFromConsumerGroup', api: 'LEAVE_GROUP' }
   const results = await requestAtCoordinators(cluster, call, [groupId], async ({ connection }) => {
     const response = await connection.call(leaveGroup, {
       groupId,

@@ -9,7 +9,6 @@ import { code } from '../../protocol/errors.ts'
 import { Cluster } from '../cluster.ts'
 import { ensureNone, orThrow, type Result, resultOf } from '../result.ts'
 import type { ClientOptions } from '../settings.ts'
-import type { TimeoutOption } from './topics.ts'
 
 export type ScramCredential = { readonly mechanism: string; readonly iterations: number }
 export type UserCredentials = { user: string; result: Result<ScramCredential[]> }
@@ -18,10 +17,9 @@ export type UserCredentials = { user: string; result: Result<ScramCredential[]> 
 export async function describeUserScramCredentials(
   cluster: Cluster,
   users: readonly string[],
-  { timeoutMs }: TimeoutOption = {},
 ): Promise<UserCredentials[]> {
   const callName = 'describeUserScramCredentials'
-  return cluster.atController({ callName, timeoutMs }, async (connection) => {
+  return cluster.atController({ callName }, async (connection) => {
     const response = await connection.call(describeApi, { users: users.map((name) => ({ name })) })
     ensureNone(response.errorCode, response.errorMessage)
     return response.results
@@ -58,11 +56,10 @@ const saltSize = 24
 export async function alterUserScramCredentials(
   cluster: Cluster,
   { user, deletions, upsertions }: ScramChanges,
-  { timeoutMs }: TimeoutOption = {},
 ): Promise<void> {
   const { random } = cluster.settings.host
   const callName = 'alterUserScramCredentials'
-  await cluster.atController({ callName, timeoutMs }, async (connection) => {
+  await cluster.atController({ callName }, async (connection) => {
     const response = await connection.call(alterApi, {
       deletions: deletions.map((each) => ({
         name: user,

@@ -173,9 +173,9 @@ export type MorePartitions = {
 export async function createPartitions(
   cluster: Cluster,
   topics: ReadonlyMap<string, MorePartitions>,
-  { timeoutMs, validateOnly = false }: TimeoutOption & { validateOnly?: boolean } = {},
+  { validateOnly = false }: { validateOnly?: boolean } = {},
 ): Promise<Map<string, Result<null>>> {
-  const call = { callName: 'createPartitions', timeoutMs, retriable: ['controllerChange'] as const }
+  const call = { callName: 'createPartitions', retriable: ['controllerChange'] as const }
   return cluster.requestEach(call, topics.keys(), async (names, attempt) => {
     await cluster.outages.requireMajority()
     const connection = await cluster.controller()

@@ -4,6 +4,7 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { loadDeclarations } from '../../../src/cli/declarations.ts'
+import type { ToolOption } from '../../../src/cli/option-names.ts'
 import { parseCommand as parseArgparse } from '../../../src/cli/options/argparse.ts'
 import { isShorthand, optionName } from '../../../src/cli/options/command.ts'
 import { askedHelp } from '../../../src/cli/options/help.ts'
@@ -99,7 +100,8 @@ describe.each(all)('jackdaw $path', ({ path, command }) => {
       if (isShorthand(called)) {
         const { declaration } = await called.load()
         const translated = translateShorthand(called, declaration, scriptedMachine({ argv }))
-        expect(parse(translated.argv, declaration.options).isEmpty).toBe(false)
+        const options = parse(translated.argv, declaration.options)
+        expect(declaration.options.some(({ name }) => options.has(name as ToolOption))).toBe(true)
       } else expect(parseCommand(called, argv).command.run).toBeDefined()
     }
   })
