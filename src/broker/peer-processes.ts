@@ -1,5 +1,6 @@
 /** The processes of the other brokers of a local cluster, found through their status files. */
 import { dirname, join } from 'node:path'
+import { orNull } from '../base/or-null.ts'
 import type { Disk } from '../host/disk.ts'
 import { readText } from '../host/lock-mark.ts'
 import { isAlive, type Processes } from '../host/processes.ts'
@@ -44,14 +45,9 @@ export class PeerProcesses {
     const { disk } = this.#options
     const path = this.#statusPath(nodeId)
     if (disk.stat(path) === null) return null
-    let text: string
-    try {
-      text = Buffer.from(disk.readFile(path)).toString()
-    } catch {
-      // The node has just removed it.
-      return null
-    }
-    const status = parseStatus(text)
+    // The node may have just removed it.
+    const text = orNull(() => Buffer.from(disk.readFile(path)).toString())
+    const status = text === null ? null : parseStatus(text)
     if (status !== null) this.#known.set(nodeId, status)
     return status
   }

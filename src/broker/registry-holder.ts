@@ -1,5 +1,6 @@
 /** The files of the process that holds the port of a local cluster's schema registry. */
 
+import { orNull } from '../base/or-null.ts'
 import type { Disk } from '../host/disk.ts'
 import type { Random } from '../host/random.ts'
 
@@ -41,9 +42,5 @@ export const readOwnerToken = (files: Files, holderPath: string): OwnerToken | n
 /** Null if the file is missing, incomplete or another user's. */
 function readJson<T>({ disk }: Files, path: string): T | null {
   if (disk.stat(path) === null) return null
-  try {
-    return JSON.parse(Buffer.from(disk.readFile(path)).toString()) as T
-  } catch {
-    return null
-  }
+  return orNull(() => JSON.parse(Buffer.from(disk.readFile(path)).toString()) as T)
 }

@@ -1,3 +1,4 @@
+import { parseJsonOrNull } from '../base/or-null.ts'
 import type { Build } from './build.ts'
 import type { ActiveFaults } from './faults/fault-notice.ts'
 import type { Standing } from './recovery/quorum-order.ts'
@@ -89,10 +90,6 @@ export const formatStatus = (status: BrokerProcess): string => `${JSON.stringify
 
 /** Null: the file is incomplete, or something else. */
 export function parseStatus(text: string): BrokerProcess | null {
-  try {
-    const status = JSON.parse(text) as BrokerProcess
-    return typeof status.pid === 'number' && typeof status.id === 'number' ? status : null
-  } catch {
-    return null
-  }
+  const status = parseJsonOrNull<BrokerProcess>(text)
+  return typeof status?.pid === 'number' && typeof status.id === 'number' ? status : null
 }

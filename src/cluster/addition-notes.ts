@@ -4,6 +4,7 @@
  */
 import { dirname } from 'node:path'
 import { nameBrokers } from '../base/format.ts'
+import { parseJsonOrNull } from '../base/or-null.ts'
 import { readText } from '../host/lock-mark.ts'
 import { isAlive, type RecordedProcess } from '../host/processes.ts'
 import { brokerIds } from './brokers.ts'
@@ -34,12 +35,8 @@ export interface Addition {
 }
 
 function readAddition({ home }: LocalCluster, id: number): Addition | null {
-  try {
-    const addition: Addition = JSON.parse(readText(additionPath(home, id)))
-    return Array.isArray(addition.steps) ? addition : null
-  } catch {
-    return null
-  }
+  const addition = parseJsonOrNull<Addition>(readText(additionPath(home, id)))
+  return Array.isArray(addition?.steps) ? addition : null
 }
 
 function writeAddition({ host, home }: LocalCluster, addition: Addition): void {

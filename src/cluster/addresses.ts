@@ -1,4 +1,6 @@
 /** The addresses of a home's brokers, from their properties files and the command line. */
+
+import { orNull } from '../base/or-null.ts'
 import {
   advertisedAddress,
   hostAndPort,
@@ -169,11 +171,7 @@ const withListeners = (text: string, listeners: readonly ListenerAddress[]): str
 
 /** Null if the broker will refuse the value. The broker then reports the reason. */
 function parsedOrNull(name: string, value: string | undefined): ListenerAddress[] | null {
-  try {
-    return parseListeners(name, entries(value))
-  } catch {
-    return null
-  }
+  return orNull(() => parseListeners(name, entries(value)))
 }
 
 const entries = (value: string | undefined): string[] =>

@@ -4,6 +4,7 @@
  */
 import { StringDecoder } from 'node:string_decoder'
 import { type Deferred, deferred } from '../base/deferred.ts'
+import { parseJsonOrNull } from '../base/or-null.ts'
 import { pollUntil } from '../host/clock.ts'
 import { isListening } from '../host/listener-probe.ts'
 import { type Socket, type SocketEvents, systemNet } from '../host/net.ts'
@@ -49,19 +50,11 @@ export function receiveMessages<Message>(
     const lines = (rest + decoder.write(Buffer.from(chunk))).split('\n')
     rest = lines.pop()!
     for (const line of lines) {
-      const message = parseOrNull(line)
+      const message = parseJsonOrNull(line)
       if (message !== null) take(message as Message)
     }
   }
   return { data, drain() {}, close }
-}
-
-function parseOrNull(line: string): unknown {
-  try {
-    return JSON.parse(line)
-  } catch {
-    return null
-  }
 }
 
 /** While a link is open, the foreground process waits even if no broker is running. */

@@ -1,5 +1,6 @@
 /** Chooses the log directories of a broker in the container image. It never moves data. */
 import { join, resolve } from 'node:path'
+import { orNull } from '../base/or-null.ts'
 import { loadProperties } from '../base/properties.ts'
 import { lookUpVariables } from '../broker/configs/properties-file.ts'
 import { isFormatted } from '../broker/quorum/formatted.ts'
@@ -116,11 +117,7 @@ function chooseDirectories(disk: Disk, properties: Properties, fallback: string)
 
 /** False for a directory that this user can't look into, such as /root/kafka. */
 function showsCluster(disk: Disk, directory: string): boolean {
-  try {
-    return isFormatted(disk, directory)
-  } catch {
-    return false
-  }
+  return orNull(() => isFormatted(disk, directory)) ?? false
 }
 
 const parsePaths = (list = ''): string[] =>

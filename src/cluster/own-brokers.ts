@@ -5,6 +5,7 @@
 
 import { X509Certificate } from 'node:crypto'
 import { dirname } from 'node:path'
+import { orNull } from '../base/or-null.ts'
 import { bootPath, lastRunPath, logEndsPath } from '../broker/history-files.ts'
 import { hasJackdawFiles, skimClusterId } from '../broker/log-directory-files.ts'
 import { findKind, isFile, listFiles, readStart } from '../host/files.ts'
@@ -58,9 +59,7 @@ function isOwnBroker(home: Home, id: number): boolean {
 }
 
 function isOwnCertificate(pem: string | null): boolean {
-  try {
-    return pem !== null && new X509Certificate(pem).issuer.includes(authorityPrefix)
-  } catch {
-    return false
-  }
+  return (
+    orNull(() => pem !== null && new X509Certificate(pem).issuer.includes(authorityPrefix)) ?? false
+  )
 }

@@ -6,8 +6,8 @@
  *   <ports>/9092    names the home with this port: no other cluster takes it while that home exists
  */
 import { join } from 'node:path'
+import { orNull } from '../base/or-null.ts'
 import type { ListenerAddress } from '../broker/network/listener-addresses.ts'
-import { unlessUnreadable } from '../host/files.ts'
 import { answeringBrokers, brokerIds, ClusterError, type ClusterHost } from './brokers.ts'
 import { findHome, type Home, kafkaPort } from './home.ts'
 import { skimWritten } from './settings/file.ts'
@@ -100,7 +100,7 @@ export function keeperOf(
   if (disk.stat(path) === null) return null
   const root = Buffer.from(disk.readFile(path)).toString().trimEnd()
   // The home may be deleted, or have another port now. If its files can't be read, the note stands.
-  const ports = unlessUnreadable(() => portsOf({ disk }, root)) ?? [port]
+  const ports = orNull(() => portsOf({ disk }, root)) ?? [port]
   return ports.includes(port) ? root : null
 }
 

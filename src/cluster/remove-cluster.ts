@@ -1,6 +1,7 @@
 /** Deletes a stopped cluster from its directory, and finds out what that leaves. */
 
 import { basename, dirname, join, resolve, sep } from 'node:path'
+import { orNull } from '../base/or-null.ts'
 import {
   hasJackdawFiles,
   hasPartitions,
@@ -19,7 +20,6 @@ import {
   listFiles,
   removeFiles,
   removeIfEmpty,
-  unlessUnreadable,
 } from '../host/files.ts'
 import { brokerIds } from './brokers.ts'
 import { readCheckpoint, removeCheckpointFiles } from './checkpoint-time.ts'
@@ -68,23 +68,22 @@ export interface Remains {
 export function listNamedDirectories(local: LocalCluster, ids: readonly number[]): string[] {
   const { host, home } = local
   const listNamed = (id: number) => {
-    const used =
-      unlessUnreadable(() => readOutsideDirectories(host.disk, historyPath(home, id))) ?? []
+    const used = orNull(() => readOutsideDirectories(host.disk, historyPath(home, id))) ?? []
     // Without the file, only the history can show that this is a copy.
     const written =
-      unlessUnreadable(() => skimWritten(host, home, id)) ?? new Map([['log.dirs', used.join(',')]])
+      orNull(() => skimWritten(host, home, id)) ?? new Map([['log.dirs', used.join(',')]])
     const layers = [written, parseOverrides(readRecord(home, id)?.overrides ?? [])]
     const values = layers.flatMap((settings) =>
       ['log.dirs', 'log.dir', 'metadata.log.dir'].flatMap((name) => settings.get(name) ?? []),
     )
     const paths = [...values.join(',').split(','), ...used]
     // Until its first start, a copy's files name the original's directories.
-    const former = unlessUnreadable(() => findFormerRoot(host, home, id, written))
+    const former = orNull(() => findFormerRoot(host, home, id, written))
     return paths
       .flatMap((path) => (path.trim() === '' ? [] : resolve(home.root, path.trim())))
       .map((path) => (former === null ? path : followPath(path, former, home)))
   }
-  return ids.flatMap(listNamed).map((path) => unlessUnreadable(() => findLinkTarget(path)) ?? path)
+  return ids.flatMap(listNamed).map((path) => orNull(() => findLinkTarget(path)) ?? path)
 }
 
 /**

@@ -4,6 +4,7 @@
  * before they end the broker, so that the supervisor does not take the end for a crash.
  */
 import { join } from 'node:path'
+import { orNull } from '../base/or-null.ts'
 import { pause, pollUntil } from '../host/clock.ts'
 import { type PinnedFile, pinPath } from '../host/pinned-file.ts'
 import type { DetachedProcess } from '../host/processes.ts'
@@ -90,11 +91,7 @@ const findMetaProperties = (broker: BrokerProcess): string =>
 
 /** Pins a file in it, so that emptying the directory counts too. */
 function pinLogDirectory(broker: BrokerProcess): PinnedFile | null {
-  try {
-    return pinPath(findMetaProperties(broker))
-  } catch {
-    return null
-  }
+  return orNull(() => pinPath(findMetaProperties(broker)))
 }
 
 const patienceMs = 50

@@ -1,7 +1,8 @@
 /** Finds the user's other clusters on this machine, and the one that listens on an address. */
 
+import { orNull } from '../base/or-null.ts'
 import { isWildcard } from '../broker/network/listener-addresses.ts'
-import { isSameFile, unlessUnreadable } from '../host/files.ts'
+import { isSameFile } from '../host/files.ts'
 import { findHostName, ownAddresses } from '../host/machine-facts.ts'
 import type { Address } from '../host/net.ts'
 import { listTemporaryFolders } from '../host/private-folder.ts'
@@ -30,11 +31,11 @@ export function searchHomes<T>(
   ]
   const seen = new Set<string>()
   for (const list of listers) {
-    for (const root of unlessUnreadable(list) ?? []) {
+    for (const root of orNull(list) ?? []) {
       if (seen.has(root)) continue
       seen.add(root)
       const home = root === selected.root ? selected : findHome(root, env)
-      const found = unlessUnreadable(() => examine(home))
+      const found = orNull(() => examine(home))
       if (found !== null) return found
     }
   }

@@ -12,6 +12,7 @@ import {
   statSync,
 } from 'node:fs'
 import { dirname, resolve } from 'node:path'
+import { orNull } from '../base/or-null.ts'
 import { decodeText } from '../base/text.ts'
 
 /** Reads a file that a person has named: UTF-8 or UTF-16, without the byte-order mark. */
@@ -46,11 +47,7 @@ export function readSmallFile(path: string, bytesMax: number): Buffer | null {
 
 /** The sorted names in a directory. Empty if it can't be listed. */
 export function listFiles(directory: string): string[] {
-  try {
-    return readdirSync(directory).sort()
-  } catch {
-    return []
-  }
+  return orNull(() => readdirSync(directory).sort()) ?? []
 }
 
 /** Whether this user lacks the permission to list a directory, or to enter one above it. */
@@ -129,11 +126,7 @@ export function isSameFile(a: string, b: string): boolean {
 
 /** The path without symbolic links, or the path itself if it leads nowhere. */
 export function findRealPath(path: string): string {
-  try {
-    return realpathSync(path)
-  } catch {
-    return path
-  }
+  return orNull(() => realpathSync(path)) ?? path
 }
 
 /** Like `findRealPath`, but a link that leads nowhere gives the path that it names. */
@@ -146,9 +139,5 @@ export const isNamedPipe = (path: string): boolean =>
   statSync(path, { throwIfNoEntry: false })?.isFIFO() ?? false
 
 export function isFile(path: string): boolean {
-  try {
-    return statSync(path).isFile()
-  } catch {
-    return false
-  }
+  return orNull(() => statSync(path).isFile()) ?? false
 }

@@ -1,6 +1,7 @@
 /** Finds the process of this machine that has locked a directory, without disturbing it. */
 import fs from 'node:fs'
 import { join } from 'node:path'
+import { orNull } from '../base/or-null.ts'
 import { probeFileLock } from './file-lock.ts'
 import {
   findOwnPlace,
@@ -68,9 +69,5 @@ const findModified = (path: string): number =>
 
 /** Null if nothing has this path. */
 export function findInode(path: string): number | null {
-  try {
-    return fs.statSync(path).ino
-  } catch {
-    return null
-  }
+  return orNull(() => fs.statSync(path).ino)
 }

@@ -8,6 +8,7 @@
  * The host ends in ` (flock)` if the process also holds the kernel's lock on the file.
  */
 import fs from 'node:fs'
+import { orNull } from '../base/or-null.ts'
 import { findHostName } from './machine-facts.ts'
 
 export const lockFileName = '.lock'
@@ -83,9 +84,5 @@ export function isOfOtherBoot({ place }: Mark): boolean {
 
 /** Empty if the file can't be read. */
 export function readText(path: string): string {
-  try {
-    return fs.readFileSync(path, 'utf8')
-  } catch {
-    return ''
-  }
+  return orNull(() => fs.readFileSync(path, 'utf8')) ?? ''
 }

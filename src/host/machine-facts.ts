@@ -1,14 +1,6 @@
 /** Facts about the machine that a sandbox may deny, such as macOS's by its list of sysctls. */
 import { hostname, networkInterfaces, uptime } from 'node:os'
-
-/** Null if the system refuses. */
-export function orNull<T>(read: () => T): T | null {
-  try {
-    return read()
-  } catch {
-    return null
-  }
-}
+import { orNull } from '../base/or-null.ts'
 
 export const findUptimeMs = (): number | null => orNull(() => uptime() * 1000)
 

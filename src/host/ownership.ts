@@ -1,5 +1,6 @@
 import { lstatSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { orNull } from '../base/or-null.ts'
 import { namesIn, userId } from './user.ts'
 
 /** Reaches the partition directories of a cluster without listing every segment. */
@@ -7,12 +8,8 @@ const depthMax = 3
 
 /** The first file at or below `path` that belongs to another user. */
 export function findForeignFile(path: string, depth = 0): { path: string; owner: string } | null {
-  let uid: number
-  try {
-    uid = lstatSync(path).uid
-  } catch {
-    return null
-  }
+  const uid = orNull(() => lstatSync(path).uid)
+  if (uid === null) return null
   if (userId() >= 0 && uid !== userId()) return { path, owner: findUserName(uid) }
   for (const name of depth < depthMax ? namesIn(path) : []) {
     const found = findForeignFile(join(path, name), depth + 1)

@@ -4,6 +4,7 @@ import { spawnSync } from 'node:child_process'
 import { createSocket } from 'node:dgram'
 import fs from 'node:fs'
 import net from 'node:net'
+import { orNull } from '../base/or-null.ts'
 import { isWindows } from './platform.ts'
 import { hasForeignProc } from './processes.ts'
 import { wouldShadow } from './shadowed-port.ts'
@@ -112,13 +113,6 @@ export function listenerFromLsof(port: number): PortHolder | null {
 }
 
 /** A process may end or close a file while we look at it. */
-const orElse = <T>(read: () => T, otherwise: T): T => {
-  try {
-    return read()
-  } catch {
-    return otherwise
-  }
-}
-const readText = (path: string): string => orElse(() => fs.readFileSync(path, 'latin1'), '')
-const names = (path: string): string[] => orElse(() => fs.readdirSync(path), [])
-const linkTarget = (path: string): string => orElse(() => fs.readlinkSync(path), '')
+const readText = (path: string): string => orNull(() => fs.readFileSync(path, 'latin1')) ?? ''
+const names = (path: string): string[] => orNull(() => fs.readdirSync(path)) ?? []
+const linkTarget = (path: string): string => orNull(() => fs.readlinkSync(path)) ?? ''

@@ -2,6 +2,7 @@ import { type ChildProcess, spawn, spawnSync } from 'node:child_process'
 import { closeSync, existsSync, openSync, readFileSync, readlinkSync } from 'node:fs'
 import type { Socket } from 'node:net'
 import tty from 'node:tty'
+import { orNull } from '../base/or-null.ts'
 import { type Settings, withoutInherited } from './inherited-descriptors.ts'
 import { dropLocalPreloads } from './node-options.ts'
 import { isWindows } from './platform.ts'
@@ -260,22 +261,16 @@ function checkProc(): boolean {
 
 /** The path from which a process was started, even if that is deleted. Null if it's unknown. */
 export function findExecutable(pid: number): string | null {
-  try {
-    return hasForeignProc() ? null : readlinkSync(`/proc/${pid}/exe`).replace(/ \(deleted\)$/, '')
-  } catch {
-    return null
-  }
+  return orNull(() =>
+    hasForeignProc() ? null : readlinkSync(`/proc/${pid}/exe`).replace(/ \(deleted\)$/, ''),
+  )
 }
 
 /** The command line of a process. Null if the system doesn't tell. */
 export function readArguments(pid: number): string[] | null {
-  try {
-    return hasForeignProc()
-      ? null
-      : readFileSync(`/proc/${pid}/cmdline`, 'utf8').split('\0').slice(0, -1)
-  } catch {
-    return null
-  }
+  return orNull(() =>
+    hasForeignProc() ? null : readFileSync(`/proc/${pid}/cmdline`, 'utf8').split('\0').slice(0, -1),
+  )
 }
 
 /** Without a start time where that would take running `ps`. */

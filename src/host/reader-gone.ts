@@ -1,5 +1,6 @@
 import fs from 'node:fs'
 import type { WASI } from 'node:wasi'
+import { orNull } from '../base/or-null.ts'
 import { isMacOs } from './platform.ts'
 
 // TypeScript declares it only for browsers.
@@ -45,12 +46,8 @@ function isUnixSocket(descriptor: number): boolean {
 
 /** A descriptor of the same pipe with flags of its own. Null if this user can't open one. */
 function reopenPipe(descriptor: number): number | null {
-  try {
-    const { O_WRONLY, O_NONBLOCK } = fs.constants
-    return fs.openSync(`/proc/self/fd/${descriptor}`, O_WRONLY | O_NONBLOCK)
-  } catch {
-    return null
-  }
+  const { O_WRONLY, O_NONBLOCK } = fs.constants
+  return orNull(() => fs.openSync(`/proc/self/fd/${descriptor}`, O_WRONLY | O_NONBLOCK))
 }
 
 /**

@@ -7,9 +7,9 @@ import {
   spawnSync,
 } from 'node:child_process'
 import { randomUUID } from 'node:crypto'
-import { readFileSync } from 'node:fs'
 import type { Socket } from 'node:net'
 import { createInterface } from 'node:readline'
+import { readText } from './lock-mark.ts'
 import { isWindows } from './platform.ts'
 import { hasForeignProc, statOf, systemProcesses } from './processes.ts'
 import { namesIn } from './user.ts'
@@ -180,9 +180,5 @@ const runPs = (args: readonly string[]): string =>
 
 /** Empty if the process has ended, or belongs to another user. */
 function readProcessFile(pid: string, name: string): string {
-  try {
-    return readFileSync(`/proc/${pid}/${name}`, 'utf8')
-  } catch {
-    return ''
-  }
+  return readText(`/proc/${pid}/${name}`)
 }

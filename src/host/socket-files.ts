@@ -4,6 +4,7 @@
  */
 import fs from 'node:fs'
 import type net from 'node:net'
+import { orNull } from '../base/or-null.ts'
 import { probeFileLock, takeFileLock } from './file-lock.ts'
 import { readText } from './lock-mark.ts'
 import { isMacOs, isWindows } from './platform.ts'
@@ -82,12 +83,8 @@ export class SocketFile {
 export const socketLockPath = (path: string): string => `${path}.lock`
 
 function identify(path: string): string | null {
-  try {
-    const { dev, ino } = fs.lstatSync(path, { bigint: true })
-    return `${dev}-${ino}`
-  } catch {
-    return null
-  }
+  const stat = orNull(() => fs.lstatSync(path, { bigint: true }))
+  return stat && `${stat.dev}-${stat.ino}`
 }
 
 /** A named pipe has no file. */

@@ -1,6 +1,7 @@
 import fs from 'node:fs'
 import net from 'node:net'
 import tty from 'node:tty'
+import { orNull } from '../base/or-null.ts'
 import { isWindows } from './platform.ts'
 import { watchReader } from './reader-gone.ts'
 import { restoreAtSignal } from './terminal-modes.ts'
@@ -168,11 +169,7 @@ function inputOf(descriptor: number): Input {
 const isRegularFile = (descriptor: number) => statOf(descriptor)?.isFile() ?? false
 
 function statOf(descriptor: number): fs.Stats | null {
-  try {
-    return fs.fstatSync(descriptor)
-  } catch {
-    return null
-  }
+  return orNull(() => fs.fstatSync(descriptor))
 }
 
 /**

@@ -1,7 +1,9 @@
 /** The certificate authorities that a client trusts if its settings name none. */
-import { readdirSync, readFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import tls from 'node:tls'
+import { orNull } from '../base/or-null.ts'
+import { namesIn } from './user.ts'
 
 /** Debian and Alpine, Red Hat, SUSE, and macOS and the BSDs. */
 const systemBundles = [
@@ -18,26 +20,18 @@ type WithStores = { getCACertificates?(store: 'default' | 'system'): string[] }
 export function listSystemAuthorities(env = process.env, bundles = systemBundles): string[] {
   const { getCACertificates } = tls as WithStores
   const inDirectories = (env.SSL_CERT_DIR?.split(delimiter) ?? []).flatMap((directory) =>
-    orNothing(() => readdirSync(directory).map((name) => join(directory, name))),
+    namesIn(directory).map((name) => join(directory, name)),
   )
   // A list of authorities replaces Node's own, and with it NODE_EXTRA_CA_CERTS.
   const files = [env.NODE_EXTRA_CA_CERTS, env.SSL_CERT_FILE, ...inDirectories, ...bundles]
   const texts = [
     ...(getCACertificates?.('default') ?? tls.rootCertificates),
-    ...orNothing(() => getCACertificates?.('system') ?? []),
-    ...files.flatMap((file) => (file ? orNothing(() => [readFileSync(file, 'latin1')]) : [])),
+    ...(orNull(() => getCACertificates?.('system')) ?? []),
+    ...files.flatMap((file) => (file ? (orNull(() => readFileSync(file, 'latin1')) ?? []) : [])),
   ]
   const found = texts
     .join('\n')
     .match(/-----BEGIN ((?:TRUSTED )?CERTIFICATE)-----[^-]+-----END \1-----/g)
   // Most are in several lists, and parsing them is what takes time.
   return [...new Map(found?.map((pem) => [pem.replace(/\s/g, ''), pem])).values()]
-}
-
-function orNothing(read: () => string[]): string[] {
-  try {
-    return read()
-  } catch {
-    return []
-  }
 }

@@ -2,6 +2,7 @@
 
 import { isIP } from 'node:net'
 import tls from 'node:tls'
+import { succeeds } from '../base/or-null.ts'
 import {
   type Address,
   attach,
@@ -188,12 +189,7 @@ function findOpenSslList(suites: readonly string[]): string | null {
   const isSuite = (text: string) => tls.getCiphers().includes(text.toLowerCase())
   if (suites.every(isSuite) || suites.some((text) => /^(TLS|SSL)_\w+$/.test(text))) return null
   const ciphers = suites.join(':').replaceAll(' ', ':')
-  try {
-    tls.createSecureContext({ ciphers, ca: [] })
-    return ciphers
-  } catch {
-    return null
-  }
+  return succeeds(() => tls.createSecureContext({ ciphers, ca: [] })) ? ciphers : null
 }
 
 /**

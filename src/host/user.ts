@@ -6,7 +6,7 @@
 import fs from 'node:fs'
 import { homedir, tmpdir, userInfo } from 'node:os'
 import { dirname, isAbsolute, join } from 'node:path'
-import { orNull } from './machine-facts.ts'
+import { orNull, succeeds } from '../base/or-null.ts'
 import { isWindows } from './platform.ts'
 import { defaultLocalAppData } from './windows/profile.ts'
 
@@ -58,18 +58,9 @@ export function canExist(folder: string): boolean {
   if (fs.existsSync(folder)) return true
   let parent = dirname(folder)
   while (!fs.existsSync(parent) && dirname(parent) !== parent) parent = dirname(parent)
-  try {
-    fs.accessSync(parent, fs.constants.W_OK | fs.constants.X_OK)
-    return true
-  } catch {
-    return false
-  }
+  return succeeds(() => fs.accessSync(parent, fs.constants.W_OK | fs.constants.X_OK))
 }
 
 export function namesIn(folder: string): string[] {
-  try {
-    return fs.readdirSync(folder)
-  } catch {
-    return []
-  }
+  return orNull(() => fs.readdirSync(folder)) ?? []
 }

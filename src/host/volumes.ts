@@ -1,6 +1,7 @@
 /** What a container has mounted, and where its user may write. */
 import fs from 'node:fs'
 import { basename, dirname, join } from 'node:path'
+import { orNull } from '../base/or-null.ts'
 
 export interface Mount {
   readonly mountPoint: string
@@ -10,11 +11,7 @@ export interface Mount {
 
 /** Oldest first, and empty on a system without /proc. See proc_pid_mountinfo(5). */
 export function listMounts(): Mount[] {
-  try {
-    return parseMounts(fs.readFileSync('/proc/self/mountinfo', 'utf8'))
-  } catch {
-    return []
-  }
+  return orNull(() => parseMounts(fs.readFileSync('/proc/self/mountinfo', 'utf8'))) ?? []
 }
 
 export const parseMounts = (mountInfo: string): Mount[] =>

@@ -3,6 +3,7 @@
  * JSON for each, or only the name of a command without options. See docs/reference/test-api.md.
  */
 
+import { parseJsonOrNull } from '../base/or-null.ts'
 import type { AttachedCluster } from '../cluster/attached.ts'
 import { describeError } from '../protocol/describe-error.ts'
 import { KafkaError } from '../protocol/errors.ts'
@@ -179,12 +180,8 @@ export class AttachedCommands {
 /** Null if the line is no command. */
 function requestIn(line: string): Request | null {
   if (['checkpoint', 'revert', 'rollback'].includes(line)) return { command: line }
-  try {
-    const request = JSON.parse(line)
-    return typeof request?.command === 'string' ? request : null
-  } catch {
-    return null
-  }
+  const request = parseJsonOrNull<Request>(line)
+  return typeof request?.command === 'string' ? request : null
 }
 
 const missing = (name: string, example: string) =>

@@ -1,5 +1,6 @@
 /** Opens `__cluster_metadata-0`: a partition like the others, but opened before them. */
 
+import { orNull } from '../base/or-null.ts'
 import { metadataTopicId } from '../base/uuid.ts'
 import { DirectorySyncError, type Disk } from '../host/disk.ts'
 import type { BrokerConfigs } from '../protocol/configs/effective.ts'
@@ -71,11 +72,7 @@ function checkEnd(
 /** The leader in `quorum-state`; null if unknown. The quorum checks the file itself later. */
 function leaderIn(disk: Disk, path: string): number | null {
   if (disk.stat(path) === null) return null
-  try {
-    return parseQuorumState(Buffer.from(disk.readFile(path)).toString()).value.leaderId
-  } catch {
-    return null
-  }
+  return orNull(() => parseQuorumState(Buffer.from(disk.readFile(path)).toString()).value.leaderId)
 }
 
 /**

@@ -12,6 +12,7 @@
  */
 
 import { dirname } from 'node:path'
+import { orNull } from '../../base/or-null.ts'
 import type { Disk } from '../../host/disk.ts'
 import { parseFolder } from '../../log/directories/names.ts'
 import { syncsAtOnce } from '../../log/flushing/flush-rounds.ts'
@@ -19,11 +20,9 @@ import { isRestorable, type SavedLog } from '../../log/saved-log.ts'
 import { savedMetadata } from '../../protocol/apis/prepare-rollback.ts'
 import { savedGroups, savedShareGroups } from '../../protocol/apis/save-checkpoint.ts'
 import { magicAt } from '../../protocol/batch/layout.ts'
-import { decodeFrom, encodeInto } from '../../protocol/codec.ts'
+import { decode, encode } from '../../protocol/codec.ts'
 import { KafkaError } from '../../protocol/errors.ts'
-import { Reader } from '../../protocol/reader.ts'
 import { int32, int64, message, string, structs, type ValueOf } from '../../protocol/schema.ts'
-import { Writer } from '../../protocol/writer.ts'
 
 const checkpoint = message({
   name: 'Checkpoint',
@@ -60,12 +59,6 @@ const logFile = ({ topic, partition }: Pick<CheckpointLog, 'topic' | 'partition'
   `${topic}-${partition}`
 /** A checkpoint has records and passwords, as the data directories do. */
 const ownerOnly = 0o700
-
-function encodeIndex(value: Checkpoint): Uint8Array {
-  const writer = new Writer()
-  encodeInto(writer, checkpoint, version, value)
-  return writer.toBuffer()
-}
 
 /** An interrupted save or removal leaves the files of partitions without their index. */
 function isForeign(disk: Disk, path: string): boolean {
@@ -181,7 +174,7 @@ export class CheckpointFolder {
       }
       return { ...log, sizeBytes: BigInt(size) }
     })
-    disk.writeFile(`${this.#nextPath}/${indexFile}`, encodeIndex({ ...next, logs }))
+    disk.writeFile(`${this.#nextPath}/${indexFile}`, encode(checkpoint, version, { ...next, logs }))
     return { ...next, logs }
   }
 
@@ -231,7 +224,7 @@ export class CheckpointFolder {
   /** Changes the metadata of the checkpoint. */
   changeMetadata(metadata: Checkpoint['metadata']): void {
     this.#latest = { ...this.latest!, metadata }
-    this.#disk.replaceFile(`${this.#path}/${indexFile}`, encodeIndex(this.#latest))
+    this.#disk.replaceFile(`${this.#path}/${indexFile}`, encode(checkpoint, version, this.#latest))
   }
 
   /** Describes the first unusable file, or returns null. Only those that are `isNeeded` are read. */
@@ -264,10 +257,6 @@ export class CheckpointFolder {
   #read(): Checkpoint | null {
     const path = `${this.#path}/${indexFile}`
     if (this.#disk.stat(path) === null) return null
-    try {
-      return decodeFrom(new Reader(this.#disk.readFile(path)), checkpoint, version) as Checkpoint
-    } catch {
-      return null
-    }
+    return orNull(() => decode(checkpoint, version, this.#disk.readFile(path)) as Checkpoint)
   }
 }

@@ -2,6 +2,8 @@
  * The run file from which a home's broker takes its overrides. They may hold passwords, so only the
  * owner can read it, and `${…}` stays unresolved in it.
  */
+
+import { parseJsonOrNull } from '../../base/or-null.ts'
 import type { Disk } from '../../host/disk.ts'
 import { readText } from '../../host/lock-mark.ts'
 import type { RecordedProcess } from '../../host/processes.ts'
@@ -26,12 +28,8 @@ export const overridesPath = (statusFile: string): string =>
 
 /** Null if the file is missing, or incomplete after a power cut. */
 export function readOverridesFile(path: string): OverridesRecord | null {
-  try {
-    const record: OverridesRecord = JSON.parse(readText(path))
-    return Array.isArray(record.overrides) ? record : null
-  } catch {
-    return null
-  }
+  const record = parseJsonOrNull<OverridesRecord>(readText(path))
+  return Array.isArray(record?.overrides) ? record : null
 }
 
 export function writeOverridesFile(disk: Disk, path: string, record: OverridesRecord): void {

@@ -6,6 +6,7 @@
  * user can still keep everything.
  */
 
+import { orNull } from '../../base/or-null.ts'
 import type { Cancel, Clock } from '../../host/clock.ts'
 import type { Disk } from '../../host/disk.ts'
 import { formatKeepArguments } from '../../protocol/configs/keep-before.ts'
@@ -133,11 +134,7 @@ export class ExpiryGuard {
   }
 
   #readSeenAt(path: string): number | null {
-    try {
-      return Number(Buffer.from(this.#options.disk.readFile(path)).toString()) || null
-    } catch {
-      // The cluster is new, or from an earlier release.
-      return null
-    }
+    // The file is missing if the cluster is new, or from an earlier release.
+    return orNull(() => Number(Buffer.from(this.#options.disk.readFile(path)).toString()) || null)
   }
 }

@@ -1,3 +1,4 @@
+import { orNull } from '../../base/or-null.ts'
 import { parseBootstrap } from '../../client/bootstrap.ts'
 import { javaError } from '../../compat/exceptions.ts'
 import type { ToolError } from '../../compat/tool-error.ts'
@@ -20,11 +21,7 @@ export function addressFault(text: string, message: string): ToolError {
 }
 
 function isWrong(text: string): boolean {
-  try {
-    return parseBootstrap(text).length === 0
-  } catch {
-    return true
-  }
+  return orNull(() => parseBootstrap(text).length === 0) ?? true
 }
 
 function correction(address: string): string {

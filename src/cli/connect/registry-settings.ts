@@ -1,5 +1,6 @@
 /** The addresses, credentials and TLS settings of a registry, named as in Confluent's clients. */
 
+import { orNull } from '../../base/or-null.ts'
 import { refused } from '../../compat/tool-error.ts'
 import type { RegistryServer } from '../../registry/client/schema-registry.ts'
 
@@ -35,11 +36,7 @@ export function parseServers(urls: string, place: string): RegistryServer[] {
 
 /** A percent sign that encodes nothing stands for itself. */
 function decodePercents(text: string): string {
-  try {
-    return decodeURIComponent(text)
-  } catch {
-    return text
-  }
+  return orNull(() => decodeURIComponent(text)) ?? text
 }
 
 /**

@@ -1,5 +1,6 @@
 /** `jackdaw complete -- WORDS`, which the shell's completion script runs. */
 
+import { orNull } from '../../base/or-null.ts'
 import { lastWord } from '../../base/shell-word.ts'
 import { listGroups } from '../../client/admin/list-groups.ts'
 import { listTopics } from '../../client/admin/topics.ts'
@@ -200,11 +201,11 @@ function idsOf(machine: Machine, words: readonly string[]): Candidate[] {
 }
 
 function clusterNames(machine: Machine, prefix = ''): Candidate[] {
-  try {
-    return [...readClusters(silent(machine)).keys()].map((name) => ({ text: `${prefix}${name}` }))
-  } catch {
-    return []
-  }
+  return (
+    orNull(() =>
+      [...readClusters(silent(machine)).keys()].map((name) => ({ text: `${prefix}${name}` })),
+    ) ?? []
+  )
 }
 
 /**

@@ -1,6 +1,7 @@
 /** The user's ssh settings for a destination, as ssh itself resolves them. */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { basename, join, resolve } from 'node:path'
+import { orNull } from '../../base/or-null.ts'
 import { makeTemporaryFolder } from '../private-folder.ts'
 import { type SshOptions, startSsh, succeeds } from './ssh-process.ts'
 
@@ -71,9 +72,8 @@ async function resolveConfig(
 
 /** An interval of 0 has to be found in the files, because ssh reports it like its default. */
 function turnsKeepAlivesOff(path: string): boolean {
-  try {
-    return /^\s*ServerAliveInterval[\s=]+(0|none)\s*$/im.test(readFileSync(path, 'utf8'))
-  } catch {
-    return false
-  }
+  return (
+    orNull(() => /^\s*ServerAliveInterval[\s=]+(0|none)\s*$/im.test(readFileSync(path, 'utf8'))) ??
+    false
+  )
 }

@@ -6,6 +6,7 @@
 import { closeSync, existsSync, openSync } from 'node:fs'
 import { join } from 'node:path'
 import { deferred } from '../../base/deferred.ts'
+import { orNull } from '../../base/or-null.ts'
 import { terminalText } from '../../base/terminal-text.ts'
 import { pause, systemClock } from '../clock.ts'
 import { listHandledSignals } from '../ending-signals.ts'
@@ -229,10 +230,5 @@ function canPrompt(): boolean {
   const { SSH_ASKPASS, SSH_ASKPASS_REQUIRE, DISPLAY, WAYLAND_DISPLAY } = process.env
   if (SSH_ASKPASS_REQUIRE === 'force') return true
   if (SSH_ASKPASS && SSH_ASKPASS_REQUIRE !== 'never' && (DISPLAY || WAYLAND_DISPLAY)) return true
-  try {
-    closeSync(openSync('/dev/tty', 'r'))
-    return true
-  } catch {
-    return false
-  }
+  return orNull(() => closeSync(openSync('/dev/tty', 'r'))) !== null
 }

@@ -4,6 +4,7 @@
  * room, and a reserve file holds some space back from other programs.
  */
 
+import { orNull } from '../../base/or-null.ts'
 import type { Disk } from '../../host/disk.ts'
 import { isQuotaSpent } from '../../host/full-disk.ts'
 import type { Random } from '../../host/random.ts'
@@ -35,11 +36,7 @@ export function findSpareBytes(space: Space, use: SpaceUse): number {
 }
 
 export function measureDisk(disk: Disk, path: string): Space {
-  try {
-    return disk.space(path)
-  } catch {
-    return { totalBytes: -1n, usableBytes: -1n }
-  }
+  return orNull(() => disk.space(path)) ?? { totalBytes: -1n, usableBytes: -1n }
 }
 
 type SpaceHost = { readonly disk: Disk; readonly random: Random }

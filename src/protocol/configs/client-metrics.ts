@@ -1,3 +1,4 @@
+import { succeeds } from '../../base/or-null.ts'
 import { int, list, own, parseConfig, table } from '../configs.ts'
 import type { ErrorName } from '../errors.ts'
 import type { Properties } from './effective.ts'
@@ -65,10 +66,5 @@ function isJavaRegex(text: string): boolean {
     .replace(/\(\?[a-zA-Z]*(-[a-zA-Z]+)?\)/g, '')
     .replace(/\(\?(>|[a-zA-Z]*(-[a-zA-Z]+)?:)/g, '(?:')
     .replace(/([*+?}])\+/g, '$1')
-  try {
-    new RegExp(common)
-    return true
-  } catch {
-    return false
-  }
+  return succeeds(() => new RegExp(common))
 }

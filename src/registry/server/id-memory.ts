@@ -1,3 +1,4 @@
+import { parseJsonOrNull } from '../../base/or-null.ts'
 import { registryJournalPath } from '../../cluster/home.ts'
 import type { Disk } from '../../host/disk.ts'
 import {
@@ -32,14 +33,15 @@ export class IdMemory {
 
   /** Returns the state of an empty topic. Call this once, before `write`. */
   read(): RegistryState {
+    // Neither file is flushed, so a power failure can damage a line.
     const journal = this.#readFile(this.#journalPath)
     this.#journalSize = journal.lastIndexOf('\n') + 1
     for (const line of journal.toString('utf8', 0, this.#journalSize).split('\n')) {
-      const change = parseUnflushed<Change>(line)
+      const change = parseJsonOrNull<Change>(line)
       if (change !== null) this.#apply(change)
     }
     const highestIds: HighestIds = new Map(
-      parseUnflushed<[string, number][]>(`${this.#readFile(this.#path)}`),
+      parseJsonOrNull<[string, number][]>(`${this.#readFile(this.#path)}`),
     )
     return emptyState(highestIds, this.#saved)
   }
@@ -75,14 +77,5 @@ export class IdMemory {
 
   #readFile(path: string): Buffer {
     return Buffer.from(this.#disk.stat(path) === null ? [] : this.#disk.readFile(path))
-  }
-}
-
-/** Neither file is flushed, so a power failure can damage a line. */
-function parseUnflushed<T>(line: string): T | null {
-  try {
-    return JSON.parse(line)
-  } catch {
-    return null
   }
 }

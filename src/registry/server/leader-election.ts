@@ -1,4 +1,5 @@
 /** How the registries of a cluster choose their leader, in the JSON of Confluent's registry. */
+import { orNull } from '../../base/or-null.ts'
 
 /** What a registry tells the others about itself. */
 export interface Identity {
@@ -57,9 +58,5 @@ const urlOf = ({ scheme, host, port }: Identity): string => `${scheme}://${host}
 
 /** Null for what is no JSON. */
 function jsonOf<T extends object>(bytes: Uint8Array): T | null {
-  try {
-    return JSON.parse(Buffer.from(bytes).toString())
-  } catch {
-    return null
-  }
+  return orNull(() => JSON.parse(Buffer.from(bytes).toString()))
 }

@@ -1,5 +1,6 @@
 import { constants } from 'node:os'
 import { join } from 'node:path'
+import { orNull } from '../../../base/or-null.ts'
 import { answeringBrokers, type BrokerProcess } from '../../../cluster/brokers.ts'
 import { postponeSignals } from '../../../host/postponed-signals.ts'
 import { makeTemporaryFolder } from '../../../host/private-folder.ts'
@@ -101,12 +102,8 @@ export async function run(
 }
 
 function findLocalBrokers({ host, home }: Pick<Context, 'host' | 'home'>): BrokerProcess[] {
-  try {
-    return answeringBrokers(host, home)
-  } catch {
-    // The command's result doesn't depend on a home that can't be read.
-    return []
-  }
+  // The command's result doesn't depend on a home that can't be read.
+  return orNull(() => answeringBrokers(host, home)) ?? []
 }
 
 async function runCommand(

@@ -1,6 +1,7 @@
 /** Where each replica's log starts. `delete-records` only moves that, so segments keep deleted records. */
 import { dirname } from 'node:path'
 import { groupBy } from '../../../base/group-by.ts'
+import { orNull } from '../../../base/or-null.ts'
 import { runningProcess } from '../../../cluster/brokers.ts'
 import type { Home } from '../../../cluster/home.ts'
 import { clusterHost } from '../../../cluster/system-host.ts'
@@ -48,12 +49,8 @@ export async function findLogStarts(
 }
 
 function readStarts(logDirectory: string): Checkpoint {
-  try {
-    return readCheckpoint(clusterHost.disk, logDirectory, 'logStart')
-  } catch {
-    // A broker that can't read the file also starts each log at its first segment.
-    return new Map()
-  }
+  // A broker that can't read the file also starts each log at its first segment.
+  return orNull(() => readCheckpoint(clusterHost.disk, logDirectory, 'logStart')) ?? new Map()
 }
 
 /** As a debugging consumer, which a follower answers too. */

@@ -1,4 +1,6 @@
 /** Finds the nodes that a path names. Each part of the path may be a glob. */
+
+import { orNull } from '../../../base/or-null.ts'
 import type { Node } from './nodes.ts'
 
 export type Found = { readonly path: readonly string[]; readonly node: Node }
@@ -25,11 +27,7 @@ export const namesIn = (folder: Exclude<Node, string>): string[] => [...folder.k
 
 /** Understands `*`, `?`, `[a-c]`, `[!a]` and `{a,b}`. Null for a text that is no valid glob. */
 function globPattern(glob: string): RegExp | null {
-  try {
-    return new RegExp(`^${sourceOf(glob)}$`, 's')
-  } catch {
-    return null
-  }
+  return orNull(() => new RegExp(`^${sourceOf(glob)}$`, 's'))
 }
 
 function sourceOf(glob: string): string {

@@ -1,3 +1,5 @@
+import { succeeds } from '../../../base/or-null.ts'
+
 /**
  * The character classes of java.util.regex.Pattern, in JavaScript's syntax with the `v` flag. As in
  * Java without UNICODE_CHARACTER_CLASS, `\d`, `\s` and `\w` contain only ASCII characters.
@@ -53,12 +55,7 @@ export function propertyClass(name: string): string | undefined {
 }
 
 function isClass(text: string): boolean {
-  try {
-    new RegExp(`[${text}]`, 'v')
-    return true
-  } catch {
-    return false
-  }
+  return succeeds(() => new RegExp(`[${text}]`, 'v'))
 }
 
 /** One character, escaped so that it has no special meaning in any place. */

@@ -1,4 +1,6 @@
 /** Finds what a `$ref` names: in the schema itself, or in one that the registry refers to. */
+
+import { orNull } from '../../../base/or-null.ts'
 import {
   isJsonArray,
   isJsonObject,
@@ -152,9 +154,5 @@ function resolve(reference: string, base: string): string {
 const withoutFragment = (address: string): string => address.replace(/#.*/s, '')
 
 function decoded(fragment: string): string {
-  try {
-    return decodeURIComponent(fragment)
-  } catch {
-    return fragment
-  }
+  return orNull(() => decodeURIComponent(fragment)) ?? fragment
 }
