@@ -20,7 +20,7 @@ import type { AttachedCluster } from '../cluster/attached.ts'
 import { type Clock, pollUntil } from '../host/clock.ts'
 import { createDecoderFactory } from '../library/read.ts'
 import { alterFaults } from '../protocol/apis/alter-faults.ts'
-import { KafkaError } from '../protocol/errors.ts'
+import { ignoreKafkaError, KafkaError } from '../protocol/errors.ts'
 import { schemaTopicName } from '../protocol/names.ts'
 import { partitionName } from './judge/recording.ts'
 import { OutputReader } from './output-reader.ts'
@@ -212,15 +212,12 @@ export class TemporaryCluster {
    * fails, the timeouts still apply.
    */
   async expire(isDead: (memberOrTransactionalId: string) => boolean): Promise<void> {
-    const ignoreRefusal = (error: unknown) => {
-      if (!(error instanceof KafkaError)) throw error
-    }
     for (const id of (await this.#listOpenTransactions()).ids) {
-      if (isDead(id)) await fenceProducer(this.client, id).catch(ignoreRefusal)
+      if (isDead(id)) await fenceProducer(this.client, id).catch(ignoreKafkaError)
     }
     for (const member of await this.listMembers()) {
       if (isDead(member.memberId))
-        await removeMembers(this.client, member.group, [member]).catch(ignoreRefusal)
+        await removeMembers(this.client, member.group, [member]).catch(ignoreKafkaError)
     }
   }
 

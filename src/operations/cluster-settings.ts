@@ -30,7 +30,7 @@ import {
   patternTypes,
   wildcard,
 } from '../protocol/acls.ts'
-import { KafkaError } from '../protocol/errors.ts'
+import { ignoreKafkaError, KafkaError } from '../protocol/errors.ts'
 
 export type Configs = ReadonlyMap<string, string>
 export type Login = { readonly user: string; readonly mechanism: string }
@@ -216,11 +216,8 @@ export async function missingLogins(
   { wanted, suggest }: { wanted: readonly Login[]; suggest: Suggest },
 ): Promise<{ user: string; command: string }[]> {
   if (wanted.length === 0) return []
-  const present = await readLogins(cluster).catch((error) => {
-    // If the cluster does not tell its users, each may need a password.
-    if (error instanceof KafkaError) return []
-    throw error
-  })
+  // If the cluster does not tell its users, each may need a password.
+  const present = (await readLogins(cluster).catch(ignoreKafkaError)) ?? []
   const keys = new Set(present.map(({ user, mechanism }) => `${mechanism} ${user}`))
   return wanted
     .filter(({ user, mechanism }) => !keys.has(`${mechanism} ${user}`))

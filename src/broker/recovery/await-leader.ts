@@ -1,7 +1,7 @@
 /** Waits for a leader of the metadata quorum, on a node that can't open its own log. */
 import { zeroUuid } from '../../base/uuid.ts'
 import { type Clock, pause } from '../../host/clock.ts'
-import { KafkaError } from '../../protocol/errors.ts'
+import { ignoreKafkaError } from '../../protocol/errors.ts'
 import type { RaftResponse } from '../../raft/messages.ts'
 import type { Peers } from '../quorum/peers.ts'
 import { sendToPeer } from '../quorum/raft-client.ts'
@@ -44,12 +44,7 @@ export function awaitLeader(search: LeaderSearch): Promise<boolean> {
 }
 
 async function ask(search: LeaderSearch, to: number, epoch: number): Promise<RaftResponse | null> {
-  try {
-    return await askForEpoch(search, to, epoch)
-  } catch (error) {
-    if (error instanceof KafkaError) return null
-    throw error
-  }
+  return askForEpoch(search, to, epoch).catch(ignoreKafkaError)
 }
 
 /** Sends a fetch that changes nothing. Its response has the node's epoch. */

@@ -16,7 +16,7 @@ import {
 import { isClosedPipe, isFinal, ToolError } from '../../compat/tool-error.ts'
 import { formatCommand } from '../../inspect/connect-options.ts'
 import { describeError } from '../../protocol/describe-error.ts'
-import { KafkaError } from '../../protocol/errors.ts'
+import { ignoreKafkaError } from '../../protocol/errors.ts'
 import { readTargetOptions } from '../connect/target.ts'
 import { adminEvent } from '../output/log.ts'
 import { type Call, failureCode } from '../run/invocation.ts'
@@ -104,10 +104,6 @@ export async function listGroupNames(
   cluster: Cluster,
   filter: GroupFilter = {},
 ): Promise<string[]> {
-  try {
-    return (await listGroups(cluster, filter)).groups.map(({ groupId }) => groupId)
-  } catch (error) {
-    if (error instanceof KafkaError) return []
-    throw error
-  }
+  const listed = await listGroups(cluster, filter).catch(ignoreKafkaError)
+  return listed?.groups.map(({ groupId }) => groupId) ?? []
 }

@@ -1,5 +1,5 @@
 /** Reads and compares the fingerprints of clusters. */
-import { KafkaError } from '../../protocol/errors.ts'
+import { ignoreKafkaError } from '../../protocol/errors.ts'
 import { directoryIdsConfig, type Fingerprint } from '../../protocol/fingerprint.ts'
 import type { Cluster } from '../cluster.ts'
 import { orThrow } from '../result.ts'
@@ -11,10 +11,7 @@ const timeoutMs = 5000
 
 /** Null if the look-up is denied or late. */
 export async function readFingerprint(cluster: Cluster): Promise<Fingerprint | null> {
-  const asking = askFirstBroker(cluster).catch((error) => {
-    if (error instanceof KafkaError) return null
-    throw error
-  })
+  const asking = askFirstBroker(cluster).catch(ignoreKafkaError)
   const outcome = await within(cluster.settings.host.clock, timeoutMs, asking)
   return outcome.ended ? outcome.value : null
 }

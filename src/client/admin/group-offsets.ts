@@ -2,7 +2,7 @@
 import { deleteGroups as deleteGroupsApi } from '../../protocol/apis/delete-groups.ts'
 import { offsetCommit } from '../../protocol/apis/offset-commit.ts'
 import { offsetDelete } from '../../protocol/apis/offset-delete.ts'
-import { errorName, isErrorIn, KafkaError } from '../../protocol/errors.ts'
+import { errorName, ignoreKafkaError, isErrorIn, KafkaError } from '../../protocol/errors.ts'
 import type { Connection } from '../../wire/connection.ts'
 import type { Cluster } from '../cluster.ts'
 import {
@@ -133,11 +133,8 @@ export async function deleteGroups(
   const timedOut = new Set<string>()
 
   async function noteExisting(connection: Connection): Promise<void> {
-    try {
-      for (const { groupId } of await sendListGroups(connection)) existed.add(groupId)
-    } catch (error) {
-      if (!(error instanceof KafkaError)) throw error
-    }
+    const listed = await sendListGroups(connection).catch(ignoreKafkaError)
+    for (const { groupId } of listed ?? []) existed.add(groupId)
   }
 
   function toResult(groupId: string, errorCode: number): Result<null> {

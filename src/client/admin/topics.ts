@@ -5,7 +5,7 @@ import { zeroUuid } from '../../base/uuid.ts'
 import { createPartitions as createPartitionsApi } from '../../protocol/apis/create-partitions.ts'
 import { createTopics as createTopicsApi } from '../../protocol/apis/create-topics.ts'
 import { deleteTopics as deleteTopicsApi } from '../../protocol/apis/delete-topics.ts'
-import { errorName, KafkaError } from '../../protocol/errors.ts'
+import { errorName, ignoreKafkaError, KafkaError } from '../../protocol/errors.ts'
 import { topicNameFault } from '../../protocol/names.ts'
 import type { Cluster } from '../cluster.ts'
 import { failed, type Result, resultOf } from '../result.ts'
@@ -48,10 +48,7 @@ export async function listNamedOrAll(
 
 /** For a person who named a topic that does not exist. */
 export async function noSuchTopic(cluster: Cluster, topic: string): Promise<string> {
-  const topics = await listTopics(cluster).catch((error) => {
-    if (error instanceof KafkaError) return []
-    throw error
-  })
+  const topics = (await listTopics(cluster).catch(ignoreKafkaError)) ?? []
   return describeMissingName(
     'topic',
     topic,

@@ -8,7 +8,7 @@
  */
 import { uuidFrom } from '../../base/uuid.ts'
 import { consumerGroupHeartbeat } from '../../protocol/apis/consumer-group-heartbeat.ts'
-import { type ErrorName, KafkaError } from '../../protocol/errors.ts'
+import { type ErrorName, ignoreKafkaError, KafkaError } from '../../protocol/errors.ts'
 import type { ResponseOf } from '../../protocol/schema.ts'
 import type { Connection } from '../../wire/connection.ts'
 import type { Cluster } from '../cluster.ts'
@@ -174,11 +174,7 @@ export class ConsumerMember implements Membership {
     const { cache } = this.#cluster
     const areKnown = () => target.every(({ topicId }) => cache.nameOf(topicId) !== null)
     if (!areKnown()) {
-      try {
-        await this.#cluster.refresh()
-      } catch (error) {
-        if (!(error instanceof KafkaError)) throw error
-      }
+      await this.#cluster.refresh().catch(ignoreKafkaError)
       if (!areKnown()) {
         await new Promise<void>((resolve) => {
           const { clock } = this.#cluster.settings.host

@@ -8,7 +8,7 @@ import type { Cluster } from '../../client/cluster.ts'
 import type { TopicMetadata } from '../../client/metadata-cache.ts'
 import { keyOf, partitionKey } from '../../client/topic-partition.ts'
 import { within } from '../../client/within.ts'
-import { KafkaError } from '../../protocol/errors.ts'
+import { ignoreKafkaError, KafkaError } from '../../protocol/errors.ts'
 import { Denials } from '../denials.ts'
 import type { TopicEvidence } from './evidence.ts'
 import { lacksReplica, listOutOfSync, type Replicas } from './partitions.ts'
@@ -103,10 +103,7 @@ async function attempt<T>(
   timeoutMs: number,
   work: Promise<T>,
 ): Promise<T | null> {
-  const caught = work.catch((error) => {
-    if (error instanceof KafkaError) return null
-    throw error
-  })
+  const caught = work.catch(ignoreKafkaError)
   const outcome = await within(cluster.settings.host.clock, timeoutMs, caught)
   return outcome.ended ? outcome.value : null
 }

@@ -6,7 +6,7 @@ import { readFingerprint } from '../../client/admin/fingerprint.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { within } from '../../client/within.ts'
 import { HttpClient, HttpFailure } from '../../host/http-client.ts'
-import { type ErrorName, KafkaError } from '../../protocol/errors.ts'
+import { type ErrorName, ignoreKafkaError, KafkaError } from '../../protocol/errors.ts'
 import { type Answer, answer, refusalResponse } from '../core/answer.ts'
 import { fingerprintPath, hiddenTopicsPath } from '../core/extensions.ts'
 import { chooseType } from '../core/media-types.ts'
@@ -131,9 +131,7 @@ export class LiveRegistry {
 
   async #waitBriefly(reading: Promise<void>): Promise<void> {
     const { clock } = this.#cluster.settings.host
-    const isRead = reading.catch((error) => {
-      if (!(error instanceof KafkaError)) throw error
-    })
+    const isRead = reading.catch(ignoreKafkaError)
     await within(clock, readTimeoutMs, isRead)
   }
 

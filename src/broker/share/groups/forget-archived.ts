@@ -1,7 +1,7 @@
 /** Takes records off the brokers' lists of archived ones when their share state starts over. */
 import { pause } from '../../../host/clock.ts'
 import { forgetGivenUp } from '../../../protocol/apis/forget-given-up.ts'
-import { KafkaError } from '../../../protocol/errors.ts'
+import { ignoreKafkaError } from '../../../protocol/errors.ts'
 import type { Broker } from '../../broker.ts'
 import { answerForget } from '../partitions/deliveries.ts'
 
@@ -37,9 +37,9 @@ export async function forgetArchived(
   const calls = [...image.brokers]
     .filter(([id]) => id !== broker.id)
     .map(([id]) =>
-      shareStates.connections.call(id, forgetGivenUp, request, { timeoutMs }).catch((error) => {
-        if (!(error instanceof KafkaError)) throw error
-      }),
+      shareStates.connections
+        .call(id, forgetGivenUp, request, { timeoutMs })
+        .catch(ignoreKafkaError),
     )
   await Promise.race([Promise.all(calls), pause(clock, patienceMs)])
 }
