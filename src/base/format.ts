@@ -108,6 +108,12 @@ export function joinSome(words: readonly string[], shownMax = 10): string {
   return joinWords(more > 0 ? [...words.slice(0, shownMax), `${exactText(more)} more`] : words)
 }
 
+/** `a, b and 3 more`, but `a, b` if those are all. */
+export function listSome(words: readonly string[], shownMax: number): string {
+  const more = words.length - shownMax
+  return words.slice(0, shownMax).join(', ') + (more > 0 ? ` and ${more} more` : '')
+}
+
 /** `broker 1`, `brokers 1, 2 and 3` */
 export const nameBrokers = (ids: readonly number[]): string =>
   `${ids.length === 1 ? 'broker' : 'brokers'} ${joinWords(ids.map(String))}`

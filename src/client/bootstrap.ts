@@ -1,4 +1,5 @@
 import { isSocketPath } from '../base/socket-path.ts'
+import { splitCommas } from '../base/split-commas.ts'
 import type { Address } from '../host/net.ts'
 import { KafkaError } from '../protocol/errors.ts'
 
@@ -12,10 +13,7 @@ const portMax = 65535
 
 /** Parses `host:port`, `:port`, `[::1]:port` and paths of unix sockets, separated by commas. */
 export function parseBootstrap(text: string): Address[] {
-  const servers = text
-    .split(',')
-    .map((each) => each.trim())
-    .filter((each) => each !== '')
+  const servers = splitCommas(text)
   if (servers.length === 0) {
     throw new KafkaError(
       'INVALID_CONFIG',

@@ -28,6 +28,15 @@ export const requestTopics = <T extends TopicPartition, P>(
 ): { name: string; partitions: P[] }[] =>
   [...byTopic(items)].map(([name, list]) => ({ name, partitions: list.map(partitionOf) }))
 
+/** The partition numbers of each topic, as a request or an assignment lists them. */
+export const listByTopic = (
+  items: Iterable<TopicPartition>,
+): { topic: string; partitions: number[] }[] =>
+  [...byTopic(items)].map(([topic, list]) => ({
+    topic,
+    partitions: list.map(({ partition }) => partition),
+  }))
+
 export function comparePartitions(a: TopicPartition, b: TopicPartition): number {
   if (a.topic !== b.topic) return a.topic < b.topic ? -1 : 1
   return a.partition - b.partition

@@ -1,6 +1,7 @@
 /** The addresses of a home's brokers, from their properties files and the command line. */
 
 import { orNull } from '../base/or-null.ts'
+import { splitCommas } from '../base/split-commas.ts'
 import {
   advertisedAddress,
   hostAndPort,
@@ -32,7 +33,7 @@ export function addressIn(
   overrides?: Overrides,
 ): string {
   const properties = readSettings({ disk }, home, id, overrides)
-  const controllers = entries(properties.get('controller.listener.names') ?? 'CONTROLLER')
+  const controllers = splitCommas(properties.get('controller.listener.names') ?? 'CONTROLLER')
   const first = listListeners(properties).find(({ name }) => !controllers.includes(name))
   if (first === undefined) return ''
   return hostAndPort(advertisedAddress(first, listListeners(properties, 'advertised.listeners')))
@@ -164,18 +165,12 @@ export function findPortDistance(ports: readonly number[] | undefined, index: nu
 export const defaultListeners = 'PLAINTEXT://127.0.0.1:9092'
 
 const listenersIn = (settings: Settings): ListenerAddress[] =>
-  parseListeners('listeners', entries(settings.get('listeners') ?? defaultListeners))
+  parseListeners('listeners', splitCommas(settings.get('listeners') ?? defaultListeners))
 
 const withListeners = (text: string, listeners: readonly ListenerAddress[]): string =>
   withProperty(text, 'listeners', listeners.map(listenerText).join(','))
 
 /** Null if the broker will refuse the value. The broker then reports the reason. */
 function parsedOrNull(name: string, value: string | undefined): ListenerAddress[] | null {
-  return orNull(() => parseListeners(name, entries(value)))
+  return orNull(() => parseListeners(name, splitCommas(value)))
 }
-
-const entries = (value: string | undefined): string[] =>
-  (value ?? '')
-    .split(',')
-    .map((each) => each.trim())
-    .filter((each) => each !== '')

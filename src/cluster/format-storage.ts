@@ -1,5 +1,6 @@
 /** Formats the log directories of the node that a properties file describes. */
 import { loadProperties } from '../base/properties.ts'
+import { splitCommas } from '../base/split-commas.ts'
 import { uuidFrom } from '../base/uuid.ts'
 import { lookUpVariables } from '../broker/configs/properties-file.ts'
 import { parseBootstrapServers } from '../broker/configs/quorum-configs.ts'
@@ -62,11 +63,7 @@ async function readNode({ disk }: Pick<ClusterHost, 'disk'>, path: string, env: 
   if (disk.stat(path) === null) throw new ClusterError(`there is no file ${path}`)
   const written = loadProperties(disk.readFile(path), path)
   const properties = await lookUpVariables(written, env)
-  const listOf = (name: string) =>
-    (properties.get(name) ?? '')
-      .split(',')
-      .map((each) => each.trim())
-      .filter((each) => each !== '')
+  const listOf = (name: string) => splitCommas(properties.get(name))
   const id = properties.get('node.id') ?? properties.get('broker.id') ?? ''
   if (!/^\d+$/.test(id)) throw new ClusterError(`${path} has no node.id`)
   const named = listOf('log.dirs')

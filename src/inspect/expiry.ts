@@ -1,6 +1,6 @@
 /** What retention has deleted in a local cluster, and what it will delete after a grace period. */
 
-import { plural } from '../base/format.ts'
+import { listSome, plural } from '../base/format.ts'
 import { groupBy } from '../base/group-by.ts'
 import { requestAtAllBrokers } from '../client/admin/at-all-brokers.ts'
 import type { Cluster } from '../client/cluster.ts'
@@ -131,8 +131,7 @@ function countRecords(ranges: readonly Range[], reverted: ReadonlyMap<string, Re
 const namesMax = 10
 
 function listNames(kind: string, names: readonly string[]): string {
-  const more = names.length > namesMax ? ` and ${names.length - namesMax} more` : ''
-  return `${kind}${names.length === 1 ? '' : 's'} ${names.slice(0, namesMax).join(', ')}${more}`
+  return `${kind}${names.length === 1 ? '' : 's'} ${listSome(names, namesMax)}`
 }
 
 export function describeDue({ topics, groups, leftMs }: DueData): string {

@@ -2,6 +2,8 @@
  * The access control entries of a cluster, found by principal and resource. The time for a lookup
  * depends on the entries that apply to the resource, not on their total number.
  */
+
+import { getOrCreate } from '../base/get-or-create.ts'
 import { type Acl, everyUser, patternTypes, wildcard } from '../protocol/acls.ts'
 
 export class AclIndex {
@@ -33,11 +35,7 @@ export class AclIndex {
     this.remove(id)
     this.#byId.set(id, acl)
     patternsIn(this.#all, acl.resourceType).add(acl)
-    let types = this.#byPrincipal.get(acl.principal)
-    if (types === undefined) {
-      types = new Map()
-      this.#byPrincipal.set(acl.principal, types)
-    }
+    const types = getOrCreate(this.#byPrincipal, acl.principal, () => new Map())
     patternsIn(types, acl.resourceType).add(acl)
   }
 

@@ -3,6 +3,7 @@
  * value comes from the topic, a dynamic broker config, an override or a default: only its effect on
  * the records counts.
  */
+import { splitCommas } from '../base/split-commas.ts'
 
 /** Every config of a topic as one broker resolves it, such as DescribeConfigs returns them. */
 export type EffectiveConfigs = ReadonlyMap<string, string>
@@ -118,10 +119,7 @@ function comparePolicies(source: EffectiveConfigs, target: EffectiveConfigs): Di
 }
 
 export const parsePolicies = (configs: EffectiveConfigs): string[] =>
-  (configs.get('cleanup.policy') ?? 'delete')
-    .split(',')
-    .map((policy) => policy.trim())
-    .filter((policy) => policy !== '')
+  splitCommas(configs.get('cleanup.policy') ?? 'delete')
 
 /** `delete` removes nothing if both retention limits are off. */
 function findActivePolicies(configs: EffectiveConfigs): string[] {

@@ -1,3 +1,4 @@
+import { compareText } from '../../base/compare-names.ts'
 import { zeroUuid } from '../../base/uuid.ts'
 import type { Access } from '../../metadata/authorizer.ts'
 import type { PartitionImage } from '../../metadata/image.ts'
@@ -25,7 +26,7 @@ export default handler(describeTopicPartitions, (broker, request, call) => {
     access?.allows('DESCRIBE', 'TOPIC', name, { quiet: fetchesAll }) ?? true
   const all = fetchesAll ? [...topicsByName.keys()] : requested
   const left = all.filter((name) => name >= from)
-  const names = left.filter(isVisible).sort(byBytes)
+  const names = left.filter(isVisible).sort(compareText)
   // A topic that the client may not see has this error, whether it exists or not.
   const hidden = fetchesAll ? [] : left.filter((name) => !isVisible(name)).map(unauthorized)
   const page = (found: Topic[], topicName: string | null, partitionIndex: number): Response => ({
@@ -121,5 +122,3 @@ function describe(
     lastKnownElr: partition.lastKnownElr,
   }
 }
-
-const byBytes = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0)

@@ -1,5 +1,6 @@
 /** StreamsGroupHeartbeat and StreamsGroupDescribe (KIP-1071). */
 
+import { listSome } from '../../base/format.ts'
 import type {
   DescribeStreamsOutcome,
   StreamsHeartbeatEvent,
@@ -120,7 +121,7 @@ function createMissingTopics(broker: Broker, accepted: Accepted, call: Call): st
     const names = missingTopics.map(({ name }) => name)
     const refused = names.filter((name) => !access.allows('CREATE', 'TOPIC', name))
     if (refused.length > 0)
-      return `Unauthorized to CREATE on topics ${firstOf(refused, refusedNamedMax)}.`
+      return `Unauthorized to CREATE on topics ${listSome(refused, refusedNamedMax)}.`
   }
   const failures = missingTopics.flatMap(
     ({ name, partitions, replicationFactor, topicConfigs }) => {
@@ -134,7 +135,7 @@ function createMissingTopics(broker: Broker, accepted: Accepted, call: Call): st
       return failure === null ? [] : `${name} (${failure.slice(0, failureLengthMax)})`
     },
   )
-  return failures.length === 0 ? null : `Creation failed: ${firstOf(failures, failuresNamedMax)}.`
+  return failures.length === 0 ? null : `Creation failed: ${listSome(failures, failuresNamedMax)}.`
 }
 
 const brokerDefault = -1
@@ -142,11 +143,6 @@ const brokerDefault = -1
 const refusedNamedMax = 100
 const failuresNamedMax = 3
 const failureLengthMax = 2000
-
-function firstOf(texts: readonly string[], countMax: number): string {
-  const more = texts.length - countMax
-  return texts.slice(0, countMax).join(', ') + (more > 0 ? ` and ${more} more` : '')
-}
 
 export async function describe(
   broker: Broker,

@@ -1,6 +1,7 @@
 /** Keeps a command away from a cluster when its command line also points to another. */
 
 import { plainWord } from '../../base/shell-word.ts'
+import { splitCommas } from '../../base/split-commas.ts'
 import { terminalText } from '../../base/terminal-text.ts'
 import { isLocalAddress, normalizeAddress } from '../../cluster/addresses.ts'
 import { findHome, type Home } from '../../cluster/home.ts'
@@ -29,7 +30,7 @@ export function rejectOtherCluster(
   for (const name of names) {
     for (const [source, settings] of readSettings(name, options, machine)) {
       for (const setting of listAddressSettings(settings)) {
-        const addresses = splitAddresses(settings.get(setting) ?? '')
+        const addresses = splitCommas(settings.get(setting) ?? '')
         if (addresses.every((address) => isLocalAddress(clusterHost, home, address))) continue
         const list = addresses.join(',')
         const option =
@@ -58,7 +59,7 @@ export function rejectOtherCredentials(
 ): void {
   for (const [source, settings] of names.flatMap((name) => readSettings(name, options, machine))) {
     const addresses = listAddressSettings(settings).flatMap((setting) =>
-      splitAddresses(settings.get(setting)!),
+      splitCommas(settings.get(setting)!),
     )
     const list = addresses.join(',')
     if (list === '' || shareAddress(list, profile.addresses)) continue
@@ -71,19 +72,13 @@ export function rejectOtherCredentials(
   }
 }
 
-const splitAddresses = (list: string): string[] =>
-  list
-    .split(',')
-    .map((address) => address.trim())
-    .filter((address) => address !== '')
-
 export function shareAddress(list: string, other: string): boolean {
-  const others = splitAddresses(other).map(normalizeAddress)
-  return splitAddresses(list).some((address) => others.includes(normalizeAddress(address)))
+  const others = splitCommas(other).map(normalizeAddress)
+  return splitCommas(list).some((address) => others.includes(normalizeAddress(address)))
 }
 
 export function namesLocalCluster(list: string, home: Home): boolean {
-  const addresses = splitAddresses(list)
+  const addresses = splitCommas(list)
   return addresses.some((address) => isLocalAddress(clusterHost, home, address))
 }
 

@@ -1,4 +1,6 @@
 /** How every command reports the parts of an answer that the cluster didn't give. */
+
+import { listSome } from '../../base/format.ts'
 import { groupBy } from '../../base/group-by.ts'
 import { type Gap, toGap } from '../../client/unavailable.ts'
 import { KafkaError } from '../../protocol/errors.ts'
@@ -30,8 +32,7 @@ export function describeMissing(missing: readonly Missing[]): string[] {
     const first = alike[0]!.message
     const message = alike.every((other) => other.message === first) ? first : cause
     const names = [...new Set(alike.map(formatSubject))]
-    const rest = names.length > namesMax ? ` and ${names.length - namesMax} more` : ''
-    return `no answer for ${names.slice(0, namesMax).join(', ')}${rest}: ${message}`
+    return `no answer for ${listSome(names, namesMax)}: ${message}`
   })
   if (lines.length <= linesMax) return lines
   return [...lines.slice(0, linesMax), `and ${lines.length - linesMax} more problems`]

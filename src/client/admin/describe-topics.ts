@@ -1,4 +1,6 @@
 /** Describes topics with their partitions, in pages if the broker supports that (KIP-966). */
+
+import { compareText } from '../../base/compare-names.ts'
 import { zeroUuid } from '../../base/uuid.ts'
 import { describeTopicPartitions } from '../../protocol/apis/describe-topic-partitions.ts'
 import { metadata } from '../../protocol/apis/metadata.ts'
@@ -40,7 +42,8 @@ export async function describeTopics(
   { timeoutMs }: TimeoutOption = {},
 ): Promise<Map<string, Result<TopicDescription>>> {
   const call = { callName: 'describeTopics', timeoutMs }
-  const sorted = [...new Set(names)].filter((name) => name !== '').sort(byCodeUnit)
+  // Kafka's brokers sort names as Java does, and the cursor depends on this order.
+  const sorted = [...new Set(names)].filter((name) => name !== '').sort(compareText)
   const described = await cluster.requestEach(call, sorted, async (left, attempt) => {
     const connection = await cluster.any()
     attempt.begin()
@@ -49,11 +52,6 @@ export async function describeTopics(
       : inPortions(left, topicsPerRequest, (portion) => describePaged(connection, portion))
   })
   return names.includes('') ? new Map([['', failed(unnamedTopic())], ...described]) : described
-}
-
-/** Kafka's brokers sort names as Java does, and the cursor depends on this order. */
-function byCodeUnit(a: string, b: string): number {
-  return a < b ? -1 : a > b ? 1 : 0
 }
 
 type Page = ResponseOf<typeof describeTopicPartitions>

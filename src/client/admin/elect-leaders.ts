@@ -2,7 +2,7 @@ import { electLeaders as electApi } from '../../protocol/apis/elect-leaders.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import type { Cluster } from '../cluster.ts'
 import { ensureNone, type Result, resultOf } from '../result.ts'
-import { byTopic, type TopicPartition } from '../topic-partition.ts'
+import { listByTopic, type TopicPartition } from '../topic-partition.ts'
 import type { TimeoutOption } from './topics.ts'
 
 /** As numbered in ElectLeaders (KIP-460). */
@@ -30,13 +30,7 @@ export async function electLeaders(
       }
       const response = await connection.call(electApi, {
         ...(hasTypes ? { electionType: electionTypes[type] } : {}),
-        topicPartitions:
-          partitions === null
-            ? null
-            : [...byTopic(partitions)].map(([topic, list]) => ({
-                topic,
-                partitions: list.map(({ partition }) => partition),
-              })),
+        topicPartitions: partitions === null ? null : listByTopic(partitions),
         timeoutMs: Math.ceil(attempt.leftMs),
       })
       ensureNone(response.errorCode)

@@ -3,7 +3,12 @@ import { describeLogDirs as describeApi } from '../../protocol/apis/describe-log
 import { code, type KafkaError } from '../../protocol/errors.ts'
 import type { Cluster } from '../cluster.ts'
 import { ensureNone, type Result, resultOf } from '../result.ts'
-import { byTopic, partitionKey, requestTopics, type TopicPartition } from '../topic-partition.ts'
+import {
+  listByTopic,
+  partitionKey,
+  requestTopics,
+  type TopicPartition,
+} from '../topic-partition.ts'
 import type { TimeoutOption } from './topics.ts'
 
 export type ReplicaInDir = TopicPartition & {
@@ -75,12 +80,7 @@ export async function describeLogDirs(
 ): Promise<LogDir[]> {
   const call = { callName: 'describeLogDirs', timeoutMs }
   return cluster.withConnection(call, findBroker(cluster, brokerId), async (connection) => {
-    const topics =
-      of &&
-      [...byTopic(of)].map(([topic, list]) => ({
-        topic,
-        partitions: list.map(({ partition }) => partition),
-      }))
+    const topics = of && listByTopic(of)
     const response = await connection.call(describeApi, { topics })
     ensureNone(response.errorCode)
     return response.results.map((directory) => {

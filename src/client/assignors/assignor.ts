@@ -1,4 +1,6 @@
 /** The assignors of the classic protocol. The leader of a group runs one for all members. */
+
+import { compareText } from '../../base/compare-names.ts'
 import type { TopicPartition } from '../topic-partition.ts'
 
 export type GroupMember = {
@@ -39,11 +41,6 @@ export function compareMembers(a: GroupMember, b: GroupMember): number {
   if (a.groupInstanceId !== null) return -1
   if (b.groupInstanceId !== null) return 1
   return compareText(a.memberId, b.memberId)
-}
-
-/** As Java compares strings: by UTF-16 code units. */
-export function compareText(a: string, b: string): number {
-  return a < b ? -1 : a > b ? 1 : 0
 }
 
 export function emptyAssignments(members: readonly GroupMember[]): Assignments {

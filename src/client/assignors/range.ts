@@ -5,12 +5,13 @@
  * assigned alike, so that a member gets the same partition numbers of all of them, which joins of
  * these topics need.
  */
+
+import { compareText } from '../../base/compare-names.ts'
 import { groupBy } from '../../base/group-by.ts'
 import {
   type Assignments,
   type Assignor,
   compareMembers,
-  compareText,
   emptyAssignments,
   type GroupMember,
   type GroupTopics,

@@ -1,8 +1,8 @@
+import { compareText } from '../../base/compare-names.ts'
 import {
   type Assignments,
   type Assignor,
   compareMembers,
-  compareText,
   emptyAssignments,
   type GroupMember,
   type GroupTopics,

@@ -3,8 +3,10 @@
  * Kafka's `AbstractStickyAssignor`. Each member keeps its partitions up to its quota, and the
  * others are given to the members in turn. Quotas differ by one at most.
  */
+
+import { compareText } from '../../base/compare-names.ts'
 import { keyOf, type TopicPartition } from '../topic-partition.ts'
-import { type Assignments, compareText, type GroupMember, type GroupTopics } from './assignor.ts'
+import type { Assignments, GroupMember, GroupTopics } from './assignor.ts'
 import type { Claims } from './claims.ts'
 import { type Racks, racksOf } from './racks.ts'
 

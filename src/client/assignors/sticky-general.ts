@@ -3,8 +3,10 @@
  * Kafka's `AbstractStickyAssignor`. New partitions go to the subscriber with the fewest partitions.
  * Then partitions move one by one to members with fewer, as long as that improves the balance.
  */
+
+import { compareText } from '../../base/compare-names.ts'
 import { keyOf, partitionKey, type TopicPartition } from '../topic-partition.ts'
-import { type Assignments, compareText, type GroupMember, type GroupTopics } from './assignor.ts'
+import type { Assignments, GroupMember, GroupTopics } from './assignor.ts'
 import type { Claims } from './claims.ts'
 
 class State {

@@ -16,7 +16,7 @@ import type { Connection } from '../../wire/connection.ts'
 import type { Assignor, GroupMember, GroupTopics } from '../assignors/assignor.ts'
 import type { Cluster } from '../cluster.ts'
 import { ensureNone } from '../result.ts'
-import { byTopic, type TopicPartition } from '../topic-partition.ts'
+import { listByTopic, type TopicPartition } from '../topic-partition.ts'
 
 export const protocolType = 'consumer'
 
@@ -105,7 +105,7 @@ function subscriptionFor(assignor: Assignor, joining: Joining): Uint8Array {
   return encodeSubscription({
     topics,
     userData: assignor.userData?.(owned, generation) ?? null,
-    ownedPartitions: assignor.isCooperative ? grouped(owned) : [],
+    ownedPartitions: assignor.isCooperative ? listByTopic(owned) : [],
     generationId: generation,
     rackId: rack === '' ? null : rack,
   })
@@ -137,7 +137,7 @@ function assignmentsOf(response: JoinResponse, assignor: Assignor, topics: Group
   const members = response.members.map(memberOf)
   return [...assignor.assign(topics, members)].map(([memberId, partitions]) => ({
     memberId,
-    assignment: encodeAssignment({ assignedPartitions: grouped(partitions) }),
+    assignment: encodeAssignment({ assignedPartitions: listByTopic(partitions) }),
   }))
 }
 
@@ -176,13 +176,6 @@ async function sync(
   )
   ensureNone(response.errorCode)
   return flat(decodeAssignment(response.assignment).assignedPartitions)
-}
-
-function grouped(partitions: readonly TopicPartition[]) {
-  return [...byTopic(partitions)].map(([topic, list]) => ({
-    topic,
-    partitions: list.map(({ partition }) => partition),
-  }))
 }
 
 function flat(topics: readonly { topic: string; partitions: readonly number[] }[]) {

@@ -1,5 +1,6 @@
 /** Applies the records of the consumer protocol to a group. */
 import { unreachable } from '../../base/assert.ts'
+import { getOrCreate } from '../../base/get-or-create.ts'
 import type { ConsumerRecord } from '../records.ts'
 import { ownedFrom, setFrom } from './partitions.ts'
 import {
@@ -114,11 +115,7 @@ function applyCurrent(
 
 function claim(group: ConsumerGroup, memberId: string, partitions: OwnedPartitions): void {
   for (const [topicId, epochs] of partitions) {
-    let holders = group.holders.get(topicId)
-    if (holders === undefined) {
-      holders = new Map()
-      group.holders.set(topicId, holders)
-    }
+    const holders = getOrCreate(group.holders, topicId, () => new Map())
     for (const partition of epochs.keys()) holders.set(partition, memberId)
   }
 }

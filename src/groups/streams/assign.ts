@@ -2,7 +2,10 @@
  * The sticky task assignor of streams groups (KIP-1071). Tasks stay where their state is, as far as
  * the members are loaded equally.
  */
+
+import { getOrCreate } from '../../base/get-or-create.ts'
 import { groupBy } from '../../base/group-by.ts'
+import { lastWhere } from '../../base/last-where.ts'
 import type { TaskOffset } from './state.ts'
 import type { Tasks } from './tasks.ts'
 
@@ -144,10 +147,7 @@ function ownersOf(workers: readonly Worker[], role: 'active' | 'standby'): Owner
   for (const worker of workers) {
     for (const [subtopologyId, partitions] of worker.previous[role]) {
       for (const partition of partitions) {
-        const key = keyOf({ subtopologyId, partition })
-        const known = owners.get(key)
-        if (known === undefined) owners.set(key, [worker])
-        else known.push(worker)
+        getOrCreate(owners, keyOf({ subtopologyId, partition }), () => []).push(worker)
       }
     }
   }
@@ -186,12 +186,7 @@ function spread(
   workers: readonly Worker[],
   assign: (worker: Worker, task: Task) => void,
 ): void {
-  const byHost = new Map<Process, Worker[]>()
-  for (const worker of [...workers].sort(compareLoad)) {
-    const threads = byHost.get(worker.host)
-    if (threads === undefined) byHost.set(worker.host, [worker])
-    else threads.push(worker)
-  }
+  const byHost = groupBy([...workers].sort(compareLoad), ({ host }) => host)
   const processes = [...byHost.values()]
   for (const task of tasks) {
     const key = keyOf(task)
@@ -206,13 +201,8 @@ function spread(
 }
 
 function insertSorted<T>(items: T[], item: T, compare: (a: T, b: T) => number): void {
-  let [low, high] = [0, items.length]
-  while (low < high) {
-    const middle = (low + high) >>> 1
-    if (compare(items[middle]!, item) < 0) low = middle + 1
-    else high = middle
-  }
-  items.splice(low, 0, item)
+  const before = lastWhere(items.length, (index) => compare(items[index]!, item) < 0)
+  items.splice(before + 1, 0, item)
 }
 
 const loadOf = ({ tasks, memberCount }: Process): number => tasks.size / memberCount

@@ -1,9 +1,11 @@
 /** The partitions that tasks read, for the history of a group and for interactive queries. */
+
+import { groupBy } from '../../base/group-by.ts'
 import type { PartitionSet } from '../consumer/assign/assignor.ts'
 import type { OwnedPartitions } from '../consumer/state.ts'
 import type { Topics } from '../world.ts'
 import type { EndpointPartitions } from './events.ts'
-import type { Member, StreamsGroup } from './state.ts'
+import type { StreamsGroup } from './state.ts'
 import { inputsOf } from './topology.ts'
 
 type TaskSet = PartitionSet | OwnedPartitions
@@ -33,14 +35,8 @@ export function partitionsOfTasks({ topology }: StreamsGroup, topics: Topics) {
 
 /** The threads of a process share an endpoint. It is listed once, with the tasks of all. */
 export function partitionsByEndpoint(group: StreamsGroup, topics: Topics): EndpointPartitions[] {
-  const byEndpoint = new Map<string, Member[]>()
-  for (const member of group.members.values()) {
-    if (member.endpoint === null) continue
-    const key = `${member.endpoint.port} ${member.endpoint.host}`
-    const known = byEndpoint.get(key)
-    if (known === undefined) byEndpoint.set(key, [member])
-    else known.push(member)
-  }
+  const listening = [...group.members.values()].filter(({ endpoint }) => endpoint !== null)
+  const byEndpoint = groupBy(listening, ({ endpoint }) => `${endpoint!.port} ${endpoint!.host}`)
   const partitionsOf = partitionsOfTasks(group, topics)
   return [...byEndpoint.values()].map((members) => ({
     userEndpoint: members[0]!.endpoint!,

@@ -6,6 +6,7 @@
 import { closeSync, existsSync, openSync } from 'node:fs'
 import { join } from 'node:path'
 import { deferred } from '../../base/deferred.ts'
+import { getOrCreate } from '../../base/get-or-create.ts'
 import { orNull } from '../../base/or-null.ts'
 import { terminalText } from '../../base/terminal-text.ts'
 import { pause, systemClock } from '../clock.ts'
@@ -44,9 +45,7 @@ const checkMasterMs = 1000
 const supervisors = new Map<string, SshSupervisor>()
 
 export function findSupervisor(destination: string): SshSupervisor {
-  const supervisor = supervisors.get(destination) ?? new SshSupervisor(destination)
-  supervisors.set(destination, supervisor)
-  return supervisor
+  return getOrCreate(supervisors, destination, () => new SshSupervisor(destination))
 }
 
 let isStopping = false

@@ -3,11 +3,11 @@
  * in its name.
  */
 import { ascending } from '../../base/bigint.ts'
+import { lastWhere } from '../../base/last-where.ts'
 import type { Disk } from '../../host/disk.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import { decodeProducerSnapshot, encodeProducerSnapshot } from '../../protocol/records/files.ts'
 import { deletedSuffix, offsetName, snapshotSuffix } from '../directories/names.ts'
-import { lastWhere } from '../segments/entry-file.ts'
 import type { ProducerState } from './producer-state.ts'
 
 export class ProducerSnapshots {

@@ -1,5 +1,6 @@
 import { int32At, setInt32 } from '../../base/bytes.ts'
-import { EntryFile, lastWhere } from './entry-file.ts'
+import { lastWhere } from '../../base/last-where.ts'
+import { EntryFile } from './entry-file.ts'
 import type { OpenFiles } from './open-files.ts'
 
 //  0                4          8

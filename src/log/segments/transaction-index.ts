@@ -1,7 +1,7 @@
 import { int16At, int64At, setInt16, setInt64 } from '../../base/bytes.ts'
 import { crc32c } from '../../base/checksum.ts'
+import { lastWhere } from '../../base/last-where.ts'
 import { KafkaError } from '../../protocol/errors.ts'
-import { lastWhere } from './entry-file.ts'
 import type { OpenFiles, PooledFile } from './open-files.ts'
 
 //  0           2            10            18           26                 34

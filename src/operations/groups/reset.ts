@@ -1,5 +1,6 @@
 /** Changes the committed offsets of a group, after a preview. */
 
+import { listSome } from '../../base/format.ts'
 import { trimHost } from '../../base/host-name.ts'
 import type { GroupDescription, MemberDescription } from '../../client/admin/describe-groups.ts'
 import { alterGroupOffsets } from '../../client/admin/group-offsets.ts'
@@ -166,11 +167,10 @@ function refusalOf(description: GroupDescription | null): string | null {
   if (description === null) return null
   const { state, members } = description
   if (state === 'Empty' || state === 'Dead') return null
-  const names = members.slice(0, namesMax).map(nameOf)
-  const more = members.length > namesMax ? ` and ${members.length - namesMax} more` : ''
+
   return members.length === 0
     ? `The group is ${state}. You can reset its offsets only when it has no active members.`
-    : `Stop its members first: ${names.join(', ')}${more}.`
+    : `Stop its members first: ${listSome(members.map(nameOf), namesMax)}.`
 }
 
 const nameOf = ({ clientId, host }: MemberDescription): string => `${clientId} on ${trimHost(host)}`

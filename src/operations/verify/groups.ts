@@ -1,6 +1,7 @@
 /** Checks that each group has the same next record on both sides. */
 import { plural } from '../../base/format.ts'
 import { groupBy } from '../../base/group-by.ts'
+import { lastWhere } from '../../base/last-where.ts'
 import { groupOffsets } from '../../client/admin/group-offsets.ts'
 import { listGroups } from '../../client/admin/list-groups.ts'
 import { shareGroupOffsets } from '../../client/admin/share-groups.ts'
@@ -127,12 +128,5 @@ function describeProblem(
   return copy.metadata === original.metadata ? null : 'has different offset metadata'
 }
 
-function countBefore(offsets: Float64Array, limit: bigint): number {
-  let [low, high] = [0, offsets.length]
-  while (low < high) {
-    const middle = (low + high) >>> 1
-    if (offsets[middle]! < limit) low = middle + 1
-    else high = middle
-  }
-  return low
-}
+const countBefore = (offsets: Float64Array, limit: bigint): number =>
+  lastWhere(offsets.length, (index) => offsets[index]! < limit) + 1

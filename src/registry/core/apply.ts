@@ -1,4 +1,6 @@
 /** Applies a `_schemas` record to the state, both live and on replay. */
+
+import { getOrCreate } from '../../base/get-or-create.ts'
 import { schemaGuid } from '../../schemas/guid.ts'
 import type { RegistryRecord, SchemaVersion } from './records.ts'
 import { forget, remember } from './remembered.ts'
@@ -125,12 +127,3 @@ const getContextIds = (state: RegistryState, subject: string): ContextIds =>
 
 const listReferencedVersions = ({ subject, references }: StoredSchema): Set<string> =>
   new Set(references.map((each) => versionKey(resolveSubject(subject, each.subject), each.version)))
-
-function getOrCreate<K, V>(map: Map<K, V>, key: K, create: () => V): V {
-  let value = map.get(key)
-  if (value === undefined) {
-    value = create()
-    map.set(key, value)
-  }
-  return value
-}

@@ -1,3 +1,5 @@
+import type { StateBatch } from '../state/batches.ts'
+
 /** The ids are those of the share state. `archiving` records wait for their dead letters. */
 export const recordStates = {
   available: 0,
@@ -78,12 +80,7 @@ export interface ExhaustedRecords {
 }
 
 /** As the share state has it. Offsets without a batch were never acknowledged or released. */
-export interface StoredBatch {
-  readonly firstOffset: bigint
-  readonly lastOffset: bigint
-  readonly deliveryState: number
-  readonly deliveryCount: number
-}
+export type StoredBatch = StateBatch
 
 export const offsetAt = ({ base }: SharePartition, offset: number): bigint => base + BigInt(offset)
 

@@ -2,19 +2,12 @@
  * How other parts of the broker use the state of share partitions (KIP-932). The share coordinator
  * of a key keeps its state in `__share_group_state`. It may be this broker or another one.
  */
+import type { StateBatch } from '../../../shares/state/batches.ts'
 
 export interface ShareStateKey {
   readonly groupId: string
   readonly topicId: string
   readonly partition: number
-}
-
-/** Records of a share partition that have the same state and delivery count. */
-export interface ShareStateBatch {
-  readonly firstOffset: bigint
-  readonly lastOffset: bigint
-  readonly deliveryState: number
-  readonly deliveryCount: number
 }
 
 export interface ShareStateResult {
@@ -37,7 +30,7 @@ export interface SharePersister {
     ShareStateResult & {
       readonly stateEpoch: number
       readonly startOffset: bigint
-      readonly batches: readonly ShareStateBatch[]
+      readonly batches: readonly StateBatch[]
     }
   >
   /** Merges the batches into those that the key has. */
@@ -48,7 +41,7 @@ export interface SharePersister {
       readonly leaderEpoch: number
       readonly startOffset: bigint
       readonly deliveryCompleteCount: number
-      readonly batches: readonly ShareStateBatch[]
+      readonly batches: readonly StateBatch[]
     },
   ): Promise<ShareStateResult>
   delete(key: ShareStateKey): Promise<ShareStateResult>

@@ -3,7 +3,7 @@ import { shareGroupOffsets } from '../../../client/admin/share-groups.ts'
 import { orThrow } from '../../../client/result.ts'
 import type { ShareConsumer } from '../../../client/share-consumer.ts'
 import type { Cancel } from '../../../host/clock.ts'
-import { KafkaError } from '../../../protocol/errors.ts'
+import { ignoreKafkaError } from '../../../protocol/errors.ts'
 import { rewindCommand } from '../../connect/share-consumer.ts'
 import type { Options } from '../../options/options.ts'
 import type { Machine } from '../../run/machine.ts'
@@ -25,11 +25,8 @@ export function reportWait(waiting: Waiting, machine: Machine): Cancel {
   const { clock, stderr } = machine
   const look = async () => {
     if (hasRecords() || consumer.assignment().length === 0) return
-    const skipped = await skippedRecords(waiting).catch((error) => {
-      // The consumer itself reports what it cannot reach.
-      if (error instanceof KafkaError) return null
-      throw error
-    })
+    // The consumer itself reports what it cannot reach.
+    const skipped = await skippedRecords(waiting).catch(ignoreKafkaError)
     if (skipped === null || hasRecords()) return
     if (skipped === 0n) return stderr.write('waiting for records; press Ctrl-C to stop\n')
     const them = skipped === 1n ? 'the existing record' : `the ${skipped} existing records`

@@ -1,4 +1,4 @@
-import { capitalize, exactText, joinWords, plural } from '../../../base/format.ts'
+import { capitalize, joinSome, plural } from '../../../base/format.ts'
 import { groupBy } from '../../../base/group-by.ts'
 import {
   type Elected,
@@ -71,9 +71,8 @@ function summarize(results: readonly Elected[]): string[] {
     return outcome(elected) === 'valid' ? 'already the leader' : `failed with ${result.error.error}`
   }
   return [...groupBy(results, describe)].map(([text, alike]) => {
-    const names = alike.toSorted(comparePartitions).slice(0, namesMax).map(keyOf)
-    const more = alike.length > namesMax ? [`${exactText(alike.length - namesMax)} more`] : []
-    return `${joinWords([...names, ...more])}: ${text}`
+    const names = alike.toSorted(comparePartitions).map(keyOf)
+    return `${joinSome(names, namesMax)}: ${text}`
   })
 }
 

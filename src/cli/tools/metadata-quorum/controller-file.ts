@@ -1,5 +1,6 @@
 /** Reads a controller's configuration file, to add the controller to the quorum as a voter. */
 import { join } from 'node:path'
+import { splitCommas } from '../../../base/split-commas.ts'
 import type { Endpoint, Voter } from '../../../client/admin/quorum.ts'
 import { ToolError } from '../../../compat/tool-error.ts'
 import { readProperties } from '../../connect/settings/file.ts'
@@ -53,20 +54,17 @@ function metaProperties(directory: string): Properties {
 
 function endpointsOf(properties: Properties): Endpoint[] {
   const listeners = new Map(
-    items(properties.get('advertised.listeners') ?? properties.get('listeners')).map((text) => {
-      const [, name = '', host = '', port = ''] = /^(.*):\/\/\[?([^\]]*)\]?:(\d+)$/.exec(text) ?? []
-      return [name, { name, host: host === '' ? 'localhost' : host, port: Number(port) }]
-    }),
+    splitCommas(properties.get('advertised.listeners') ?? properties.get('listeners')).map(
+      (text) => {
+        const [, name = '', host = '', port = ''] =
+          /^(.*):\/\/\[?([^\]]*)\]?:(\d+)$/.exec(text) ?? []
+        return [name, { name, host: host === '' ? 'localhost' : host, port: Number(port) }]
+      },
+    ),
   )
-  return items(properties.get('controller.listener.names')).map((name) => {
+  return splitCommas(properties.get('controller.listener.names')).map((name) => {
     const found = listeners.get(name)
     if (found !== undefined) return found
     throw new ToolError(`Cannot find information about controller listener name: ${name}`)
   })
 }
-
-const items = (text = '') =>
-  text
-    .split(',')
-    .map((each) => each.trim())
-    .filter((each) => each !== '')

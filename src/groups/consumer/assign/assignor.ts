@@ -1,4 +1,5 @@
 /** The input and output of the server-side assignors (KIP-848). */
+import { getOrCreate } from '../../../base/get-or-create.ts'
 
 /** Topic id → partitions. */
 export type PartitionSet = ReadonlyMap<string, ReadonlySet<number>>
@@ -43,9 +44,7 @@ export function subscribersOf(
   const subscribers = new Map<string, string[]>()
   for (const id of ids) {
     for (const topicId of members.get(id)!.topicIds) {
-      const known = subscribers.get(topicId)
-      if (known === undefined) subscribers.set(topicId, [id])
-      else known.push(id)
+      getOrCreate(subscribers, topicId, () => []).push(id)
     }
   }
   return subscribers

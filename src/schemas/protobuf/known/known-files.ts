@@ -1,3 +1,4 @@
+import { getOrCreate } from '../../../base/get-or-create.ts'
 import { parseProtoFile } from '../syntax/parse-file.ts'
 import type { ProtoFile } from '../syntax/tree.ts'
 import { confluentFiles } from './confluent.ts'
@@ -20,7 +21,5 @@ const parsed = new Map<string, ProtoFile>()
 export function knownFile(path: string): ProtoFile | undefined {
   const text = texts.get(path)
   if (text === undefined) return undefined
-  const file = parsed.get(path) ?? parseProtoFile(text)
-  parsed.set(path, file)
-  return file
+  return getOrCreate(parsed, path, () => parseProtoFile(text))
 }
