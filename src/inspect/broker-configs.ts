@@ -1,5 +1,5 @@
 /** The configs that are in force on a running broker of the local cluster. */
-import { type ConfigEntry, describeConfigs } from '../client/admin/configs.ts'
+import { type ConfigEntry, describeResource } from '../client/admin/configs.ts'
 import { Cluster } from '../client/cluster.ts'
 import { orThrow } from '../client/result.ts'
 import { within } from '../client/within.ts'
@@ -34,7 +34,7 @@ export function readRunningConfigs(
 ): Promise<RunningConfigs | null> {
   return askBroker(broker, timeoutMs, async (cluster) => {
     const resource = { type: 'broker', name: String(broker.id) } as const
-    const described = await describeConfigs(cluster, [resource], {
+    const described = await describeResource(cluster, resource, {
       includeSynonyms: true,
       ...(names && { names }),
     })
@@ -45,7 +45,7 @@ export function readRunningConfigs(
       ['allow.everyone.if.no.acl.found', allowsWithoutAcl?.toString()],
     ])
     return new Map(
-      orThrow(described.get(resource)!).map((entry) => [
+      orThrow(described).map((entry) => [
         entry.name,
         { ...entry, value: entry.value ?? known.get(entry.name) ?? null },
       ]),

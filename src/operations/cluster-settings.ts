@@ -6,6 +6,7 @@
 import { createAcls, describeAcls } from '../client/admin/acls.ts'
 import {
   describeConfigs,
+  describeResource,
   incrementalAlterConfigs,
   listConfigResources,
 } from '../client/admin/configs.ts'
@@ -71,7 +72,7 @@ export const allBrokers: Resource = { type: 'broker', name: '' }
 
 /** The configurations that are set for all brokers. Secrets have no value, and are left out. */
 export async function readBrokerConfigs(cluster: Cluster): Promise<Configs> {
-  const entries = orThrow((await describeConfigs(cluster, [allBrokers])).get(allBrokers)!)
+  const entries = orThrow(await describeResource(cluster, allBrokers))
   return new Map(entries.flatMap(({ name, value }) => (value === null ? [] : [[name, value]])))
 }
 

@@ -1,7 +1,7 @@
 /** Makes the replicas of Jackdaw's own topics, and their minimum ISR, follow a local cluster's size. */
 import { joinWords, plural } from '../base/format.ts'
 import { describeCluster, listPartitionReassignments } from '../client/admin/cluster.ts'
-import { describeConfigs, incrementalAlterConfigs } from '../client/admin/configs.ts'
+import { describeResource, incrementalAlterConfigs } from '../client/admin/configs.ts'
 import { describeTopics } from '../client/admin/describe-topics.ts'
 import type { Cluster } from '../client/cluster.ts'
 import { findCoordinators } from '../client/coordinators.ts'
@@ -223,10 +223,9 @@ async function changeMinInSync(
   { from, to, model, warn }: { from: number; to: number; model: BrokerProcess; warn: Warn },
 ): Promise<void> {
   const resource = { type: 'topic', name: topic } as const
-  const described = await askBroker(model, askTimeoutMs, async (asked) => {
-    const results = await describeConfigs(asked, [resource], { names: [minInSyncConfig] })
-    return orThrow(results.get(resource)!)
-  })
+  const described = await askBroker(model, askTimeoutMs, async (asked) =>
+    orThrow(await describeResource(asked, resource, { names: [minInSyncConfig] })),
+  )
   if (described === null) {
     return warn(`${topic} keeps its ${minInSyncConfig}, because the cluster doesn't describe it`, [
       ['topics', 'alter', topic, '--config', `${minInSyncConfig}=${to}`],

@@ -1,7 +1,7 @@
 /** Deletes a topic or its records, and adds partitions to it, if it's still the one that was shown. */
 
 import { zeroUuid } from '../base/uuid.ts'
-import { describeConfigs } from '../client/admin/configs.ts'
+import { readCleanupPolicy } from '../client/admin/configs.ts'
 import { deleteRecords } from '../client/admin/offsets.ts'
 import { createPartitions, deleteTopics } from '../client/admin/topics.ts'
 import type { Cluster } from '../client/cluster.ts'
@@ -57,11 +57,8 @@ const policyWaitMs = 1500
 
 /** If the policy is late, or the user may not read it, the broker decides. */
 async function refuseCompacted(cluster: Cluster, name: string): Promise<void> {
-  const resource = { type: 'topic', name } as const
   const timeoutMs = policyWaitMs + roundTripsAllowed * cluster.longestRoundTripMs
-  const options = { names: [policyName], timeoutMs }
-  const found = (await describeConfigs(cluster, [resource], options)).get(resource)!
-  const policy = found.ok ? found.value.find((entry) => entry.name === policyName)?.value : null
+  const policy = await readCleanupPolicy(cluster, name, { timeoutMs })
   if (!policy?.includes('compact') || policy.includes('delete')) return
   const text = `topic ${name} is compacted, and Kafka only deletes records if ${policyName} includes delete`
   throw new KafkaError('POLICY_VIOLATION', text)

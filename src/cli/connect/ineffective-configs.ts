@@ -1,7 +1,7 @@
 /** Explains the configs that a Jackdaw broker accepts, but ignores. */
 import { noEffectText } from '../../base/no-effect.ts'
 import { describeCluster } from '../../client/admin/cluster.ts'
-import { type ConfigEntry, describeConfigs } from '../../client/admin/configs.ts'
+import { type ConfigEntry, describeResource } from '../../client/admin/configs.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { orThrow } from '../../client/result.ts'
 import { groupConfigs } from '../../protocol/configs/group.ts'
@@ -80,5 +80,5 @@ async function describeAnyBroker(
   if (node === undefined) return []
   const resource = { type: 'broker', name: String(node.id) } as const
   const wanted = { timeoutMs, names, includeDocumentation: true }
-  return orThrow((await describeConfigs(cluster, [resource], wanted)).get(resource)!)
+  return orThrow(await describeResource(cluster, resource, wanted))
 }

@@ -1,7 +1,7 @@
 /** Explains the topic configs that act later than people expect: retention and compaction. */
 import { durationText } from '../../base/duration.ts'
 import { bytesText } from '../../base/format.ts'
-import { describeConfigs } from '../../client/admin/configs.ts'
+import { describeResource } from '../../client/admin/configs.ts'
 import type { Cluster } from '../../client/cluster.ts'
 
 type Configs = ReadonlyMap<string, string | null>
@@ -70,10 +70,7 @@ export function createLateExplainer(
   return async (name) => {
     if (!isWorthAsking) return []
     const resource = { type: 'topic', name } as const
-    const result = await describeConfigs(cluster, [resource], { timeoutMs }).then(
-      (results) => results.get(resource),
-      () => undefined,
-    )
+    const result = await describeResource(cluster, resource, { timeoutMs }).catch(() => null)
     // One wait is enough for a pattern with many topics.
     isWorthAsking = result?.ok === true
     if (!result?.ok) return []

@@ -78,11 +78,11 @@ function announceWait(topic: string, user: TopicUser, missing: { meant: string |
 
 /** Whether the brokers create a missing topic on request. Null if they don't say. */
 export async function readAutoCreation(cluster: Cluster): Promise<boolean | null> {
-  const { describeConfigs } = await import('../../client/admin/configs.ts')
+  const { describeResource } = await import('../../client/admin/configs.ts')
   const [id] = cluster.cache.brokers.keys()
   const broker = { type: 'broker', name: String(id) } as const
   const wanted = { names: ['auto.create.topics.enable'], timeoutMs: creationMs }
-  const result = (await describeConfigs(cluster, [broker], wanted).catch(() => null))?.get(broker)
+  const result = await describeResource(cluster, broker, wanted).catch(() => null)
   const value = result?.ok ? result.value[0]?.value : null
   return value ? value === 'true' : null
 }

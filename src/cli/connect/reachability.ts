@@ -1,7 +1,7 @@
 /** The connectivity checks that `doctor` and `clusters add` share. */
 
 import type { Node } from '../../client/admin/cluster.ts'
-import { describeConfigs } from '../../client/admin/configs.ts'
+import { describeResource } from '../../client/admin/configs.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { within } from '../../client/within.ts'
 import type { Address } from '../../host/net.ts'
@@ -117,8 +117,7 @@ async function findOtherBroker(
   timeoutMs: number,
 ): Promise<string | null> {
   const resource = { type: 'broker', name: String(id) } as const
-  const results = await describeConfigs(cluster, [resource], { timeoutMs, names: ['node.id'] })
-  const result = results.get(resource)!
+  const result = await describeResource(cluster, resource, { timeoutMs, names: ['node.id'] })
   if (result.ok) return null
   return /Unexpected broker id, expected (\d+)/.exec(result.error.message)?.[1] ?? null
 }

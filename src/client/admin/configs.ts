@@ -96,6 +96,25 @@ export async function describeConfigs(
   )
 }
 
+export async function describeResource(
+  cluster: Cluster,
+  resource: Resource,
+  options?: Parameters<typeof describeConfigs>[2],
+): Promise<Result<readonly ConfigEntry[]>> {
+  return (await describeConfigs(cluster, [resource], options)).get(resource)!
+}
+
+/** Null if the topic's result is an error, such as a missing permission or a timeout. */
+export async function readCleanupPolicy(
+  cluster: Cluster,
+  name: string,
+  { timeoutMs }: TimeoutOption = {},
+): Promise<string | null> {
+  const names = ['cleanup.policy']
+  const result = await describeResource(cluster, { type: 'topic', name }, { names, timeoutMs })
+  return result.ok ? (result.value.find((entry) => entry.name === names[0])?.value ?? null) : null
+}
+
 /** One list for each broker, because each applies its own defaults. The topic may be new. */
 export async function describeTopicAtBrokers(
   cluster: Cluster,

@@ -4,7 +4,7 @@ import { directoryIdsConfig, type Fingerprint } from '../../protocol/fingerprint
 import type { Cluster } from '../cluster.ts'
 import { orThrow } from '../result.ts'
 import { within } from '../within.ts'
-import { describeConfigs } from './configs.ts'
+import { describeResource } from './configs.ts'
 
 /** A write that doesn't need this broker shouldn't wait long for it. */
 const timeoutMs = 5000
@@ -21,11 +21,11 @@ async function askFirstBroker(cluster: Cluster): Promise<Fingerprint | null> {
   const [brokerId] = [...cluster.cache.brokers.keys()].sort((a, b) => a - b)
   if (brokerId === undefined) return null
   const resource = { type: 'broker', name: String(brokerId) } as const
-  const results = await describeConfigs(cluster, [resource], {
+  const result = await describeResource(cluster, resource, {
     names: [directoryIdsConfig],
     timeoutMs,
   })
-  const entry = orThrow(results.get(resource)!).find(({ name }) => name === directoryIdsConfig)
+  const entry = orThrow(result).find(({ name }) => name === directoryIdsConfig)
   return { directoryIds: (entry?.value ?? '').split(',').filter(Boolean) }
 }
 

@@ -4,7 +4,7 @@
  */
 
 import { describeCluster } from '../../client/admin/cluster.ts'
-import { describeConfigs } from '../../client/admin/configs.ts'
+import { describeResource } from '../../client/admin/configs.ts'
 import { describeFeatures } from '../../client/admin/features.ts'
 import type { Resource } from '../../client/admin/resources.ts'
 import type { Cluster } from '../../client/cluster.ts'
@@ -34,8 +34,8 @@ async function readConfigs(
   cluster: Cluster,
   resource: Resource,
 ): Promise<Map<string, string | null>> {
-  const described = await describeConfigs(cluster, [resource], { timeoutMs })
-  return new Map(orThrow(described.get(resource)!).map(({ name, value }) => [name, value]))
+  const described = await describeResource(cluster, resource, { timeoutMs })
+  return new Map(orThrow(described).map(({ name, value }) => [name, value]))
 }
 
 /** Null if the group has none, or if its configs can't be read. */

@@ -1,6 +1,6 @@
 /** Finds out which settings are in force on a running node, or would be on a stopped one. */
 import { loadProperties } from '../../base/properties.ts'
-import { describeConfigs } from '../../client/admin/configs.ts'
+import { describeResource } from '../../client/admin/configs.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { orThrow } from '../../client/result.ts'
 import type { BrokerProcess } from '../../cluster/brokers.ts'
@@ -33,7 +33,7 @@ export interface LocalBroker extends NodeSettings {
 /** `file` supplies the values that the broker doesn't report, such as passwords. */
 async function describeBroker(cluster: Cluster, id: number, file: Properties) {
   const resource = { type: 'broker', name: String(id) } as const
-  const described = await describeConfigs(cluster, [resource], {
+  const described = await describeResource(cluster, resource, {
     includeSynonyms: true,
     wants: (_name, source) => source !== 'DEFAULT_CONFIG',
   })
@@ -41,7 +41,7 @@ async function describeBroker(cluster: Cluster, id: number, file: Properties) {
   const started = new Map<string, string>()
   const perBroker = new Map<string, string>()
   const hidden: string[] = []
-  for (const { name, value, source, synonyms } of orThrow(described.get(resource)!)) {
+  for (const { name, value, source, synonyms } of orThrow(described)) {
     const known = value ?? file.get(name)
     if (known === undefined) {
       hidden.push(name)

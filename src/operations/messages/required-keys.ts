@@ -1,6 +1,6 @@
 /** A compacted topic refuses a record without a key, together with the rest of its batch. */
 
-import { describeConfigs } from '../../client/admin/configs.ts'
+import { readCleanupPolicy } from '../../client/admin/configs.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { readRecords } from '../../inspect/messages/records-at.ts'
 import type { Match } from '../../inspect/messages/scan.ts'
@@ -42,9 +42,6 @@ export const refuseMissingKey = (problem: string): KafkaError =>
 
 /** A user may be allowed to write to a topic, but not to read its configs. */
 async function isKnownToCompact(cluster: Cluster, name: string): Promise<boolean> {
-  const resource = { type: 'topic', name } as const
-  const wanted = { names: ['cleanup.policy'], timeoutMs: lookupMsMax }
-  const result = (await describeConfigs(cluster, [resource], wanted)).get(resource)!
-  const policy = result.ok ? result.value.find(({ name }) => name === 'cleanup.policy') : undefined
-  return policy?.value?.includes('compact') ?? false
+  const policy = await readCleanupPolicy(cluster, name, { timeoutMs: lookupMsMax })
+  return policy?.includes('compact') ?? false
 }

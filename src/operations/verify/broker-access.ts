@@ -3,7 +3,7 @@
  * they enforce, how their listeners identify clients, and what an anonymous client may do.
  */
 
-import { describeConfigs } from '../../client/admin/configs.ts'
+import { describeResource } from '../../client/admin/configs.ts'
 import { Cluster } from '../../client/cluster.ts'
 import { ensureNone, orThrow } from '../../client/result.ts'
 import { isLoopback, listListeners } from '../../cluster/node-access.ts'
@@ -87,8 +87,7 @@ async function compareBrokers(
 }
 
 async function inspectBroker(cluster: Cluster, id: number): Promise<Broker> {
-  const resource = { type: 'broker', name: String(id) } as const
-  const entries = orThrow((await describeConfigs(cluster, [resource])).get(resource)!)
+  const entries = orThrow(await describeResource(cluster, { type: 'broker', name: String(id) }))
   const configs = new Map(entries.map(({ name, value }) => [name, value ?? '']))
   const addresses = [...listListeners(configs), ...listListeners(configs, 'advertised.listeners')]
   const protocols = (configs.get('listener.security.protocol.map') ?? '').toUpperCase().split(',')

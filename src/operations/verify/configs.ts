@@ -1,5 +1,5 @@
 /** Compares the configs of topics and groups, and quotas. */
-import { type ConfigEntry, describeConfigs } from '../../client/admin/configs.ts'
+import { type ConfigEntry, describeResource } from '../../client/admin/configs.ts'
 import { orThrow } from '../../client/result.ts'
 import { quotaText, readGroupConfigs, readQuotas } from '../cluster-settings.ts'
 import type { Side, Sides } from '../copy/sides.ts'
@@ -9,10 +9,9 @@ import type { Findings } from './findings.ts'
 export type TopicConfigs = ReadonlyMap<string, Pick<ConfigEntry, 'value' | 'source'>>
 
 export async function readTopicConfigs(side: Side, name: string): Promise<TopicConfigs[]> {
-  const resource = { type: 'topic', name } as const
   const read = async (atBroker: number) => {
-    const described = await describeConfigs(side.cluster, [resource], { atBroker })
-    return new Map(orThrow(described.get(resource)!).map((entry) => [entry.name, entry]))
+    const described = await describeResource(side.cluster, { type: 'topic', name }, { atBroker })
+    return new Map(orThrow(described).map((entry) => [entry.name, entry]))
   }
   return Promise.all((await side.cluster.listBrokers()).map(read))
 }

@@ -5,7 +5,7 @@
  */
 
 import { describeCluster } from '../../client/admin/cluster.ts'
-import { describeConfigs } from '../../client/admin/configs.ts'
+import { describeResource } from '../../client/admin/configs.ts'
 import { listOffsets } from '../../client/admin/offsets.ts'
 import { awaitTopic } from '../../client/admin/propagation.ts'
 import { createTopics } from '../../client/admin/topics.ts'
@@ -233,11 +233,8 @@ export class SchemaTopic {
     if (count !== 1) {
       throw new KafkaError('INVALID_PARTITIONS', `${name} has ${count} partitions instead of one`)
     }
-    const resource = { type: 'topic', name } as const
-    const described = await describeConfigs(this.#cluster, [resource], {
-      names: ['cleanup.policy'],
-    })
-    const [policy] = orThrow(described.get(resource)!)
+    const wanted = { names: ['cleanup.policy'] }
+    const [policy] = orThrow(await describeResource(this.#cluster, { type: 'topic', name }, wanted))
     if (policy?.value !== 'compact') {
       const text = `${name} has cleanup.policy=${policy?.value}, which deletes schemas; it must be compact`
       throw new KafkaError('INVALID_CONFIG', text)

@@ -3,7 +3,7 @@ import { describeCluster } from '../../../client/admin/cluster.ts'
 import {
   type ConfigEntry,
   type ConfigSource,
-  describeConfigs,
+  describeResource,
   incrementalAlterConfigs,
   listConfigResources,
 } from '../../../client/admin/configs.ts'
@@ -48,8 +48,7 @@ export async function readConfigs(
 ): Promise<ConfigEntry[]> {
   if (type === 'topics' && name !== '') ensureTopicName(name)
   const resource = { type: resources[type].type, name }
-  const described = await describeConfigs(cluster, [resource], { timeoutMs, includeSynonyms: true })
-  const result = described.get(resource)!
+  const result = await describeResource(cluster, resource, { timeoutMs, includeSynonyms: true })
   if (!result.ok) throw executionError(result.error)
   const { own } = resources[type]
   const wanted = type === 'brokers' && name === '' ? 'DYNAMIC_DEFAULT_BROKER_CONFIG' : own
