@@ -12,7 +12,11 @@ export const ownCommandRules = {
   refuseInvalidText:
     '`produce` refuses lines and arguments that aren’t UTF-8, instead of storing U+FFFD',
   refuseExpired:
-    '`produce` refuses an import into an empty topic if the default retention would delete it at once',
+    '`produce` refuses records that are older than their topic’s `retention.ms`, except in a temporary cluster',
+  outlastBadLines:
+    '`produce` goes on after a line of a flowing input that is too large or isn’t UTF-8',
+  failOnLoss:
+    '`produce` exits with 1 if a deleted key keeps a value, or if it has sent an expired record or invalid text',
   findDeletedKeys:
     '`produce` sends the tombstones of its input to the partitions that have their keys’ values',
   drainPipe: '`produce` sends what is already in a pipe when it gets a signal',

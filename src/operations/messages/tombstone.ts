@@ -51,7 +51,8 @@ export async function routeTombstone(
       await lookup.ended
       const { partitions, failure } = lookup.findValues(0)
       const kept = { partitions: partitions.filter((other) => other !== writtenTo), failure }
-      return { problem: describeMiss(topic.topic, writtenTo, kept) }
+      const problem = describeMiss(topic.topic, writtenTo, kept)
+      return { problem: problem === null || lookup.isCompacted ? problem : ifCompacted(problem) }
     },
   }
 }
@@ -67,6 +68,10 @@ export function describeMiss(topic: string, writtenTo: number, kept: KeyValues):
   const place = `the tombstone went to partition ${writtenTo} of ${topic}`
   return faults.length === 0 ? null : `${place}, but ${faults.join(', and ')}`
 }
+
+/** A tombstone only deletes its key in a compacted topic. */
+export const ifCompacted = (problem: string): string =>
+  `${problem} (this only matters if the topic is compacted)`
 
 export const namePartitions = (partitions: readonly number[]): string =>
   `partition${partitions.length > 1 ? 's' : ''} ${joinSome(partitions.map(String))}`
@@ -92,11 +97,12 @@ const isDenial = (error: KafkaError | null): boolean =>
 /** Reads each partition once for all keys, the partitioner's partitions first. */
 export class KeyLookup {
   readonly ended: Promise<void>
+  /** Null if it's unknown. A user may be allowed to read a topic, but not its configs. */
+  isCompacted: boolean | null = null
   /** By the numbers of the keys. */
   readonly #places: readonly Places[]
   /** Resolves if every key has a value in the partitioner's partition. */
   readonly #foundUsual = deferred<void>()
-  #isNeeded = true
   #failure: KafkaError | null = null
 
   /**
@@ -107,7 +113,7 @@ export class KeyLookup {
     if (topic.partitionCount < 2) return null
     const lookup = new KeyLookup(client, topic, keys)
     await Promise.race([lookup.#foundUsual.promise, lookup.ended])
-    return lookup.#isNeeded && !isDenial(lookup.#failure) ? lookup : null
+    return lookup.isCompacted !== false && !isDenial(lookup.#failure) ? lookup : null
   }
 
   private constructor(client: Cluster, topic: Topic, index: KeyIndex) {
@@ -137,12 +143,12 @@ export class KeyLookup {
       .finally(() => cluster.close())
   }
 
-  /** The partition for a key's tombstone. Null leaves the choice to the partitioner. */
-  findRoute(key: number): number | null {
+  /** The partition for a key's records. Null leaves the choice to the partitioner. */
+  findRoute(key: number, { getsValue } = { getsValue: false }): number | null {
     const places = this.#places[key]!
     if (hasUsualValue(places)) return places.usual
     // Compaction may need a second tombstone. An earlier one may have missed, so only values count.
-    const found = places.current.length > 0 ? places.current : places.older
+    const found = places.current.length > 0 || getsValue ? places.current : places.older
     return this.#failure === null && found.length === 1 ? found[0]! : null
   }
 
@@ -158,9 +164,8 @@ export class KeyLookup {
     { topic, partitionCount }: Topic,
     read: (partitions: number[]) => Promise<unknown>,
   ): Promise<void> {
-    // A user may be allowed to read a topic, but not its configs.
-    this.#isNeeded = (await readPolicy(cluster, topic))?.includes('compact') ?? true
-    if (!this.#isNeeded) return
+    this.isCompacted = (await readPolicy(cluster, topic))?.includes('compact') ?? null
+    if (this.isCompacted === false) return
     const usual = new Set(this.#places.flatMap((places) => places.usual ?? []))
     await read([...usual])
     if (this.#places.every(hasUsualValue)) this.#foundUsual.resolve()
@@ -174,7 +179,8 @@ export class KeyLookup {
   ): Promise<void> {
     try {
       await findKeyValues(cluster, wanted, (key, partition, isCurrent) => {
-        this.#places[key]![isCurrent ? 'current' : 'older'].push(partition)
+        // The index may have got more keys since the start.
+        this.#places[key]?.[isCurrent ? 'current' : 'older'].push(partition)
       })
     } catch (error) {
       if (!(error instanceof KafkaError)) throw error

@@ -28,16 +28,26 @@ export function findTombstone(
 export class CheckedTombstones {
   /** Null until the first tombstone. */
   index: KeyIndex | null = null
+  /** The numbers of the keys that have a value after a tombstone. */
+  readonly rewritten = new Set<number>()
   /** The number of records that were examined, with or without a value. */
   recordCount = 0
 
   take(taken: Taken): void {
     const { source, spans, count } = taken.slices
     this.recordCount += count
-    for (let i = findTombstone(taken, 0); i < count; i = findTombstone(taken, i + 1)) {
+    let next = findTombstone(taken, 0)
+    for (let i = this.index === null ? next : 0; i < count; i++) {
+      const at = i * spanWidth
       this.index ??= new KeyIndex()
-      if (this.index.keys.length === lookedUpKeysMax) return
-      this.index.add(source, spans[i * spanWidth], spans[i * spanWidth + 1])
+      if (i === next) {
+        if (this.index.keys.length < lookedUpKeysMax)
+          this.index.add(source, spans[at], spans[at + 1])
+        next = findTombstone(taken, i + 1)
+      } else if (spans[at]! >= 0 && spans[at + 2]! >= 0) {
+        const key = this.index.find(source, spans[at]!, spans[at + 1]!)
+        if (key >= 0) this.rewritten.add(key)
+      }
     }
   }
 
