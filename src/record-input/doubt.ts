@@ -10,6 +10,8 @@ export type DoubtKind =
   | 'header'
   | 'ignored field'
   | 'indented text'
+  | 'kept bytes'
+  | 'lost field'
   | 'no records'
   | 'no value'
   | 'own JSON'

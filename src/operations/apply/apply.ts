@@ -12,8 +12,9 @@ import {
   type ClusterHost,
   isHomeOf,
 } from '../../cluster/brokers.ts'
-import type { Home } from '../../cluster/home.ts'
+import type { Environment, Home } from '../../cluster/home.ts'
 import type { LocalCluster } from '../../cluster/local-cluster.ts'
+import { isTemporaryCluster } from '../../cluster/temporary-homes.ts'
 import { formatCommand, type Suggest } from '../../inspect/connect-options.ts'
 import { describeBrokerStates } from '../../inspect/judgment.ts'
 import { KafkaError } from '../../protocol/errors.ts'
@@ -111,7 +112,7 @@ interface Prepared {
   readonly notes: readonly string[]
   readonly changesSchemas: boolean
   readonly movesReplicas: boolean
-  /** A warning for each topic whose new records are older than its retention time. */
+  /** In a temporary cluster, a warning for each topic whose new records are expired. */
   readonly expired: readonly string[]
   execute(onPartial: SeedOptions['onPartial']): Promise<void>
 }
@@ -119,6 +120,8 @@ interface Prepared {
 interface Preparation {
   readonly host: ClusterHost
   readonly home: Home
+  /** For a cluster that may be that of another home. */
+  readonly env?: Environment
   readonly path: string
   /** Null if none is known, or none is needed. */
   readonly registry: SchemaRegistry | null
@@ -140,6 +143,7 @@ export async function planApply(
   {
     host,
     home,
+    env = {},
     path,
     registry,
     prune = false,
@@ -183,6 +187,11 @@ export async function planApply(
   })
   const { faults: refusals, created } = await judge(cluster, changes)
   if (refusals.length > 0) throw errorOf(refusals)
+  const time = host.clock.now()
+  const expired = await listExpiredSeeds(cluster, changes, { created, existing: now, now: time })
+  // A test's cluster usually ends before its fixtures expire.
+  const isForTests = () => isTemporaryCluster(host, { selected: home, env }, { clusterId, nodes })
+  if (expired.length > 0 && !isForTests()) throw errorOf(expired)
   const schemaPlan = await planSchemas(schemas, registry)
   const misfits = changes.flatMap((change) => encoded(change, schemas, schemaPlan).faults)
   const schemaFaults = [...(schemaPlan?.faults ?? []), ...misfits]
@@ -216,7 +225,7 @@ export async function planApply(
     ),
     changesSchemas: (schemaPlan?.lines.length ?? 0) > 0,
     movesReplicas: changes.some((change) => change.kind === 'change' && change.replicas !== null),
-    expired: listExpiredSeeds(changes, { created, existing: now, now: host.clock.now() }),
+    expired: expired.map(({ message }) => message),
     async execute(onPartial) {
       // Only a change to the list of our topics needs all IDs, to forget those that are gone.
       const isListed = own.every((id) => made?.isOf(id, source)) && !prune && changes.length === 0

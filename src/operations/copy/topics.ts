@@ -12,6 +12,7 @@ import type { Clock } from '../../host/clock.ts'
 import { formatCommand } from '../../inspect/connect-options.ts'
 import { schemaTopicName } from '../../protocol/names.ts'
 import { type EffectiveConfigs, parseLimit, parsePolicies } from '../effective-settings.ts'
+import { findExpired } from '../expired-records.ts'
 import { isJournal } from '../journal-topic.ts'
 import { ensureJournalsComplete, ensureNoRollback } from './continuity.ts'
 import { backwards, type Journals, type Link, linkTopics, presentOffsets } from './journal.ts'
@@ -275,13 +276,12 @@ async function checkRetention(
       )
     }
   }
-  const retentionMs = Number(effective.get('retention.ms') ?? -1)
-  const limit = clock.now() - retentionMs
-  const keepsTimestamps = effective.get('message.timestamp.type') !== 'LogAppendTime'
+  const now = clock.now()
   // The offsets before the first record may be gaps, which must not count as old records.
-  if (retentionMs < 0 || !keepsTimestamps || firstTime === null || firstTime >= limit)
-    return warnings
-  const old = await countOffsetsBefore(source.cluster, ranges, limit)
+  const expiry = findExpired([firstTime ?? -1], (config) => effective.get(config), now)
+  if (expiry === null) return warnings
+  const { retentionMs } = expiry
+  const old = await countOffsetsBefore(source.cluster, ranges, now - retentionMs)
   // The search by time stops at a recent record before the ranges, which the target won't have.
   const which = `${old === 0n ? 'some' : exactText(old)} of these records ${old === 1n ? 'is' : 'are'}`
   const text = `${which} older than retention.ms (${durationText(retentionMs)}) of ${name}`

@@ -118,16 +118,6 @@ test('short forms print only data to stdout, and have their own help', async () 
   })
 })
 
-test('apply warns of a seed record that retention will delete', async () => {
-  write(
-    'seed.yaml',
-    'topics:\n  seeds:\n    records:\n      - value: old\n        timestamp: 1000000000000\n',
-  )
-  const { code, stderr } = await local.sh('jackdaw apply seed.yaml')
-  expect(code, stderr).toBe(0)
-  expect(stderr).toContain('the topic seeds deletes records after')
-})
-
 test("a script that names a stopped cluster's address is told how to start it", async () => {
   await run('jackdaw stop', other)
   const { port, release } = await holdPort()

@@ -51,7 +51,7 @@ export async function apply(
       const suggest: Suggest = (words) => formatCommand(words, options)
       const formatValue = shows('layout', machine) ? formatConfigValue : undefined
       const at = { host, home, path, registry, prune, recreate, suggest, formatValue }
-      const prepared = await planApply(cluster, file, at)
+      const prepared = await planApply(cluster, file, { ...at, env: machine.env })
       const { lines, kept, notes, expired } = prepared
       for (const line of lines) stdout.write(`${wrapProse(line, getWidth(stdout), 2).join('\n')}\n`)
       if (lines.length === 0) announceLine({ machine }, `nothing to change for ${path}`)

@@ -4,7 +4,6 @@ import { heldBytesMax, LookAhead } from '../../../host/look-ahead.ts'
 import type { Taken } from '../../../record-input/parts.ts'
 import { Interrupted } from '../../run/interruptible-input.ts'
 import { suggest } from '../../run/invocation.ts'
-import { follows } from '../../run/own-command-rules.ts'
 import { rejectInput } from './doubts.ts'
 import { isEmptyTopic } from './empty-topic.ts'
 import { CheckedHead, pacedHeadBytes } from './head.ts'
@@ -23,7 +22,7 @@ interface CheckedSource {
   readonly tombstones: CheckedTombstones
 }
 
-export interface Checked extends Omit<CheckedSource, 'records'> {
+export interface Checked extends CheckedSource {
   /** Whether the input names partitions, and the topic is known to have no records yet. */
   readonly isEmpty: boolean
   /** Set if the topic needs more partitions than a new one gets by default. */
@@ -35,13 +34,13 @@ export interface Checked extends Omit<CheckedSource, 'records'> {
 export async function check(job: Job): Promise<Checked> {
   const { plan, invocation, wait, doubts } = job
   const { partition } = plan
-  const { records, ...checked } = await checkSource(job)
+  const checked = await checkSource(job)
+  const { records } = checked
   const highestPartition = records?.highestPartition ?? -1
   doubts.settle()
-  const expiry = follows('refuseExpired', invocation.machine) && records?.findExpiry(checked)
-  if (expiry) {
-    const { refuseExpiredImport } = await import('./expired-import.ts')
-    await refuseExpiredImport(job, expiry, partition ?? highestPartition)
+  if (records?.expiry) {
+    const { refuseExpired } = await import('./expired-import.ts')
+    await refuseExpired(job, records.expiry, partition ?? highestPartition)
   }
   const planCreation: Checked['planCreation'] = (warn) =>
     planPartitions({
@@ -70,7 +69,7 @@ async function checkSource(job: Job): Promise<CheckedSource> {
     const records = new RecordCheck({
       limits: producer.settings,
       topic,
-      now: invocation.machine.clock.now(),
+      clock: invocation.machine.clock,
       suggest: (words) => suggest(words, invocation),
     })
     const needsKeys = looksUpKeys(job) && topic.isCompacted !== false

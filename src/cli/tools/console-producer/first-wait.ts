@@ -1,7 +1,7 @@
 /** How long a write waits for the brokers until its topic is open. */
 import { durationText } from '../../../base/duration.ts'
 import { findNearMiss } from '../../../base/near-miss.ts'
-import { listTopics } from '../../../client/admin/topics.ts'
+import { type CreatedTopic, createTopics, listTopics } from '../../../client/admin/topics.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import { describeLastAttempt } from '../../../client/last-attempt.ts'
 import type { MetadataResponse } from '../../../client/metadata-cache.ts'
@@ -124,6 +124,20 @@ export class FirstWait {
     }
   }
 
+  /**
+   * What a missing topic would be like, or null if that is unknown. Throws if its name collides with
+   * another topic's, because the brokers would then never create it.
+   */
+  async tryCreation(): Promise<CreatedTopic | null> {
+    const { cluster, topic } = this
+    const results = await this.tryCall((limit) =>
+      createTopics(cluster, [{ name: topic }], { validateOnly: true, ...limit }),
+    )
+    const result = results?.get(topic)
+    if (result?.ok === false && result.error.error === 'INVALID_TOPIC_EXCEPTION') throw result.error
+    return result?.ok ? result.value : null
+  }
+
   /** The names that a mistyped topic is compared with. Empty if they are late. */
   async listTopicNames(): Promise<string[]> {
     const topics = await this.tryCall((limit) => listTopics(this.cluster, limit))
@@ -131,7 +145,7 @@ export class FirstWait {
   }
 
   /** Ends the first wait if it succeeds. The brokers may create a missing topic. */
-  async openTopic(): Promise<ProducerTopic> {
+  async openTopic({ checksName }: { checksName: boolean }): Promise<ProducerTopic> {
     const { topic } = this
     const { maxBlockMs } = this.#producer.settings
     const open = () =>
@@ -141,6 +155,7 @@ export class FirstWait {
           )
         : this.#producer.topic(topic, maxBlockMs)
     const isMissing = isForPerson(this.#user.machine) && (await this.findTopic()) === null
+    if (isMissing && checksName) await this.tryCreation()
     const meant = isMissing ? findNearMiss(topic, await this.listTopicNames()) : null
     const opened = await (isMissing ? openMissingTopic(topic, this.#user, { meant }, open) : open())
     this.#isLimited = false

@@ -10,7 +10,9 @@ import {
 import type { ProducerSettings } from '../../../client/producer/settings.ts'
 import { orThrow } from '../../../client/result.ts'
 import { ToolError } from '../../../compat/tool-error.ts'
+import type { Clock } from '../../../host/clock.ts'
 import type { Suggest } from '../../../inspect/connect-options.ts'
+import { type Expiry, findExpired } from '../../../operations/expired-records.ts'
 import { type Slices, spanWidth } from '../../../protocol/batch/spans.ts'
 import { BatchWriter } from '../../../protocol/batch/writer.ts'
 import type { Taken } from '../../../record-input/parts.ts'
@@ -26,33 +28,30 @@ type SizeLimits = Parameters<typeof sizeError>[1]
 type Rules = {
   readonly limits: SizeLimits & Pick<ProducerSettings, 'compression' | 'compressionLevel'>
   readonly topic: TopicRules
-  readonly now: number
+  readonly clock: Pick<Clock, 'now'>
   readonly suggest: Suggest
-}
-
-/** The record whose timestamp shows that retention would delete an import. */
-export interface Expiry {
-  readonly record: 'first' | 'newest'
-  readonly timestamp: number
 }
 
 /** Checks records against the limits of the producer and of the topic. */
 export class RecordCheck {
   /** The highest partition that the records name, or −1. */
   highestPartition = -1
+  recordCount = 0
+  /** The first expired record. */
+  expiry: Expiry | null = null
+  readonly topic: TopicRules
   readonly #rules: Rules
-  #recordCount = 0
-  /** A record without a timestamp gets the current time. */
-  #times: { first: number; newest: number } | null = null
 
   constructor(rules: Rules) {
+    this.topic = rules.topic
     this.#rules = rules
   }
 
   /** Throws the first fault. */
   take({ slices, partitions, fault }: Taken): void {
-    const [rules, recordCount] = [this.#rules, this.#recordCount]
-    const { limits, topic, now } = rules
+    const [rules, recordCount] = [this.#rules, this.recordCount]
+    const { limits, topic } = rules
+    const now = rules.clock.now()
     const sizeMax = Math.min(limits.maxRequestSize, limits.bufferMemory)
     const [earliest, latest] = [now - topic.beforeMaxMs, now + topic.afterMaxMs]
     const { source, headers, spans, count, timestamps } = slices
@@ -75,33 +74,12 @@ export class RecordCheck {
         throw rejectTimestamp(recordCount + i + 1, timestamp, rules)
       }
     }
-    this.#noteTimes(slices)
-    this.#recordCount += count
+    const expiry = timestamps && findExpired(timestamps.subarray(0, count), topic.readConfig, now)
+    if (expiry) this.expiry ??= { ...expiry, index: recordCount + expiry.index }
+    this.recordCount += count
     if (fault !== undefined) throw fault
     for (let i = 0; partitions !== null && i < count; i++)
       this.highestPartition = Math.max(this.highestPartition, partitions[i]!)
-  }
-
-  /**
-   * Null unless the default retention would delete records at once, if they were the topic's first.
-   * An old record survives in a segment with a recent one, but a segment only spans `segment.ms`.
-   */
-  findExpiry({ isWhole }: { isWhole: boolean }): Expiry | null {
-    const { topic, now } = this.#rules
-    if (this.#times === null || topic.hasOwnRetention) return null
-    const { first, newest } = this.#times
-    if (isWhole && now - newest > topic.retentionMs) return { record: 'newest', timestamp: newest }
-    const isAlone = now - first > topic.retentionMs + topic.segmentMs
-    return isAlone ? { record: 'first', timestamp: first } : null
-  }
-
-  #noteTimes({ timestamps, count }: Slices): void {
-    if (count === 0) return
-    const { now } = this.#rules
-    const readTime = (i: number) => ((timestamps?.[i] ?? -1) < 0 ? now : timestamps![i]!)
-    this.#times ??= { first: readTime(0), newest: readTime(0) }
-    for (let i = 0; i < count && this.#times.newest < now; i++)
-      this.#times.newest = Math.max(this.#times.newest, readTime(i))
   }
 }
 
@@ -154,8 +132,8 @@ const rejectKeyless = (number: number, { topic }: TopicRules): ToolError =>
     hint: 'Give every record a key, for example with --key, --key-field or --key-separator.',
   })
 
-function rejectTimestamp(number: number, timestamp: number, { topic, now }: Rules): ToolError {
-  const [side, config] = timestamp > now ? ['future', 'after'] : ['past', 'before']
+function rejectTimestamp(number: number, timestamp: number, { topic, clock }: Rules): ToolError {
+  const [side, config] = timestamp > clock.now() ? ['future', 'after'] : ['past', 'before']
   return new ToolError(
     `record ${number} has the timestamp ${timestamp}, which is too far in the ${side} for ${topic.topic} (message.timestamp.${config}.max.ms). Nothing was sent.`,
     { hint: `Timestamps are in milliseconds. ${ownJsonHint}` },
