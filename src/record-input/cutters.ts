@@ -1,4 +1,5 @@
 /** The cutter for each framing, with the checks that its reading needs. */
+import type { BadLines } from './bad-lines.ts'
 import { doubtQuotedField, QuotedBreakWatch } from './csv/quoted-breaks.ts'
 import type { IsFlowing, OnDoubt } from './doubt.ts'
 import { doubtArchive, EncodingAdvice } from './encodings.ts'
@@ -18,6 +19,7 @@ export function createCutter(
   onDoubt: OnDoubt,
   advice = new EncodingAdvice(),
   isFlowing: IsFlowing = () => false,
+  badLines?: BadLines,
 ): Cutter {
   if (reading.framing === 'whole' || reading.framing === 'csv') return packedCutter
   const { meaning, key, reason, table = null } = reading
@@ -25,6 +27,7 @@ export function createCutter(
   const replaces = isLines && options.replacesInvalidText === true && options.encoding === undefined
   const lines = new LineCutter({
     replaces,
+    badLines,
     onReplaced: (line, bytes) =>
       onDoubt((line === 1 && doubtArchive(bytes)) || advice.doubtReplaced(line)),
   })
@@ -36,6 +39,7 @@ export function createCutter(
   const check = (cutter: Cutter) =>
     new ValuesOnly(cutter, {
       requiresUtf8: options.encoding !== 'bytes' && !replaces,
+      keepsInvalidText: () => options.encoding === undefined && badLines?.arePassed() === true,
       rejectsRecords: reason === 'content',
       isFlowing,
       onDoubt,
@@ -50,5 +54,5 @@ export function createCutter(
   const { lineArrays } = reading
   if (meaning !== 'value') return new JsonCutter({ lineArrays, isRecords: true })
   const isStrict = reason === 'content' && lineArrays === 'all'
-  return check(new JsonCutter({ lineArrays, isStrict, isFlowing, onDoubt, advice }))
+  return check(new JsonCutter({ lineArrays, isStrict, isFlowing, badLines, onDoubt, advice }))
 }

@@ -73,6 +73,13 @@ export class EncodingAdvice {
   }
 }
 
+export const doubtKeptBytes = (line: number): Doubt => ({
+  kind: 'kept bytes',
+  problem: `line ${line} is not UTF-8; such lines are sent with their own bytes, and the command will exit with 1`,
+  advice:
+    "Name the input's encoding with --input-encoding NAME, or accept any bytes with --input-encoding bytes.",
+})
+
 /** The first line that isn't UTF-8, by the number of lines before it and its position. */
 export function findInvalidLine(bytes: Uint8Array): { index: number; start: number } {
   let [index, start] = [0, 0]

@@ -18,6 +18,7 @@ import {
   skipBlanks,
   unfinished,
 } from '../record-json/json-syntax.ts'
+import type { BadLines } from './bad-lines.ts'
 import { DocumentCutter } from './document-cutter.ts'
 import type { IsFlowing, OnDoubt } from './doubt.ts'
 import type { EncodingAdvice } from './encodings.ts'
@@ -39,6 +40,7 @@ export interface JsonOptions {
   /** Set if the JSON may follow a key. Blank lines are then kept, and so is indentation. */
   readonly separator?: KeySeparator
   readonly isFlowing?: IsFlowing | undefined
+  readonly badLines?: BadLines | undefined
   readonly onDoubt?: OnDoubt
   readonly advice?: EncodingAdvice
 }
@@ -148,7 +150,8 @@ export class JsonCutter implements Cutter {
     const hasEnded = rest.length > 0 && continues(at) === false
     this.#undecided = new Uint8Array(hasEnded ? [] : rest)
     if (!hasEnded) return rest.subarray(0, 0)
-    this.#cutter = new LineCutter({ replaces: false, firstLine: cutter.line })
+    const { badLines } = this.#options
+    this.#cutter = new LineCutter({ replaces: false, firstLine: cutter.line, badLines })
     return rest
   }
 

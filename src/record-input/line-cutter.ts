@@ -1,5 +1,6 @@
 import { isUtf8 } from 'node:buffer'
 import { beginningMax, cutLines, linesMax } from '../protocol/batch/engine/engine.ts'
+import type { BadLines } from './bad-lines.ts'
 import { findInvalidLine } from './encodings.ts'
 import { limitLineBytes, rejectLongInput } from './limits.ts'
 import type { CutLines, Cutter } from './parts.ts'
@@ -14,6 +15,7 @@ export type LineCutterOptions = {
   /** Called with the first line that had invalid UTF-8, and the bytes from its start. */
   onReplaced?: (line: number, bytes: Uint8Array) => void
   firstLine?: number
+  badLines?: BadLines | undefined
 }
 
 /**
@@ -28,6 +30,8 @@ export class LineCutter implements Cutter {
   /** The parts of an unfinished line from earlier chunks. */
   #rest: Uint8Array[] = []
   #restBytes = 0
+  /** Unless it's 0, that line is too large, and is only counted. It was found at this size. */
+  #standInBytes = 0
   /**
    * The last chunk ended with a carriage return. A newline at the start of the next one belongs to
    * it.
@@ -43,13 +47,16 @@ export class LineCutter implements Cutter {
     const copy = new LineCutter({ ...this.#options, firstLine: this.#lineCount + 1 })
     copy.#rest = [...this.#rest]
     copy.#restBytes = this.#restBytes
+    copy.#standInBytes = this.#standInBytes
     copy.#skipsNewline = this.#skipsNewline
     return copy
   }
 
   ensureFits(recordBytesMax: number): void {
-    if (this.#restBytes > limitLineBytes(recordBytesMax))
-      throw rejectLongInput(`Line ${this.#lineCount + 1}`)
+    if (this.#restBytes <= limitLineBytes(recordBytesMax)) return
+    if (!this.#options.badLines?.arePassed()) throw rejectLongInput(`Line ${this.#lineCount + 1}`)
+    this.#standInBytes ||= this.#restBytes
+    this.#rest = []
   }
 
   finish(): CutLines | null {
@@ -110,10 +117,18 @@ export class LineCutter implements Cutter {
   /** The unfinished line with its end. */
   #takeRest(end: Uint8Array = nothing): Uint8Array {
     if (this.#restBytes === 0) return end
-    const line = Buffer.concat([...this.#rest, end])
+    const line =
+      this.#standInBytes > 0 ? this.#createStandIn(end) : Buffer.concat([...this.#rest, end])
     this.#rest = []
-    this.#restBytes = 0
+    this.#restBytes = this.#standInBytes = 0
     return line
+  }
+
+  /** Plain text that is too large as well. The start of the line itself might be read as JSON. */
+  #createStandIn(end: Uint8Array): Uint8Array {
+    const missing = this.#restBytes + end.length - this.#standInBytes
+    this.#options.badLines!.missingBytes.set(this.#lineCount + 1, missing)
+    return Buffer.alloc(this.#standInBytes, 'x')
   }
 
   /** One line without its line end. */

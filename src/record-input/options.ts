@@ -30,6 +30,8 @@ export interface InputOptions extends TableOptions {
   readonly encoding?: string | undefined
   /** Whether lines that aren't UTF-8 get U+FFFD, as in Kafka's tool, instead of being rejected. */
   readonly replacesInvalidText?: boolean
+  /** Whether a flowing input goes on after a line that is too large, or isn't UTF-8. */
+  readonly outlastsBadLines?: boolean
   /** The key of bare values that have no other. */
   readonly fixedKey?: string | undefined
   readonly headers?: readonly Header[]

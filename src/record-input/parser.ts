@@ -4,6 +4,7 @@
  */
 import { refused } from '../compat/tool-error.ts'
 import { readKcatJson } from '../record-json/kcat-json.ts'
+import { BadLines } from './bad-lines.ts'
 import { convertParts } from './converted-parts.ts'
 import type { CreateFormatter } from './csv/row-cutter.ts'
 import { createCutter } from './cutters.ts'
@@ -56,6 +57,7 @@ export async function createParser(setup: ParserSetup): Promise<Parser> {
   const confirmation = isConfirmed ? null : `--input ${framing === 'whole' ? 'file' : 'plain'}`
   const split =
     key.kind === 'separator' ? new KeySeparator(key.text).split(onDoubt, confirmation) : null
+  const badLines = planBadLines(setup)
   const stages = [
     framing === 'json' && reason === 'content' && watchSharedLines(onDoubt, reading.keyAdvice),
     split?.stage,
@@ -67,13 +69,27 @@ export async function createParser(setup: ParserSetup): Promise<Parser> {
     headers.length > 0 && addHeaders(headers),
     meaning !== 'record' && schema?.stage,
     ...(keyFormat || valueFormat ? (await import('./part-encoding.ts')).encodeParts(options) : []),
+    badLines?.restoreSizes,
   ].filter((stage) => typeof stage === 'function')
-  const parser = { cutter: await loadCutter(setup), review: () => split?.review() }
+  const parser = { cutter: await loadCutter(setup, badLines), review: () => split?.review() }
   const parts = chooseParts(setup)
   if (stages.length === 0) return { ...parser, parts }
   if ('isLate' in parts)
     throw refused("--key-format and --value-format don't work with this reader")
   return { ...parser, parts: withStages(parts, stages) }
+}
+
+/** Undefined unless the lines are stored as they are. */
+function planBadLines({
+  reading,
+  options,
+  isFlowing,
+  lineParts,
+}: ParserSetup): BadLines | undefined {
+  const { outlastsBadLines, hasSchema, keyFormat, valueFormat, key } = options
+  const isParsed = hasSchema || keyFormat || valueFormat || lineParts || key.kind === 'field'
+  const isLines = reading.meaning === 'value' && !['csv', 'whole'].includes(reading.framing)
+  return outlastsBadLines && isFlowing && isLines && !isParsed ? new BadLines(isFlowing) : undefined
 }
 
 /** Only bare values can keep bytes that aren't text, and not if they are parsed or in an array. */
@@ -87,10 +103,11 @@ export function createEncodingAdvice({ reading, options, lineParts }: ParserSetu
   return new EncodingAdvice({ asBytes, asFile: isBare && lineParts === undefined, isNamed })
 }
 
-async function loadCutter(setup: ParserSetup): Promise<Cutter> {
+async function loadCutter(setup: ParserSetup, badLines: BadLines | undefined): Promise<Cutter> {
   const { reading, options, onDoubt, isFlowing, schema } = setup
   const advice = createEncodingAdvice(setup)
-  if (reading.framing !== 'csv') return createCutter(reading, options, onDoubt, advice, isFlowing)
+  if (reading.framing !== 'csv')
+    return createCutter(reading, options, onDoubt, advice, isFlowing, badLines)
   const { table } = reading
   if (!table) return noRows
   const { RowCutter } = await import('./csv/row-cutter.ts')

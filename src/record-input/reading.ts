@@ -2,6 +2,7 @@
 import { isException } from '../compat/exceptions.ts'
 import { refused } from '../compat/tool-error.ts'
 import { invalid, JsonSyntax, skipBlanks } from '../record-json/json-syntax.ts'
+import { isInSeconds } from '../record-json/own-json.ts'
 import { doubtTable } from './csv/guesses.ts'
 import { doubtQuotedField } from './csv/quoted-breaks.ts'
 import { findClearTable, sampleTable, type Table } from './csv/table.ts'
@@ -181,11 +182,18 @@ const pairDoubt: Doubt = {
   advice: ownJsonHint,
 }
 
-/** A setting such as `{"key": "theme", "value": "dark"}` has the same fields as a record. */
+/**
+ * A setting such as `{"key": "theme", "value": "dark"}` has the same fields as a record, and so has
+ * a measurement, such as `{"timestamp": …, "value": 0.93}`.
+ */
 function isPair(json: string | undefined): boolean {
-  const { key, value, ...others } = JSON.parse(json ?? '{}') as Record<string, unknown>
-  const isScalar = (part: unknown) => part !== undefined && typeof part !== 'object'
-  return isScalar(key) && isScalar(value) && Object.keys(others).length === 0
+  const { key, value, timestamp, ...others } = JSON.parse(json ?? '{}') as Record<string, unknown>
+  // A timestamp in seconds is refused.
+  if (Object.keys(others).length > 0 || typeof key === 'object' || isInSeconds(timestamp))
+    return false
+  const isMeasured = typeof value === 'number' || typeof value === 'boolean'
+  if (timestamp !== undefined) return isMeasured
+  return key !== undefined && (isMeasured || typeof value === 'string')
 }
 
 const explainNoRecords = (isTable: boolean): Doubt => ({

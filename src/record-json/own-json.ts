@@ -5,7 +5,7 @@ const secondsMax = 1e11
 const ignoredFields = ['topic', 'offset', 'leaderEpoch', 'timestampType']
 
 export type Loss = {
-  readonly kind: 'seconds' | 'no value' | 'ignored field'
+  readonly kind: 'seconds' | 'no value' | 'lost field' | 'ignored field'
   /** Continues a sentence about the object. */
   readonly text: string
 }
@@ -45,7 +45,9 @@ export function findLosses(object: Record<string, unknown>, topic: string): Loss
     (name) => name in object && !(name === 'topic' && object.topic === topic),
   )
   if (ignored !== undefined) {
-    losses.push({ kind: 'ignored field', text: `has the field "${ignored}", which is not stored` })
+    // With a key, it's probably what a filter has left of a consumer's output.
+    const kind = 'key' in object ? 'ignored field' : 'lost field'
+    losses.push({ kind, text: `has the field "${ignored}", which is not stored` })
   }
   return losses
 }

@@ -210,6 +210,13 @@ test.each([
     '{"partition":0,"offset":3,"timestamp":1798364000,"value":1}',
     'has the timestamp 1798364000',
   ],
+  ['own JSON with a topic and a value', piped, '{"topic":"news","value":1}', '"topic"'],
+  [
+    'a record that retention deletes',
+    piped,
+    '{"value":0}\n{"value":1,"timestamp":1700000000000}',
+    'retention.ms=-1',
+  ],
   ['an argument in Latin-1', 'jackdaw produce T "$(cat in)"', 'K\xf6ln', /U\+FFFD/],
 ])('produce rejects %s and creates no topic', async (_, line, input, message) => {
   const { topic, code, stderr } = await produce(line, input)
@@ -221,16 +228,10 @@ test.each([
   [
     'an offset that is no position',
     piped,
-    '{"topic":"a","offset":0.5,"value":1}',
+    '{"topic":"a","offset":0.5,"key":"k","value":1}',
     '--input values',
   ],
-  ['a field that is not stored', piped, '{"topic":"news","value":1}', '"topic"'],
-  [
-    'records that retention deletes',
-    piped,
-    '{"value":0}\n{"value":1,"timestamp":1700000000000}',
-    'retention.ms=-1',
-  ],
+  ['a field that is not stored', piped, '{"topic":"news","key":"k","value":1}', '"topic"'],
   ['a separator that no line has', `${piped} -K,`, 'a;1\nb;2\n', "did you mean -K';'?"],
   ['blank lines among keyed ones', `${piped} -K,`, 'a,1\n\n\n', 'blank lines'],
 ])('produce warns of %s', async (_, line, input, warning) => {
@@ -312,9 +313,10 @@ test('produce sends the lines of a stream that has not ended', async () => {
   const running = session.start('jackdaw produce stream --timeout 0', { keepStdinOpen: true })
   running.child.stdin!.write('a\n')
   await session.until('jackdaw consume stream -e', (stdout) => stdout.includes('"a"'))
-  running.child.stdin!.end(Buffer.from('b\n\xe4\n', 'latin1'))
-  expect((await running.finished).stderr.toString()).toMatch(/Line 3.*Wrote 2 records/s)
-  expect(await readTopic('stream')).toEqual(values('a', 'b'))
+  running.child.stdin!.end(Buffer.from('b\n\xe4\nc\n', 'latin1'))
+  const { code, stderr } = await running.finished
+  expect([code, stderr.toString()]).toEqual([1, expect.stringContaining('line 3 is not UTF-8')])
+  expect((await session.sh('jackdaw consume stream -e -f %S')).stdout).toBe('1111')
 })
 
 test.skipIf(which('kcat') === null)('produce restores the bytes that kcat -J printed', async () => {
