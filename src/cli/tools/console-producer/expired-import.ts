@@ -74,8 +74,10 @@ export class ExpiryWatch {
       return taken
     }
     const index = from + expiry.index
-    const problem = describeRefusal(before + index + 1, plan.topic, expiry)
-    const advice = adviseRetry(this.#job, expiry, keepAllIn(plan.topic))
+    const record = before + index + 1
+    const problem = describeRefusal(record, plan.topic, expiry)
+    const resumption = `Resume at record ${record}, so that no earlier one is stored twice.`
+    const advice = `${adviseRetry(this.#job, expiry, keepAllIn(plan.topic))}\n${resumption}`
     const fault = rejectWithAdvice(`${problem}. Stopped before that record.`, advice)
     return { ...taken, slices: { ...taken.slices, count: index }, fault }
   }
