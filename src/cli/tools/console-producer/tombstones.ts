@@ -2,11 +2,11 @@
 import type { ProducerTopic } from '../../../client/producer.ts'
 import { ignoreKafkaError } from '../../../protocol/errors.ts'
 import type { Taken } from '../../../record-input/parts.ts'
+import type { InterruptibleInput } from '../../run/interruptible-input.ts'
 import type { Presentation } from '../../run/invocation.ts'
 import type { Checked } from './check.ts'
 import type { Verdict } from './kept-keys.ts'
 import type { Job } from './open.ts'
-import type { Signals } from './signals.ts'
 import { findTombstone, looksUpKeys } from './tombstone-keys.ts'
 import { TombstoneRouter } from './tombstone-router.ts'
 
@@ -30,7 +30,7 @@ export class Tombstones {
   static async prepare(
     job: Job,
     checked: Checked,
-    signals: Signals,
+    signals: { race(step: Promise<true>): Promise<true> },
     warn: Warn,
   ): Promise<Tombstones | null> {
     const { index } = checked.tombstones
@@ -75,7 +75,7 @@ export class Tombstones {
   }
 
   /** Call this after the write. It looks up the tombstones that came after the checks. */
-  async finish({ stdin }: Signals): Promise<Verdict | null> {
+  async finish(stdin: InterruptibleInput): Promise<Verdict | null> {
     await this.#earlyReport
     if (!this.#job.ledger.hasDelivered) return null
     if (stdin.signal !== null) return this.#report(false)
