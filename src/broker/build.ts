@@ -1,6 +1,7 @@
 /** Identifies the installed files that a process runs from. */
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { orNull } from '../base/or-null.ts'
 import type { Disk } from '../host/disk.ts'
 
 export interface Build {
@@ -14,11 +15,7 @@ export function readBuild(
   disk: Pick<Disk, 'readFile'>,
   directory = dirname(fileURLToPath(import.meta.url)),
 ): Build | null {
-  try {
-    const loader = Buffer.from(disk.readFile(join(directory, 'load.cjs'))).toString()
-    const id = /^const build = '(\w+)'/m.exec(loader)?.[1]
-    return id === undefined ? null : { id, directory }
-  } catch {
-    return null
-  }
+  const loader = orNull(() => Buffer.from(disk.readFile(join(directory, 'load.cjs'))).toString())
+  const id = /^const build = '(\w+)'/m.exec(loader ?? '')?.[1]
+  return id === undefined ? null : { id, directory }
 }

@@ -5,7 +5,7 @@
 import { zeroUuid } from '../base/uuid.ts'
 import { fetch } from '../protocol/apis/fetch.ts'
 import { metadata } from '../protocol/apis/metadata.ts'
-import { code, KafkaError } from '../protocol/errors.ts'
+import { code, ignoreKafkaError, KafkaError } from '../protocol/errors.ts'
 import type { Cluster } from './cluster.ts'
 import { fetchRequest, fetchTopicIdsMin } from './consumer/fetch-request.ts'
 import { isSameTopic } from './metadata-cache.ts'
@@ -35,13 +35,9 @@ const patience = { ms: 1500, roundTrips: 8 }
 export async function checkExistence(cluster: Cluster, wanted: TopicIdentity): Promise<Existence> {
   const timeoutMs = patience.ms + patience.roundTrips * cluster.longestRoundTripMs
   const inTime = async (request: Promise<Existence>): Promise<Existence> => {
-    try {
-      const outcome = await within(cluster.settings.host.clock, timeoutMs, request)
-      return outcome.ended ? outcome.value : 'unknown'
-    } catch (error) {
-      if (error instanceof KafkaError) return 'unknown'
-      throw error
-    }
+    const { clock } = cluster.settings.host
+    const outcome = await within(clock, timeoutMs, request).catch(ignoreKafkaError)
+    return outcome?.ended ? outcome.value : 'unknown'
   }
   const answers = await Promise.all(
     [...cluster.cache.brokers.keys()].map(async (id) => {

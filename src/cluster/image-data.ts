@@ -103,7 +103,8 @@ function chooseDirectories(disk: Disk, properties: Properties, fallback: string)
   const unwritable = named.find((path) => !canWrite(path) || !canWrite(join(path, '.lock')))
   if (unwritable === undefined) return asNamed
   // Once the image's directory held a new cluster, every later start would prefer that one.
-  const filled = named.find((path) => showsCluster(disk, path))
+  // This user may be unable to look into a directory, such as /root/kafka.
+  const filled = named.find((path) => orNull(() => isFormatted(disk, path)))
   if (filled !== undefined) {
     throw new ClusterError(
       `${filled} holds a cluster, but this user can't write to ${filled === unwritable ? 'it' : unwritable}\n` +
@@ -113,11 +114,6 @@ function chooseDirectories(disk: Disk, properties: Properties, fallback: string)
   return keepFallback(
     `this user can't write to ${unwritable}. Make it writable, and set KAFKA_LOG_DIRS=${named.join(',')}. ${noMove}`,
   )
-}
-
-/** False for a directory that this user can't look into, such as /root/kafka. */
-function showsCluster(disk: Disk, directory: string): boolean {
-  return orNull(() => isFormatted(disk, directory)) ?? false
 }
 
 const parsePaths = (list = ''): string[] =>

@@ -62,7 +62,8 @@ export async function supervise(
       const broker =
         (await waitUntilRunning(host, usable, id, child)) ?? findMissedRun(host, usable, id, child)
       const hasRun = broker !== null
-      if (hasRun) pin ??= pinLogDirectory(broker)
+      // A file in the log directory is pinned, so that emptying the directory counts too.
+      if (hasRun) pin ??= orNull(() => pinPath(findMetaProperties(broker)))
       const { code, signal } = await child.ended
       const ranMs = clock.monotonic() - startedAt
       const restart = restartAfter({ code, isWanted: isWanted(), hasRun, ranMs, failures })
@@ -88,11 +89,6 @@ export async function supervise(
 
 const findMetaProperties = (broker: BrokerProcess): string =>
   join(findDirectory(broker), 'meta.properties')
-
-/** Pins a file in it, so that emptying the directory counts too. */
-function pinLogDirectory(broker: BrokerProcess): PinnedFile | null {
-  return orNull(() => pinPath(findMetaProperties(broker)))
-}
 
 const patienceMs = 50
 

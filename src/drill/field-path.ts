@@ -1,5 +1,6 @@
 /** Names of a record's fields, as in `--where`: `$.lines[0].sku`, `key` and `header.trace`. */
 import { joinWords } from '../base/format.ts'
+import { parseJsonOrNull } from '../base/or-null.ts'
 import { UserError } from '../base/user-error.ts'
 
 /** A member's name, or an index. The first step is a part of the record, such as `value`. */
@@ -40,11 +41,9 @@ export function readPath(path: string): Pattern | null {
     const match = step.exec(path)
     if (match === null) return null
     const [, plain, index, quoted] = match
-    try {
-      steps.push(plain ?? (index ? Number(index) : quoted ? JSON.parse(quoted) : null))
-    } catch {
-      return null
-    }
+    const key = quoted ? parseJsonOrNull<string>(quoted) : undefined
+    if (key === null) return null
+    steps.push(plain ?? (index ? Number(index) : (key ?? null)))
   }
   return steps
 }

@@ -8,6 +8,7 @@ import { orNull } from '../base/or-null.ts'
 import { isWindows } from './platform.ts'
 import { hasForeignProc } from './processes.ts'
 import { wouldShadow } from './shadowed-port.ts'
+import { namesIn } from './user.ts'
 import { findListener } from './windows/ports.ts'
 
 export interface PortHolder {
@@ -90,9 +91,9 @@ function listenerFromProc(port: number): PortHolder | null {
     .filter(([, local, , state]) => state === listening && local?.endsWith(`:${hex}`))
     .map((fields) => `socket:[${fields[9]}]`)
   if (sockets.length === 0) return null
-  for (const entry of hasForeignProc() ? [] : names('/proc')) {
+  for (const entry of hasForeignProc() ? [] : namesIn('/proc')) {
     if (!/^\d+$/.test(entry)) continue
-    const files = names(`/proc/${entry}/fd`).map((fd) => linkTarget(`/proc/${entry}/fd/${fd}`))
+    const files = namesIn(`/proc/${entry}/fd`).map((fd) => linkTarget(`/proc/${entry}/fd/${fd}`))
     if (!files.some((file) => sockets.includes(file))) continue
     const name = readText(`/proc/${entry}/comm`).trim()
     return { pid: Number(entry), name, files: files.filter((file) => file.startsWith('/')) }
@@ -114,5 +115,4 @@ export function listenerFromLsof(port: number): PortHolder | null {
 
 /** A process may end or close a file while we look at it. */
 const readText = (path: string): string => orNull(() => fs.readFileSync(path, 'latin1')) ?? ''
-const names = (path: string): string[] => orNull(() => fs.readdirSync(path)) ?? []
 const linkTarget = (path: string): string => orNull(() => fs.readlinkSync(path)) ?? ''

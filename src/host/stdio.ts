@@ -227,13 +227,9 @@ function fileInput(descriptor: number): Input {
 
 /** Node.js has no `lseek`, so only Linux can tell. */
 function findPosition(descriptor: number): number | null {
-  try {
-    const info = fs.readFileSync(`/proc/self/fdinfo/${descriptor}`, 'latin1')
-    const digits = /^pos:\s*(\d+)$/m.exec(info)?.[1]
-    return digits === undefined ? null : Number(digits)
-  } catch {
-    return null
-  }
+  const info = orNull(() => fs.readFileSync(`/proc/self/fdinfo/${descriptor}`, 'latin1'))
+  const digits = /^pos:\s*(\d+)$/m.exec(info ?? '')?.[1]
+  return digits === undefined ? null : Number(digits)
 }
 
 /**

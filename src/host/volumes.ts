@@ -25,11 +25,9 @@ const unescapeOctal = (field: string): string =>
 
 /** Follows the symbolic links in an absolute path, as far as it exists. */
 export function resolveLinks(path: string): string {
-  try {
-    return fs.realpathSync(path)
-  } catch {
-    return dirname(path) === path ? path : join(resolveLinks(dirname(path)), basename(path))
-  }
+  const real = orNull(() => fs.realpathSync(path))
+  if (real !== null || dirname(path) === path) return real ?? path
+  return join(resolveLinks(dirname(path)), basename(path))
 }
 
 /** Whether this user can write to an absolute path, or create it. The check changes nothing. */

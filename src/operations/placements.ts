@@ -19,7 +19,7 @@ import type { Cluster } from '../client/cluster.ts'
 import { orThrow } from '../client/result.ts'
 import { keyOf, partitionKey } from '../client/topic-partition.ts'
 import type { Absence } from '../cluster/majority.ts'
-import { KafkaError } from '../protocol/errors.ts'
+import { ignoreKafkaError } from '../protocol/errors.ts'
 
 export interface PlacedPartition extends PartitionDescription {
   /** Present while a reassignment runs. `replicas` is then its target. */
@@ -94,12 +94,8 @@ export function applyTargets(
 }
 
 async function isCordoned(cluster: Cluster, brokerId: number): Promise<boolean> {
-  try {
-    const all = await describeLogDirs(cluster, brokerId, { of: [], timeoutMs: cordonTimeoutMs })
-    const online = all.filter(({ error }) => error === null)
-    return online.length > 0 && online.every((directory) => directory.isCordoned)
-  } catch (error) {
-    if (error instanceof KafkaError) return false
-    throw error
-  }
+  const options = { of: [], timeoutMs: cordonTimeoutMs }
+  const all = await describeLogDirs(cluster, brokerId, options).catch(ignoreKafkaError)
+  const online = all?.filter(({ error }) => error === null) ?? []
+  return online.length > 0 && online.every((directory) => directory.isCordoned)
 }

@@ -1,4 +1,6 @@
 /** The ranges of records that retention has deleted, so that `why` can explain where they went. */
+
+import { parseJsonOrNull } from '../../base/or-null.ts'
 import type { RetentionDeletion } from '../../log/retention.ts'
 import { LineFile, type LineFileOptions } from '../groups/line-file.ts'
 
@@ -12,13 +14,11 @@ export class DeletionFile extends LineFile<RetentionDeletion> {
 }
 
 function parseLine(text: string): RetentionDeletion | null {
-  try {
-    const { topicId, partition, from, to, at, config } = JSON.parse(text)
-    const isValid =
-      [partition, from, to, at].every(Number.isSafeInteger) &&
-      [topicId, config].every((field) => typeof field === 'string')
-    return isValid ? { topicId, partition, from, to, at, config } : null
-  } catch {
-    return null
-  }
+  const line = parseJsonOrNull<RetentionDeletion>(text)
+  if (line === null) return null
+  const { topicId, partition, from, to, at, config } = line
+  const isValid =
+    [partition, from, to, at].every(Number.isSafeInteger) &&
+    [topicId, config].every((field) => typeof field === 'string')
+  return isValid ? { topicId, partition, from, to, at, config } : null
 }

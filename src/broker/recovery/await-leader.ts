@@ -27,7 +27,7 @@ export function awaitLeader(search: LeaderSearch): Promise<boolean> {
     const poll = async (id: number) => {
       let epoch = 0
       while (!isOver && !isClosed()) {
-        const response = await ask(search, id, epoch)
+        const response = await askForEpoch(search, id, epoch).catch(ignoreKafkaError)
         if (isClosed()) return
         // Only the leader itself answers a fetch without an error.
         const isFound = response?.error === 'NONE'
@@ -41,10 +41,6 @@ export function awaitLeader(search: LeaderSearch): Promise<boolean> {
     }
     for (const id of ids) poll(id).catch(reject)
   })
-}
-
-async function ask(search: LeaderSearch, to: number, epoch: number): Promise<RaftResponse | null> {
-  return askForEpoch(search, to, epoch).catch(ignoreKafkaError)
 }
 
 /** Sends a fetch that changes nothing. Its response has the node's epoch. */

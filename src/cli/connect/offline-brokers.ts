@@ -1,6 +1,6 @@
 /** Names the brokers that belong to a cluster but are down, which its metadata leaves out. */
 import { describeCluster } from '../../client/admin/cluster.ts'
-import { KafkaError } from '../../protocol/errors.ts'
+import { ignoreKafkaError } from '../../protocol/errors.ts'
 import type { Run } from '../run/admin-tool.ts'
 
 /**
@@ -16,12 +16,7 @@ export async function describeOfflineBrokers({
     const { describeAbsentBrokers } = await import('../local/absent-brokers.ts')
     return describeAbsentBrokers(machine, options.text('home'))
   }
-  try {
-    const { nodes } = await describeCluster(cluster, { includeFenced: true })
-    const fenced = nodes.filter(({ isFenced }) => isFenced)
-    return new Map(fenced.map(({ id }) => [id, `broker ${id} is offline`]))
-  } catch (error) {
-    if (error instanceof KafkaError) return new Map()
-    throw error
-  }
+  const described = await describeCluster(cluster, { includeFenced: true }).catch(ignoreKafkaError)
+  const fenced = described?.nodes.filter(({ isFenced }) => isFenced)
+  return new Map(fenced?.map(({ id }) => [id, `broker ${id} is offline`]))
 }

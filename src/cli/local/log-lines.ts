@@ -1,6 +1,7 @@
 /** Formats the JSON log lines of brokers for people. */
 import { StringDecoder } from 'node:string_decoder'
 import type { ChalkInstance } from 'chalk'
+import { parseJsonOrNull } from '../../base/or-null.ts'
 import { addressOf, addressText } from '../../client/bootstrap.ts'
 
 export interface LogLine {
@@ -63,13 +64,8 @@ function endpointsText(endpoints: readonly LogEndpoint[]): string {
 
 function entryOf(line: string): Entry | null {
   if (!line.startsWith('{')) return null
-  try {
-    const entry = JSON.parse(line) as Partial<Entry>
-    const isOurs = typeof entry.time === 'string' && typeof entry.level === 'string'
-    return isOurs ? (entry as Entry) : null
-  } catch {
-    return null
-  }
+  const entry = parseJsonOrNull<Entry>(line)
+  return typeof entry?.time === 'string' && typeof entry.level === 'string' ? entry : null
 }
 
 const isEmpty = (value: unknown): boolean =>

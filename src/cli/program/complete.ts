@@ -191,13 +191,10 @@ async function topicsAndGroups(machine: Machine, words: readonly string[]): Prom
 
 /** The ids of the local cluster's brokers. Empty if there is no cluster. */
 function idsOf(machine: Machine, words: readonly string[]): Candidate[] {
-  try {
-    const home = words.includes('--home') ? words[words.indexOf('--home') + 1] : undefined
-    const at = context(machine, { home })
-    return brokerIds(at.host, at.home).map((id) => ({ text: String(id) }))
-  } catch {
-    return []
-  }
+  const home = words.includes('--home') ? words[words.indexOf('--home') + 1] : undefined
+  const at = orNull(() => context(machine, { home }))
+  const ids = at && orNull(() => brokerIds(at.host, at.home))
+  return (ids ?? []).map((id) => ({ text: String(id) }))
 }
 
 function clusterNames(machine: Machine, prefix = ''): Candidate[] {

@@ -3,6 +3,7 @@
  * mark a clean stop.
  */
 
+import { orNull } from '../../base/or-null.ts'
 import { formatProperties, parsePropertiesFile } from '../../base/properties.ts'
 import { uuidText, writeUuid } from '../../base/uuid.ts'
 import type { Disk } from '../../host/disk.ts'
@@ -98,12 +99,8 @@ function javaDate(date: Date): string {
 export function readCleanShutdown(disk: Disk, directory: string): bigint | null {
   const path = `${directory}/${cleanShutdownFile}`
   if (disk.stat(path) === null) return null
-  try {
-    const text = Buffer.from(disk.readFile(path)).toString()
-    return BigInt((JSON.parse(text) as { brokerEpoch: number }).brokerEpoch)
-  } catch {
-    return -1n
-  }
+  const readJson = () => JSON.parse(Buffer.from(disk.readFile(path)).toString())
+  return orNull(() => BigInt(readJson().brokerEpoch)) ?? -1n
 }
 
 export function formatCleanShutdown(brokerEpoch: bigint): string {

@@ -2,6 +2,7 @@
  * The values of `format` that are checked up to draft 7. Others are annotations. The rules follow
  * those of Confluent's validator, so that a validating Java consumer can read what passes here.
  */
+import { succeeds } from '../../../base/or-null.ts'
 
 const formats: { readonly [name: string]: (text: string) => boolean } = {
   date: isDate,
@@ -97,15 +98,9 @@ function isJsonPointer(text: string): boolean {
 
 /** JavaScript's syntax, after removing what only Java has: inline flags and possessive repeats. */
 function isRegex(text: string): boolean {
-  try {
-    new RegExp(
-      text
-        .replace(/\(\?[a-zA-Z-]+\)/g, '')
-        .replace(/([*+?}])\+/g, '$1')
-        .replace(/\(\?(?:>|[a-zA-Z-]+:)/g, '(?:'),
-    )
-    return true
-  } catch {
-    return false
-  }
+  const common = text
+    .replace(/\(\?[a-zA-Z-]+\)/g, '')
+    .replace(/([*+?}])\+/g, '$1')
+    .replace(/\(\?(?:>|[a-zA-Z-]+:)/g, '(?:')
+  return succeeds(() => new RegExp(common))
 }
