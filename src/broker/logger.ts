@@ -1,14 +1,10 @@
 import type { Clock } from '../host/clock.ts'
 import { type Output, standardOutput } from '../host/stdio.ts'
+import type { Logger } from '../log/context.ts'
 import { KafkaError } from '../protocol/errors.ts'
 
 /** The broker's log. Each message is one line with `fields` as JSON. */
-export interface Logger {
-  debug(fields: object, message: string): void
-  info(fields: object, message: string): void
-  warn(fields: object, message: string): void
-  error(fields: object, message: string): void
-}
+export type { Logger }
 
 export type LogOutput = Pick<Output, 'write'>
 

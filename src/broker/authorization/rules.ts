@@ -98,6 +98,7 @@ import { code, type ErrorName } from '../../protocol/errors.ts'
 import { topicNameFault } from '../../protocol/names.ts'
 import { principalText } from '../../protocol/principal.ts'
 import type { AnyApi } from '../../protocol/schema.ts'
+import { refusedTransaction } from '../handlers/describe-transactions.ts'
 import { lacksProtocol } from '../handlers/sync-group.ts'
 import { mayAlterConfigs, mayDescribeConfigs } from './config-rules.ts'
 import {
@@ -140,7 +141,6 @@ import {
 import {
   mayAddPartitions,
   mayInitProducerId,
-  refusedTransaction,
   visibleTopicsOfTransactions,
 } from './transaction-rules.ts'
 

@@ -6,6 +6,7 @@ import type { initProducerId } from '../../protocol/apis/init-producer-id.ts'
 import { code, type ErrorName } from '../../protocol/errors.ts'
 import { isInternalTopic } from '../../protocol/names.ts'
 import type { SentResponseOf } from '../../protocol/schema.ts'
+import { listResults } from '../handlers/add-partitions-to-txn.ts'
 import { type Asked, atTop, needsCluster, type Verdict } from './rule.ts'
 
 /**
@@ -50,15 +51,7 @@ export function mayAddPartitions(
   }
   const { v3AndBelowTopics: topics, v3AndBelowTransactionalId: transactionalId } = request
   const refused = (errorOf: (topic: string, partition: number) => ErrorName) => ({
-    refused: {
-      resultsByTopicV3AndBelow: topics.map(({ name, partitions }) => ({
-        name,
-        resultsByPartition: partitions.map((partitionIndex) => ({
-          partitionIndex,
-          partitionErrorCode: code(errorOf(name, partitionIndex)),
-        })),
-      })),
-    },
+    refused: { resultsByTopicV3AndBelow: listResults(topics, errorOf) },
   })
   if (!access.allows('WRITE', 'TRANSACTIONAL_ID', transactionalId)) {
     return refused(() => 'TRANSACTIONAL_ID_AUTHORIZATION_FAILED')
@@ -71,17 +64,6 @@ export function mayAddPartitions(
     return exists ? 'OPERATION_NOT_ATTEMPTED' : 'UNKNOWN_TOPIC_OR_PARTITION'
   })
 }
-
-export const refusedTransaction = (transactionalId: string, error: ErrorName) => ({
-  transactionalId,
-  errorCode: code(error),
-  transactionState: '',
-  transactionTimeoutMs: 0,
-  transactionStartTimeMs: 0n,
-  producerId: 0n,
-  producerEpoch: 0,
-  topics: [],
-})
 
 export const visibleTopicsOfTransactions = (
   response: SentResponseOf<typeof describeTransactions>,

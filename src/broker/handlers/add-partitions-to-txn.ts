@@ -31,13 +31,16 @@ export default handler(addPartitionsToTxn, async (broker, request, { apiVersion 
     })
     const errorForClient: ErrorOf = (topic, partition) =>
       fencedErrorFor(errorOf(topic, partition), { apiVersion, since: fencedSince })
-    return { resultsByTopicV3AndBelow: results(request.v3AndBelowTopics, errorForClient) }
+    return { resultsByTopicV3AndBelow: listResults(request.v3AndBelowTopics, errorForClient) }
   }
   const resultsByTransaction = await Promise.all(
     request.transactions.map(async ({ verifyOnly, ...each }) => {
       const wanted = { ...each, clientTransactionVersion: 2 }
       const errorOf = await (verifyOnly ? verify(broker, wanted) : add(broker, wanted))
-      return { transactionalId: each.transactionalId, topicResults: results(each.topics, errorOf) }
+      return {
+        transactionalId: each.transactionalId,
+        topicResults: listResults(each.topics, errorOf),
+      }
     }),
   )
   return { resultsByTransaction }
@@ -77,7 +80,7 @@ async function verify({ transactions }: Broker, wanted: Wanted): Promise<ErrorOf
 const partitionsOf = (topics: Topics): Partitions =>
   new Map(topics.map(({ name, partitions }) => [name, new Set(partitions)]))
 
-const results = (topics: Topics, errorOf: ErrorOf) =>
+export const listResults = (topics: Topics, errorOf: ErrorOf) =>
   topics.map(({ name, partitions }) => ({
     name,
     resultsByPartition: partitions.map((partitionIndex) => ({

@@ -1,24 +1,24 @@
 import { describeTransactions } from '../../protocol/apis/describe-transactions.ts'
-import { code } from '../../protocol/errors.ts'
+import { code, type ErrorName } from '../../protocol/errors.ts'
 import { handler } from './handler.ts'
 
-const nothing = {
+export const refusedTransaction = (transactionalId: string, error: ErrorName) => ({
+  transactionalId,
+  errorCode: code(error),
   transactionState: '',
   transactionTimeoutMs: 0,
   transactionStartTimeMs: 0n,
   producerId: 0n,
   producerEpoch: 0,
   topics: [],
-}
+})
 
 export default handler(describeTransactions, async ({ transactions }, { transactionalIds }) => ({
   transactionStates: await Promise.all(
     transactionalIds.map(async (transactionalId) => {
-      if (transactionalId === '') {
-        return { ...nothing, transactionalId, errorCode: code('INVALID_REQUEST') }
-      }
+      if (transactionalId === '') return refusedTransaction(transactionalId, 'INVALID_REQUEST')
       const { error, metadata } = await transactions.request(transactionalId, { kind: 'describe' })
-      if (metadata === null) return { ...nothing, transactionalId, errorCode: code(error) }
+      if (metadata === null) return refusedTransaction(transactionalId, error)
       return {
         transactionalId,
         errorCode: code(error),

@@ -1,11 +1,4 @@
-/**
- * What a listener does for its security protocol: it speaks TLS, and it finds out who its clients
- * are. Loaded only for a listener that is not PLAINTEXT.
- */
-import type { Clock } from '../../host/clock.ts'
-import type { Disk } from '../../host/disk.ts'
-import type { Address, Net, ServerSocket, Socket, SocketEvents } from '../../host/net.ts'
-import type { Random } from '../../host/random.ts'
+import type { Address, ServerSocket, Socket, SocketEvents } from '../../host/net.ts'
 import { ensureUsable, type TlsContext } from '../../host/tls.ts'
 import { type ClientAuth, TlsServer } from '../../host/tls-server.ts'
 import { scramCredential } from '../../metadata/scram.ts'
@@ -19,6 +12,7 @@ import type { Broker } from '../broker.ts'
 import { CloseConnection } from '../handlers/handler.ts'
 import type { ClientSession } from '../network/client-session.ts'
 import type { SecurityProtocol } from '../network/security-protocols.ts'
+import type { Host } from '../node-options.ts'
 import { ListenerConfigs } from './listener-configs.ts'
 import { type Mechanism, mechanismsOf } from './mechanisms.ts'
 import { SaslSession } from './sasl-session.ts'
@@ -39,12 +33,7 @@ const usersWaitMs = 1000
 
 export interface ListenerSecurityOptions {
   readonly broker: Broker
-  readonly host: {
-    readonly clock: Clock
-    readonly random: Random
-    readonly disk: Disk
-    readonly net: Net
-  }
+  readonly host: Pick<Host, 'clock' | 'random' | 'disk' | 'net'>
   readonly listener: string
   readonly protocol: Exclude<SecurityProtocol, 'PLAINTEXT'>
   /** The brokers connect to each other here, with the certificate of the listener. */

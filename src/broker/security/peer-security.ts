@@ -1,9 +1,4 @@
-/** How this node connects to a secured listener of another node. */
-import type { Clock } from '../../host/clock.ts'
-import type { Disk } from '../../host/disk.ts'
 import { fetchText } from '../../host/fetch-text.ts'
-import type { Net } from '../../host/net.ts'
-import type { Random } from '../../host/random.ts'
 import { tlsNet } from '../../host/tls.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import { loginTokens, type NewToken } from '../../security/login-tokens.ts'
@@ -15,17 +10,13 @@ import { authenticate } from '../../wire/authenticate.ts'
 import type { Settings } from '../configs/settings.ts'
 import type { ConnectionSecurity } from '../network/node-connections.ts'
 import type { SecurityProtocol } from '../network/security-protocols.ts'
+import type { Host } from '../node-options.ts'
 import { ListenerConfigs } from './listener-configs.ts'
 import { ensureLoginHandler, loginOf } from './mechanisms.ts'
 import { tlsContextOf } from './tls.ts'
 
 export interface PeerSecurityOptions {
-  readonly host: {
-    readonly clock: Clock
-    readonly random: Random
-    readonly disk: Disk
-    readonly net: Net
-  }
+  readonly host: Pick<Host, 'clock' | 'random' | 'disk' | 'net'>
   readonly settings: Settings
   readonly listener: string
   readonly protocol: SecurityProtocol

@@ -80,16 +80,7 @@ function addPage(
   page: Page['topics'][number],
 ): void {
   const name = page.name ?? ''
-  const partitions = page.partitions.map((each) => ({
-    partition: each.partitionIndex,
-    leader: each.leaderId < 0 ? null : each.leaderId,
-    leaderEpoch: each.leaderEpoch,
-    replicas: each.replicaNodes,
-    isr: each.isrNodes,
-    offlineReplicas: each.offlineReplicas,
-    elr: each.eligibleLeaderReplicas,
-    lastKnownElr: each.lastKnownElr,
-  }))
+  const partitions = page.partitions.map(describePartition)
   const known = topics.get(name)
   if (known?.ok) known.value.partitions.push(...partitions)
   else {
@@ -139,6 +130,21 @@ export async function describeTopicsById(
 
 type MetadataTopic = ResponseOf<typeof metadata>['topics'][number]
 
+/** Only DescribeTopicPartitions has the eligible leader replicas. */
+const describePartition = (
+  partition: MetadataTopic['partitions'][number] &
+    Partial<Page['topics'][number]['partitions'][number]>,
+): PartitionDescription => ({
+  partition: partition.partitionIndex,
+  leader: partition.leaderId < 0 ? null : partition.leaderId,
+  leaderEpoch: partition.leaderEpoch,
+  replicas: partition.replicaNodes,
+  isr: partition.isrNodes,
+  offlineReplicas: partition.offlineReplicas,
+  elr: partition.eligibleLeaderReplicas ?? null,
+  lastKnownElr: partition.lastKnownElr ?? null,
+})
+
 function described(topic: MetadataTopic): Result<TopicDescription> {
   if (topic.errorCode !== code('NONE')) {
     const error = errorName(topic.errorCode)
@@ -148,17 +154,6 @@ function described(topic: MetadataTopic): Result<TopicDescription> {
     name: topic.name ?? '',
     topicId: topic.topicId === zeroUuid ? null : topic.topicId,
     isInternal: topic.isInternal,
-    partitions: topic.partitions
-      .map((each) => ({
-        partition: each.partitionIndex,
-        leader: each.leaderId < 0 ? null : each.leaderId,
-        leaderEpoch: each.leaderEpoch,
-        replicas: each.replicaNodes,
-        isr: each.isrNodes,
-        offlineReplicas: each.offlineReplicas,
-        elr: null,
-        lastKnownElr: null,
-      }))
-      .sort((a, b) => a.partition - b.partition),
+    partitions: topic.partitions.map(describePartition).sort((a, b) => a.partition - b.partition),
   })
 }

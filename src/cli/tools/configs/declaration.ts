@@ -8,6 +8,18 @@ import {
 } from '../../options/common.ts'
 import type { OptionName, ToolDeclaration } from '../../options/declare.ts'
 
+/** In the order in which Kafka's messages name them. */
+export const entityTypes = [
+  'topics',
+  'clients',
+  'users',
+  'brokers',
+  'ips',
+  'client-metrics',
+  'groups',
+  'broker-loggers',
+] as const
+
 export const configsDeclaration = {
   name: 'configs',
   kafkaName: 'kafka-configs',
@@ -91,16 +103,7 @@ export const configsDeclaration = {
       actions: 'all',
       argument: {
         type: 'String',
-        oneOf: [
-          'topics',
-          'clients',
-          'users',
-          'brokers',
-          'ips',
-          'client-metrics',
-          'groups',
-          'broker-loggers',
-        ],
+        oneOf: entityTypes,
       },
     },
     {

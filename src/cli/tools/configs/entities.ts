@@ -5,19 +5,8 @@ import { isJavaInteger } from '../../../compat/java/numbers.ts'
 import { refused } from '../../../compat/tool-error.ts'
 import { resolves } from '../../../host/names.ts'
 import type { Options } from '../../options/options.ts'
-import type { ConfigsOption } from './declaration.ts'
+import { type ConfigsOption, entityTypes } from './declaration.ts'
 
-/** In the order in which Kafka's messages name them. */
-export const entityTypes = [
-  'topics',
-  'clients',
-  'users',
-  'brokers',
-  'ips',
-  'client-metrics',
-  'groups',
-  'broker-loggers',
-] as const
 export type EntityType = (typeof entityTypes)[number]
 
 /** The options that name an entity, and the entity type that each stands for. */
