@@ -80,11 +80,11 @@ export function withFormats(
       )
       return rest instanceof Promise ? rest.then(merge) : merge(rest)
     },
-    problemOf(record) {
+    problemOf(record, only) {
       const value = decodePart('value', record)
-      const problem = value.problem ?? decodePart('key', record).problem
+      const problem = value.problem ?? (only ? undefined : decodePart('key', record).problem)
       if (problem !== undefined) return `The ${problem}`
-      return value.text === undefined ? (fallback?.problemOf(record) ?? null) : null
+      return value.text === undefined ? (fallback?.problemOf(record, only) ?? null) : null
     },
     findFailure: (decoded) => fallback?.findFailure?.(decoded) ?? null,
     lacksRegistry: () => fallback?.lacksRegistry?.() ?? false,

@@ -1,4 +1,4 @@
-import { copyInto } from '../base/bytes.ts'
+import { copyInto, int32At } from '../base/bytes.ts'
 import type { CurrentRecord } from '../protocol/batch/cursor.ts'
 
 /** A record for formatters and filters. The cursor is at the record. */
@@ -38,6 +38,8 @@ export interface SchemaName {
 
 /** The shortest header that names a schema: `_schema_id`, and a guid of 16 bytes. */
 const headerMin = 26
+/** The name with its encoded length, so that a header which merely mentions it doesn't count. */
+const valueIdHeader = Buffer.from('\x22__value_schema_id')
 
 /** A quick test, without the registry. False is certain. */
 export function mayHaveSchema(record: CurrentRecord): boolean {
@@ -46,6 +48,19 @@ export function mayHaveSchema(record: CurrentRecord): boolean {
     (valueStart >= 0 && bytes[valueStart] === 0) ||
     (keyStart >= 0 && bytes[keyStart] === 0) ||
     headersEnd - headersStart > headerMin
+  )
+}
+
+/** Whether the value names a schema, in its first five bytes or in a header, and is still bytes. */
+export function hasUndecodedValue({ cursor, schema, valueFormat }: RecordView): boolean {
+  const { bytes, valueStart, valueEnd, headersStart, headersEnd } = cursor
+  if (valueStart < 0 || schema !== undefined || valueFormat !== undefined) return false
+  const hasPrefix = valueEnd - valueStart >= 5 && bytes[valueStart] === 0
+  if (hasPrefix && int32At(bytes, valueStart + 1) > 0) return true
+  const size = headersEnd - headersStart
+  return (
+    size > headerMin &&
+    Buffer.from(bytes.buffer, bytes.byteOffset + headersStart, size).includes(valueIdHeader)
   )
 }
 
@@ -71,9 +86,9 @@ export interface RecordDecoder {
   decode(record: RecordView, use?: DecodingUse): RecordView | Promise<RecordView>
   /**
    * Why a record that names a schema is not decoded, as a sentence without its full stop. Null if
-   * it names none, or was decoded. Call `decode` first.
+   * it names none, or was decoded. Call `decode` first. `only` leaves out the key.
    */
-  problemOf(record: RecordView): string | null
+  problemOf(record: RecordView, only?: 'value'): string | null
   /**
    * The registry's error, if that has left a part of this result of `decode` undecoded. Null if the
    * registry doesn't know the ID, or if the part doesn't fit its schema.

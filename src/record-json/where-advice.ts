@@ -1,4 +1,4 @@
-/** Explains why an order has no answer for a value, and gives conditions that have one. */
+/** Explains why a comparison has no answer for a value, and gives conditions that have one. */
 import { momentForms } from '../base/moment.ts'
 import { adviseOnAmounts, amountPatterns, readAmount } from './where-amounts.ts'
 import { type Candidate, numeric, textOf } from './where-fields.ts'
@@ -22,12 +22,22 @@ export interface Incomparable {
   readonly now: number
 }
 
+/** Whether a record meets a condition depends on a field of a value that wasn't decoded. */
+interface Undecoded extends Pick<Incomparable, 'comparison' | 'text'> {
+  readonly problem: 'undecoded'
+  /** A sentence without its full stop. */
+  readonly cause?: string | null
+}
+
+export type Unanswered = Incomparable | Undecoded
+
 type CompiledOrder = Comparison & Order
 
 const shownLengthMax = 80
 
 /** A sentence, followed by lines of advice. `place` says where the record is. */
-export function describeIncomparable(incomparable: Incomparable, place: string): string {
+export function describeIncomparable(incomparable: Unanswered, place: string): string {
+  if (incomparable.problem === 'undecoded') return describeUndecoded(incomparable, place)
   const { problem, value, comparison, text, now } = incomparable
   const { field, wanted } = comparison
   const own = textOf(value)
@@ -51,6 +61,19 @@ export function describeIncomparable(incomparable: Incomparable, place: string):
   return [`${subject}, which can't be compared with the ${wantedKind} ${wanted}`, ...advice].join(
     '\n',
   )
+}
+
+function describeUndecoded({ comparison, text, cause }: Undecoded, place: string): string {
+  const expression = parseExpression(text, '')
+  const paths = listComparisons(expression).filter(({ field }) => field.startsWith('$'))
+  const hasIndex = paths.some(({ field }) => /^\$(\[\d|\.\d|$)/.test(field))
+  const guard = hasIndex ? 'value~^[{[] and ' : 'value~^[{] and '
+  return [
+    `${comparison.field} can't be read at ${place}, because the value has a schema ID and wasn't decoded`,
+    ...(cause ? [`${cause.replace(/\.$/, '')}.`] : []),
+    `To search only the values that begin with ${hasIndex ? '{ or [' : '{'}, use this condition:`,
+    `  ${expression.kind === 'or' ? rewrite(text, paths, (_, source) => guard + source) : guard + text}`,
+  ].join('\n')
 }
 
 /** Null unless the value is a number, and the orders have times that are a number of seconds. */

@@ -5,7 +5,7 @@ import { recordHeaders, recordKey, recordValue } from '../protocol/batch/reader.
 import { pathSteps, sourceAt, valueAt } from './json-path.ts'
 import { openBrace, openBracket, quote, skipBlanks } from './json-syntax.ts'
 import { withoutBlanks } from './json-text.ts'
-import type { RecordView } from './record-view.ts'
+import { hasUndecodedValue, type RecordView } from './record-view.ts'
 
 /** An integer above 2^53 is a bigint, because a number would round it. */
 export type Candidate = string | number | boolean | bigint | null | Container
@@ -38,6 +38,10 @@ export function compileField(name: string): Field {
     return found.length === 0 ? missing : found.map(({ value }) => partText(value))
   }
 }
+
+/** Whether a JSON path finds nothing because the value would have to be decoded first. */
+export const hidesFields = (record: RecordView): boolean =>
+  hasUndecodedValue(record) && parseJson(partText(recordValue(record.cursor))!) === undefined
 
 /** Returns nothing if the path does not exist or the value is not JSON. */
 function jsonField(steps: readonly string[]): Field {

@@ -12,12 +12,13 @@
 import { momentForms, parseMoment, spellsDate } from '../base/moment.ts'
 import { type Matcher, matchesText } from './json-escapes.ts'
 import type { RecordView } from './record-view.ts'
-import type { Incomparable } from './where-advice.ts'
+import type { Incomparable, Unanswered } from './where-advice.ts'
 import type { Comma } from './where-amounts.ts'
 import {
   type Candidate,
   compileField,
   type Field,
+  hidesFields,
   missing,
   numeric,
   textOf,
@@ -36,7 +37,7 @@ import { compileTimeOrder, parseIsoTime, type TimeContext } from './where-times.
 export { ConditionError }
 
 /** An object is no match, so compare an answer with `true`. */
-export type Answer = boolean | Incomparable
+export type Answer = boolean | Unanswered
 
 /** `comma` says how to read an amount such as `12,000`, which may otherwise be incomparable. */
 export type Condition = (record: RecordView, comma?: Comma) => Answer
@@ -62,7 +63,13 @@ export function parseWhere(text: string, given: Given): Condition {
     if (expression.kind !== 'comparison')
       return joinConditions(expression.parts.map(compile), expression.kind)
     const { read, isMetBy } = compileComparison(expression, text, given)
-    return (record, comma) => isMetBy(read(record), comma)
+    const isPath = expression.field.startsWith('$')
+    return (record, comma) => {
+      const values = read(record)
+      return isPath && values.length === 0 && hidesFields(record)
+        ? { problem: 'undecoded', comparison: expression, text }
+        : isMetBy(values, comma)
+    }
   }
   return compile(parseExpression(text, given.name))
 }

@@ -4,8 +4,8 @@ import { configError, javaError, textOf } from '../../compat/exceptions.ts'
 import { isJavaTrue } from '../../compat/java/text.ts'
 import { describeError } from '../../protocol/describe-error.ts'
 import type { RecordView } from '../../record-json/record-view.ts'
-import type { Framed } from '../../registry/client/frames.ts'
-import { fetchParsed, framedPartOf } from '../../registry/client/record-schemas.ts'
+import type { Framed, Side } from '../../registry/client/frames.ts'
+import { fetchParsed, framedPartOf, toCacheKey } from '../../registry/client/record-schemas.ts'
 import type { SchemaRegistry } from '../../registry/client/schema-registry.ts'
 import { DataError, type Schema, SchemaError, type SchemaType } from '../../schemas/format.ts'
 import { uuidText } from '../../schemas/guid.ts'
@@ -21,8 +21,6 @@ import { type Column, DefaultFormatter, type Deserialize } from './default.ts'
 import { deserializerOf } from './deserializers.ts'
 import type { Formatter } from './formatter.ts'
 
-type Side = 'key' | 'value'
-
 export interface SchemaFormatterOptions {
   readonly type: SchemaType
   readonly properties: ReadonlyMap<string, string>
@@ -36,8 +34,8 @@ export class SchemaFormatter implements Formatter {
   /** The parts that have a schema and are printed. */
   readonly #sides: readonly Side[]
   readonly #printsIds: boolean
-  /** An error is thrown where the part would stand, as by Confluent's formatter. */
-  readonly #schemas = new Map<Framed['schema'], Schema | Error>()
+  /** By ID and subject. An error is thrown where the part would stand, as by Confluent's formatter. */
+  readonly #schemas = new Map<string, Schema | Error>()
 
   constructor(options: SchemaFormatterOptions) {
     this.#options = options
@@ -71,7 +69,7 @@ export class SchemaFormatter implements Formatter {
   prepare(record: RecordView): Promise<void> | undefined {
     const isMissing = (side: Side) => {
       const part = framedPartOf(record.cursor, side)
-      return part !== null && !this.#schemas.has(part.schema)
+      return part !== null && !this.#schemas.has(toCacheKey(part.schema, record.topic, side))
     }
     return this.#sides.some(isMissing) ? this.#fetch(record) : undefined
   }
@@ -84,9 +82,12 @@ export class SchemaFormatter implements Formatter {
     const { type, findRegistry, machine } = this.#options
     for (const side of this.#sides) {
       const schema = framedPartOf(cursor, side)?.schema
-      if (schema === undefined || this.#schemas.has(schema)) continue
+      if (schema === undefined) continue
+      const cacheKey = toCacheKey(schema, topic, side)
+      if (this.#schemas.has(cacheKey)) continue
       try {
-        this.#schemas.set(schema, (await fetchParsed(await findRegistry(), schema, topic)).parsed)
+        const { parsed } = await fetchParsed(await findRegistry(), schema, `${topic}-${side}`)
+        this.#schemas.set(cacheKey, parsed)
       } catch (error) {
         const kind = type === 'AVRO' ? `Avro ${side}` : formatNames[type]
         const text = `Error retrieving ${kind} schema for id ${idText(schema, type)}`
@@ -94,7 +95,7 @@ export class SchemaFormatter implements Formatter {
           error instanceof SchemaError
             ? serializationError(text, { cause: error })
             : registryFailure(error, machine, text)
-        this.#schemas.set(schema, failure)
+        this.#schemas.set(cacheKey, failure)
       }
     }
   }
@@ -104,7 +105,7 @@ export class SchemaFormatter implements Formatter {
     return (record, out) => {
       const isNull = record.cursor[`${side}Start`] < 0
       const part = isNull ? null : this.#partOf(record, side)
-      out.text(part === null ? literal : this.#decode(part, record))
+      out.text(part === null ? literal : this.#decode(part, record, side))
       if (!this.#printsIds) return
       out.text(separator)
       // Confluent's formatter has the literal only for keys.
@@ -121,12 +122,13 @@ export class SchemaFormatter implements Formatter {
     })
   }
 
-  #decode({ schema, data }: Framed, { topic, partition, cursor }: RecordView): string {
+  #decode({ schema, data }: Framed, { topic, partition, cursor }: RecordView, side: Side): string {
     const { properties } = this.#options
-    const found = this.#schemas.get(schema)!
+    const cacheKey = toCacheKey(schema, topic, side)
+    const found = this.#schemas.get(cacheKey)!
     if (found instanceof Error) {
       // The next record asks again.
-      this.#schemas.delete(schema)
+      this.#schemas.delete(cacheKey)
       throw found
     }
     const keepsFieldNames = isJavaTrue(properties.get('preserve.json.field.name'))

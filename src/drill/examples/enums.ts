@@ -48,7 +48,7 @@ async function fetchDecoders(frames: readonly Frame[], registryUrl: string): Pro
   const registry = new SchemaRegistry([{ url: registryUrl }])
   const decoders: Decoders = new Map()
   for (const [schema, [first]] of groupBy(frames, ({ schema }) => schema)) {
-    const { codec } = (await fetchParsed(registry, schema, first!.topic)).parsed
+    const { codec } = (await fetchParsed(registry, schema, `${first!.topic}-${first!.part}`)).parsed
     if (codec.listMessages) decoders.set(schema, (data) => codec.decode(data, 'plain', true))
   }
   return decoders

@@ -39,11 +39,13 @@ export async function fetchStructures(
 ): Promise<(record: Placed) => Structures> {
   const known = new Map<number | string | undefined, string>()
   for (const { topic, exact } of registryUrl === null ? [] : records) {
-    for (const id of Object.values(exact?.schemaIds ?? {})) {
+    for (const part of schemaParts) {
+      const id = exact?.schemaIds?.[part]
       if (id === undefined || known.has(id)) continue
       const { SchemaRegistry } = await import('../../registry/client/schema-registry.ts')
       const { fetchParsed } = await import('../../registry/client/record-schemas.ts')
-      const { parsed } = await fetchParsed(new SchemaRegistry([{ url: registryUrl! }]), id, topic)
+      const subject = `${topic}-${part === 'schema' ? 'value' : 'key'}`
+      const { parsed } = await fetchParsed(new SchemaRegistry([{ url: registryUrl! }]), id, subject)
       known.set(id, describeStructure(parsed))
     }
   }

@@ -5,10 +5,15 @@ import { RecordCursor } from '../../protocol/batch/cursor.ts'
 import { decodeHeaders } from '../../protocol/batch/headers.ts'
 import * as layout from '../../protocol/batch/layout.ts'
 import { KafkaError } from '../../protocol/errors.ts'
-import { forFilter, type RecordDecoder, type RecordView } from '../../record-json/record-view.ts'
+import {
+  forFilter,
+  hasUndecodedValue,
+  type RecordDecoder,
+  type RecordView,
+} from '../../record-json/record-view.ts'
 import type { RecordFilter } from './filter.ts'
 import type { Message } from './message-view.ts'
-import type { UnsearchedRecord } from './unsearched.ts'
+import { type UnsearchedRecord, withCause } from './unsearched.ts'
 
 export type Batches = {
   readonly topic: string
@@ -79,6 +84,7 @@ export async function scan(
   const cursor = new RecordCursor()
   const record = { topic, partition, leaderEpoch: -1, isTransactional: false, cursor }
   const decoded = filter?.decoded
+  const findCause = () => decoded?.decoder.problemOf(record, 'value') ?? null
   for (const at of layout.batches(bytes)) {
     const isOld = layout.magicOf(bytes, at) < 2
     const lastOffset = isOld ? layout.baseOffsetOf(bytes, at) : layout.lastOffsetOf(bytes, at)
@@ -118,11 +124,12 @@ export async function scan(
           const failure = decoded === undefined ? null : decoded.findFailure(shown)
           const tested =
             shown === record
-              ? mayMatch && (filter?.matches(record) ?? true)
+              ? (mayMatch || hasUndecodedValue(record)) && (filter?.matches(record) ?? true)
               : decoded!.matches(shown)
           const answer = tested instanceof Promise ? await tested : tested
           if (answer === null) return { ...scanned, tested: scanned.tested - 1, next: offset }
-          const obstacle = failure ?? (typeof answer === 'boolean' ? null : answer)
+          const obstacle =
+            failure ?? (typeof answer === 'boolean' ? null : withCause(answer, findCause))
           if (obstacle !== null) scanned.unsearched.push({ topic, partition, offset, obstacle })
           if (answer !== true) continue
           if (onMatch(matchOf(record, offset))) return { ...scanned, next: offset + 1n }

@@ -2,7 +2,7 @@
 import { terminalText } from '../../base/terminal-text.ts'
 import { UserError } from '../../base/user-error.ts'
 import type { RecordView } from '../../record-json/record-view.ts'
-import { describeIncomparable, type Incomparable } from '../../record-json/where-advice.ts'
+import { describeIncomparable, type Unanswered } from '../../record-json/where-advice.ts'
 import type { Direction } from './plan.ts'
 import type { Positions, Unsearched, UnsearchedCounts } from './types.ts'
 
@@ -11,7 +11,7 @@ export interface UnsearchedRecord {
   readonly partition: number
   readonly offset: bigint
   /** The error of the registry that has left it undecoded, or the value that can't be compared. */
-  readonly obstacle: string | Incomparable
+  readonly obstacle: string | Unanswered
 }
 
 const describePlace = ({ topic, partition, offset }: UnsearchedRecord): string =>
@@ -29,6 +29,10 @@ export function stopAt(record: UnsearchedRecord): UserError {
   const lines = [typeof record.obstacle === 'string' ? lead + message : message!, ...advice]
   return new UserError(lines.map(terminalText).join('\n'))
 }
+
+/** Adds why the value wasn't decoded, if that's the obstacle. */
+export const withCause = (answer: Unanswered, findCause: () => string | null): Unanswered =>
+  answer.problem === 'undecoded' ? { ...answer, cause: findCause() } : answer
 
 export const toUnsearched = (
   { topic, partition, cursor }: RecordView,

@@ -8,21 +8,25 @@ import type { SchemaContent, SchemaRegistry } from './schema-registry.ts'
 /** More than any schema needs, and few enough to follow a long chain. */
 const referencedMax = 1000
 
+/** Whether a reference may be to a soft-deleted version. */
+type Lookup = { readonly withDeleted?: boolean }
+
 /** Throws a SchemaError if the text is no schema. */
 export async function parseContent(
   registry: SchemaRegistry,
   content: SchemaContent & { readonly subject: string },
-  options: { readonly isNew?: boolean } = {},
+  { withDeleted = false, ...options }: { readonly isNew?: boolean } & Lookup = {},
 ): Promise<Schema> {
-  return (await prepareContent(registry, content))(options)
+  return (await prepareContent(registry, content, { withDeleted }))(options)
 }
 
 /** Fetches the references now, and returns a function that parses the schema. */
 export async function prepareContent(
   registry: SchemaRegistry,
   { subject, schema, schemaType, references }: SchemaContent & { readonly subject: string },
+  lookup: Lookup = {},
 ): Promise<(options?: { readonly isNew?: boolean }) => Schema> {
-  const texts = await fetchReferences(registry, subject, references)
+  const texts = await fetchReferences(registry, subject, references, lookup)
   return (options) => {
     const format = formats.get(schemaType)
     if (format === undefined)
@@ -41,6 +45,7 @@ export async function fetchReferences(
   registry: SchemaRegistry,
   subject: string,
   references: readonly SchemaReference[],
+  lookup: Lookup = {},
 ): Promise<ReferencedSchema[]> {
   const texts = new Map<string, ReferencedSchema>()
   const visited = new Set<string>()
@@ -55,7 +60,7 @@ export async function fetchReferences(
         throw new SchemaError(`The schema references more than ${referencedMax} other schemas`)
       }
       visited.add(name)
-      const found = await registry.getVersion(resolveSubject(user, subject), version)
+      const found = await registry.getVersion(resolveSubject(user, subject), version, lookup)
       await collect(found.subject, found.references)
       texts.set(name, { name, text: found.schema })
     }

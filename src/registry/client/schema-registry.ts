@@ -192,7 +192,7 @@ export class SchemaRegistry {
       })),
     )
     return inParallel(places.flat(), ({ subject, version }) =>
-      this.#send('GET', `${pathOf(subject)}/versions/${version}?deleted=true`, versionOf(subject)),
+      this.getVersion(subject, version, { withDeleted: true }),
     )
   }
 
@@ -201,8 +201,13 @@ export class SchemaRegistry {
     return this.#send('GET', `${pathOf(subject)}/versions${query}`, readVersionNumbers)
   }
 
-  async getVersion(subject: string, version: number | 'latest'): Promise<SchemaVersion> {
-    return this.#send('GET', `${pathOf(subject)}/versions/${version}`, versionOf(subject))
+  async getVersion(
+    subject: string,
+    version: number | 'latest',
+    { withDeleted = false } = {},
+  ): Promise<SchemaVersion> {
+    const query = withDeleted ? '?deleted=true' : ''
+    return this.#send('GET', `${pathOf(subject)}/versions/${version}${query}`, versionOf(subject))
   }
 
   /** The subject decides between the contexts of the registry, and which version is named. */

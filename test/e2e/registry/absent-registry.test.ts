@@ -55,11 +55,11 @@ describe.skipIf(composeObstacle !== null)('a cluster that was restarted with --n
     expect(await sh(`jackdaw ${line}`)).toMatchObject({ code })
   })
 
-  test('bytes that resemble a schema ID are searched in a cluster without schemas', async () => {
+  test('a JSON path has no answer for a schema ID, even in a cluster without schemas', async () => {
     onTestFinished(async () => void (await sh('jackdaw stop --home bare')))
     const line = `export JACKDAW_HOME=bare; jackdaw start --no-registry
       echo '{"value":{"base64":"AAAAAAEC"}}' | jackdaw produce t --input jsonl; jackdaw find t '$.a=1'`
-    expect(await sh(line)).toMatchObject({ code: 1, stderr: expect.stringContaining('none has') })
+    expect(await sh(line)).toMatchObject({ code: 2, stderr: incomplete })
   })
 
   test("another cluster's registry doesn't make a search complete", async () => {

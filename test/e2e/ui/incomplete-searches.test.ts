@@ -65,7 +65,10 @@ test.each([
 
 test.each([
   ['orders $.total=99', true, 1, 'every record was decoded'],
-  ['lookalike $.total=99', true, 1, 'the bytes only resemble a schema ID'],
+  ['lookalike $.total=99', true, 2, "the registry doesn't know the ID"],
+  ['lookalike $.total=99 --where value~^[{]', true, 1, 'another comparison decides'],
+  ['lookalike text', true, 1, 'a text is looked for in the bytes'],
+  ['lookalike header.source=web', true, 1, 'and a header needs no value'],
   ['plain $.total=99', false, 1, 'the topic needs no registry'],
   ['orders $.total=13', false, 2, 'nothing could be decoded'],
   ['orders header.source=web', false, 2, 'also if records match'],

@@ -231,3 +231,46 @@ test('the registry of this machine is not for the records of another one', async
   const here = { bootstrapServer: 'localhost:9092' }
   expect(await findRegistryOfRecords(here, plain, limits)).not.toBe(null)
 })
+
+const registerAs = (subject: string, schema: object, references: object[] = []) =>
+  served.registry.send('POST', `/subjects/${subject}/versions`, {
+    schema: JSON.stringify(schema),
+    references,
+  }) as { id: number }
+const withField = (name: string, type = 'int') => ({
+  type: 'record',
+  name: 'R',
+  fields: [{ name, type }],
+})
+
+test('a record is decoded after its schema and the reference in it were soft-deleted', async () => {
+  registerAs('colour', { type: 'enum', name: 'Colour', symbols: ['RED', 'BLUE'] })
+  const reference = { name: 'Colour', subject: 'colour', version: 1 }
+  const { id } = registerAs('orders-value', withField('colour', 'Colour'), [reference])
+  for (const subject of ['orders-value', 'colour'])
+    served.registry.send('DELETE', `/subjects/${subject}`)
+  const { decoder } = await newDecoder()
+  const { cursor } = await decoder.decode(recordOf({ value: framed(id, Buffer.of(2)) }))
+  expect(textOf(recordValue(cursor))).toBe('{"colour":"BLUE"}')
+})
+
+test('one ID means the schema of each subject, if those are in different contexts', async () => {
+  const ids = [
+    registerAs('orders-value', withField('n')),
+    registerAs(':.prod:orders-key', withField('id')),
+    registerAs(':.prod:parcels-value', withField('weight')),
+  ].map(({ id }) => id)
+  ids.push(registerAs('invoices-value', withField('total')).id)
+  expect(ids).toEqual([1, 1, 2, 2])
+  const { decoder } = await newDecoder()
+  const [first, second] = [framed(1, Buffer.of(2)), framed(2, Buffer.of(2))]
+  const { cursor } = await decoder.decode(recordOf({ key: first, value: first }))
+  expect([textOf(recordKey(cursor)), textOf(recordValue(cursor))]).toEqual(['{"id":1}', '{"n":1}'])
+  for (const [topic, json] of [
+    ['parcels', '{"weight":1}'],
+    ['invoices', '{"total":1}'],
+  ] as const) {
+    const decoded = await decoder.decode({ ...recordOf({ value: second }), topic })
+    expect(textOf(recordValue(decoded.cursor))).toBe(json)
+  }
+})

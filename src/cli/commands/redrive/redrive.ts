@@ -141,12 +141,13 @@ async function parseConditions(
     const isMatch = await guard.test(meetsAll, decoded, signal)
     // Once one letter has no result, no later one may overtake it.
     if (isMatch === null || signal.aborted) return false
-    if (typeof isMatch !== 'boolean') throw stopAt(toUnsearched(record, isMatch))
-    if (!readsFields || decoded.schema || framedPartOf(record.cursor, 'value') === null)
-      return isMatch
-    const problem = `--where can't be checked for ${record.partition}:${record.cursor.offset()}, because its value can't be decoded`
+    if (typeof isMatch === 'boolean') return isMatch
+    if (isMatch.problem !== 'undecoded') throw stopAt(toUnsearched(record, isMatch))
+    const { topic, partition, leaderEpoch, cursor } = decoded
+    const bytes = { topic, partition, leaderEpoch, cursor, valueFormat: 'bytes' }
+    const problem = `--where can't be checked for ${partition}:${cursor.offset()}, because its value can't be decoded`
     // Bytes have no fields, so they would meet every condition with != or !~.
-    if (isMatch) {
+    if (await guard.test(meetsAll, bytes, signal)) {
       throw new UserError(
         `${problem}\nSet --registry, or add --where '$.FIELD' to leave out such records.`,
       )

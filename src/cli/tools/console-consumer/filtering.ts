@@ -7,10 +7,13 @@ import {
   toUnsearched,
   type UnsearchedRecord,
   UnsearchedRecords,
+  withCause,
 } from '../../../inspect/messages/unsearched.ts'
-import type { RecordDecoder, RecordView } from '../../../record-json/record-view.ts'
+import type { RecordView } from '../../../record-json/record-view.ts'
 import type { Given } from '../../../record-json/where.ts'
+import type { Unanswered } from '../../../record-json/where-advice.ts'
 import type { Presentation } from '../../run/invocation.ts'
+import type { RecordSchemas } from './consume.ts'
 import type { ConsumePlan } from './plan.ts'
 import { matchKeys } from './select/conditions.ts'
 
@@ -21,11 +24,16 @@ export interface Filtering {
   readonly accepts: (decoded: RecordView) => boolean
 }
 
+const plainOutput = "Plain output doesn't use the schema registry. To decode it, use --output jsonl"
+
 export function createFiltering(
   { filters, group, isReadOnly }: ConsumePlan,
-  decoder: RecordDecoder | undefined,
+  schemas: RecordSchemas | null,
   { warn, ...given }: Omit<Given, 'name'> & Pick<Presentation, 'warn'>,
 ): Filtering {
+  const decoder = schemas?.decoder
+  // Only a decoder with a registry has a `use`.
+  const isPlain = schemas?.use === undefined
   const normalize = (key: string) => decoder?.normalizeKey?.(key) ?? key
   const normalized = filters.map((filter) =>
     filter.option === 'key' ? { ...filter, test: matchKeys(filter.values.map(normalize)) } : filter,
@@ -39,6 +47,9 @@ export function createFiltering(
     const failure = needsDecoding ? (decoder?.findFailure?.(record) ?? null) : null
     return failure !== null && period.every(({ test }) => test(record)) ? failure : null
   }
+
+  const explain = (answer: Unanswered, record: RecordView) =>
+    withCause(answer, () => decoder?.problemOf(record, 'value') ?? (isPlain ? plainOutput : null))
 
   function noteUnsearched(record: UnsearchedRecord): void {
     if (group !== undefined && !isReadOnly) throw stopAt(record)
@@ -54,7 +65,8 @@ export function createFiltering(
     unsearched,
     accepts(record) {
       const answer = tally.accepts(record)
-      const obstacle = findFailure(record) ?? (typeof answer === 'boolean' ? null : answer)
+      const obstacle =
+        findFailure(record) ?? (typeof answer === 'boolean' ? null : explain(answer, record))
       if (obstacle !== null) noteUnsearched(toUnsearched(record, obstacle))
       return answer === true
     },
