@@ -8,20 +8,9 @@ import type {
   Unsearched,
 } from './types.ts'
 
-/** Whether the search has left records unread because it assumed that they can't match. */
-export const hasShortcut = ({ partitionOfKey, isCutAtUntil }: SearchResult): boolean =>
-  partitionOfKey !== null || isCutAtUntil
-
 /** Whether the search has tested every record that could match. */
 export const isComplete = (result: SearchResult): boolean =>
-  result.why === 'end' && !hasShortcut(result) && notSearched(result.progress).length === 0
-
-/** `partition 6, where Java puts this key`. Null unless only the key's partition was searched. */
-export function describeKeyPartition(result: SearchResult): string | null {
-  const { partitionOfKey, hasOwnPartitioner } = result
-  const who = hasOwnPartitioner ? 'the configured partitioner' : 'Java'
-  return partitionOfKey === null ? null : `partition ${partitionOfKey}, where ${who} puts this key`
-}
+  result.why === 'end' && !result.isCutAtUntil && notSearched(result.progress).length === 0
 
 export const isBackwards = (from: SearchStart): boolean =>
   from === 'newest' || (typeof from === 'object' && 'older' in from)
@@ -72,10 +61,9 @@ export function joinProgress(earlier: SearchProgress, later: SearchProgress): Se
   }
 }
 
-/** The result of a search that has continued an earlier one, and so shares its shortcuts. */
+/** The result of a search that has continued an earlier one, and so shares its shortcut. */
 export const joinResults = (earlier: SearchResult, later: SearchResult): SearchResult => ({
   ...later,
-  partitionOfKey: earlier.partitionOfKey,
   isCutAtUntil: earlier.isCutAtUntil,
   progress: joinProgress(earlier.progress, later.progress),
 })

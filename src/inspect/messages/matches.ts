@@ -4,11 +4,10 @@ import { joinSome } from '../../base/format.ts'
 import { zeroUuid } from '../../base/uuid.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { TopicDeleted } from '../../client/deleted-topic.ts'
-import { findKeyPartition } from '../../client/producer/key-partition.ts'
 import { TopicReader } from '../../client/topic-reader.ts'
 import { toGap, Unavailable } from '../../client/unavailable.ts'
 import type { RecordDecoder, RecordView } from '../../record-json/record-view.ts'
-import { isContinuation, isFollowing } from './coverage.ts'
+import { isFollowing } from './coverage.ts'
 import { explainMissingPartition, findExistingTopic } from './existing-topic.ts'
 import { type RecordFilter, readsContent, recordFilter } from './filter.ts'
 import { follow } from './follow.ts'
@@ -84,7 +83,7 @@ export async function searchMatches(
   }
   const guarded = { guard: new PatternGuard(clock), signal: events.signal, onLocalTime }
   const compiled = filterFor(filter, { now: clock.now(), since, until, ...guarded }, events.decoder)
-  const { topicId, partitions, partitionOfKey } = await choosePartitions(cluster, query)
+  const { topicId, partitions } = await choosePartitions(cluster, query)
   // Without gaps, the lookup waits for an election.
   const leaderless = (events.allowsGaps ? partitions : []).flatMap((partition) => {
     const error = cluster.outages.findSkippable({ topic: query.topic, partition })
@@ -109,9 +108,7 @@ export async function searchMatches(
     notices,
     events,
   })
-  const { partitioner } = cluster.settings.partitioning
-  const shortcuts = { partitionOfKey, isCutAtUntil: ranges.isCutAtUntil }
-  return { ...(await search.run()), ...shortcuts, hasOwnPartitioner: Boolean(partitioner) }
+  return { ...(await search.run()), isCutAtUntil: ranges.isCutAtUntil }
 }
 
 /** Searches backwards in a range that the caller has just looked up. */
@@ -139,12 +136,11 @@ export async function searchRange(
   }).run()
 }
 
-/** The text of a decoded key doesn't say which partition its bytes hash to. */
 function withDecodedKey(query: MessageQuery, decoder: RecordDecoder | undefined): MessageQuery {
   const { filter } = query
   if (filter?.key === undefined || decoder?.normalizeKey === undefined) return query
   const key = decoder.normalizeKey(filter.key)
-  return { ...query, filter: { ...filter, key, isInAnyPartition: true } }
+  return { ...query, filter: { ...filter, key } }
 }
 
 /** Filters remember where they have searched, so decoded records have one of their own. */
@@ -166,7 +162,7 @@ function filterFor(
 
 /** The partitions that the query names, or all. */
 async function choosePartitions(cluster: Cluster, query: MessageQuery) {
-  const { topic, topicId, partitions, from, filter = {} } = query
+  const { topic, topicId, partitions, from } = query
   const known = await findExistingTopic(cluster, topic, topicId)
   const count = known.partitions.length
   // A search that follows waits for a partition to be added.
@@ -175,24 +171,12 @@ async function choosePartitions(cluster: Cluster, query: MessageQuery) {
   if (absent !== undefined) throw explainMissingPartition(topic, absent, count)
   // It also takes the partitions that were added since its positions.
   const positions = isFollowing(query) ? null : positionsIn(from)
-  const isChosen = partitions !== undefined || isContinuation(from)
-  // Following has no end, after which a second pass could make up for the key's shortcut.
-  const isAnywhere = filter.isInAnyPartition || count === 1 || isChosen || isFollowing(query)
-  const partitionOfKey =
-    isAnywhere || filter.key === undefined
-      ? null
-      : findKeyPartition(cluster.settings.partitioning, count, Buffer.from(filter.key))
   const wanted = known.partitions.filter(
     ({ partition }) =>
       (partitions?.includes(partition) ?? true) &&
-      (positions === null || positions.get(partition) !== undefined) &&
-      (partitionOfKey === null || partition === partitionOfKey),
+      (positions === null || positions.get(partition) !== undefined),
   )
-  return {
-    topicId: known.topicId,
-    partitions: wanted.map(({ partition }) => partition),
-    partitionOfKey,
-  }
+  return { topicId: known.topicId, partitions: wanted.map(({ partition }) => partition) }
 }
 
 type Given = {

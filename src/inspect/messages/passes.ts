@@ -1,12 +1,6 @@
 /** The search of `find`, `top` and the web UI, which reads everything before it finds nothing. */
 import type { Cluster } from '../../client/cluster.ts'
-import {
-  continueQuery,
-  hasShortcut,
-  isContinuation,
-  joinProgress,
-  joinResults,
-} from './coverage.ts'
+import { continueQuery, isContinuation, joinProgress, joinResults } from './coverage.ts'
 import { type MatchEvents, searchMatches } from './matches.ts'
 import type { Match } from './scan.ts'
 import type { MessageQuery, Positions, SearchResult } from './types.ts'
@@ -17,9 +11,9 @@ type Events = Omit<MatchEvents, 'onMatches'> & {
 }
 
 /**
- * The first pass assumes that keys are where the partitioner puts them, and that timestamps ascend.
- * Neither is guaranteed, so if it finds nothing, a second pass assumes neither. A search that
- * continues from positions stays in its pass, because another one would repeat the earlier matches.
+ * The first pass assumes that timestamps ascend, as Kafka's lookup by time does. If it finds nothing,
+ * a second pass doesn't. A search that continues from positions stays in its pass, because another
+ * one would repeat the earlier matches.
  */
 export async function searchEverywhere(
   cluster: Cluster,
@@ -29,9 +23,8 @@ export async function searchEverywhere(
   const quick = await searchWithLate(cluster, query, events)
   const { found, topicId } = quick.progress
   if (found > 0 || quick.why === 'stopped') return quick
-  if (!hasShortcut(quick) || isContinuation(query.from)) return quick
-  const filter = { ...query.filter, isInAnyPartition: true }
-  return searchWithLate(cluster, { ...query, topicId, filter, allowsUnorderedTimes: true }, events)
+  if (!quick.isCutAtUntil || isContinuation(query.from)) return quick
+  return searchWithLate(cluster, { ...query, topicId, allowsUnorderedTimes: true }, events)
 }
 
 /**

@@ -54,12 +54,8 @@ export interface MessageFilter {
   readonly text?: string
   /** Whether `text` ignores upper and lower case. */
   readonly ignoresCase?: boolean
-  /**
-   * The complete key. A search that neither follows the topic nor names partitions or positions
-   * only reads the key's partition, unless `isInAnyPartition` is set.
-   */
+  /** The complete key. */
   readonly key?: string
-  readonly isInAnyPartition?: boolean
   /** Conditions as `--where` takes them, such as `$.user.id=5` or `header.trace~^a`. */
   readonly where?: readonly string[]
 }
@@ -137,7 +133,7 @@ export interface Unsearched {
 export interface UnsearchedCounts {
   /** A registry's failure has left these as bytes. */
   readonly undecoded?: Unsearched | undefined
-  /** These have a value that can't be compared. The reason is followed by lines of advice. */
+  /** These have a value that can't be compared or has no readable fields. Lines of advice follow the reason. */
   readonly uncompared?: Unsearched | undefined
 }
 
@@ -187,10 +183,6 @@ export interface SearchResult {
   /** The positions from which a search for older records can continue. Null if there are none. */
   readonly older: Positions | null
   readonly newer: Positions
-  /** The only partition that was searched, according to the hash of the key. Null if all were. */
-  readonly partitionOfKey: number | null
-  /** Whether the connection's settings name the hash. Otherwise it's Java's. */
-  readonly hasOwnPartitioner: boolean
   /** Whether a partition was only read up to its first record from `until` on. */
   readonly isCutAtUntil: boolean
 }

@@ -31,7 +31,7 @@ export function messageQuery(topic: string, values: URLSearchParams): MessageQue
     filter: {
       text: values.get('filter') ?? '',
       ignoresCase: true,
-      ...(key === '' ? {} : { key, isInAnyPartition: values.has('anywhere') }),
+      ...(key === '' ? {} : { key }),
       ...(where === '' ? {} : { where: [where] }),
     },
     ...(partition === null ? {} : { partitions: [Number(partition)] }),

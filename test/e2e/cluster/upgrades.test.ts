@@ -16,6 +16,8 @@ const releases = readdirSync(folder, { withFileTypes: true })
 const removedCommands =
   /^jackdaw (add-broker|remove-broker|registry|deliveries|given-up|client-config)( |$)/
 
+const removedOptions = ['jackdaw find --all-partitions']
+
 let surface: ReturnType<typeof run> | undefined
 
 describe.each(releases)('release %s', (release) => {
@@ -50,7 +52,7 @@ describe.each(releases)('release %s', (release) => {
     const then = split(readFileSync(join(folder, release, 'surface.txt'), 'utf8'))
       // These came from the examples in the text that `jackdaw help` printed. They aren't options.
       .filter((line) => !line.startsWith('jackdaw help'))
-      .filter((line) => !removedCommands.test(line))
+      .filter((line) => !removedCommands.test(line) && !removedOptions.includes(line))
     expect(then.length).toBeGreaterThan(300)
     expect(then.filter((line) => !now.has(line))).toEqual([])
   })

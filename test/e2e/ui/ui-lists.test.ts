@@ -221,12 +221,16 @@ describe.skipIf(!hasBrowser)(`records in a browser${missingBrowser}`, () => {
     const find = async (words: string) =>
       parseLines(await run(`jackdaw find ${words}`)).map(({ value }) => value)
 
-    test("Java's key is found by reading one partition", async () => {
-      await run('jackdaw topics create java -p 12 && jackdaw produce java -k u4 new')
-      await open('/topics/java?key=u4')
-      await page.getByText('only in partition 6, where Java puts this key').waitFor()
-      await expectValues('new')
-    })
+    test.each(['key=u4', 'key=u4&anywhere=1'])(
+      '%s lists the values of a key that has moved',
+      async (query) => {
+        const topic = `moved-${query.length}`
+        await run(`jackdaw topics create ${topic} -p 12 && jackdaw produce ${topic} -k u4 old &&
+        jackdaw produce ${topic} -k u4 new --partition 5`)
+        await open(`/topics/${topic}?${query}`)
+        await expectValues('new', 'old')
+      },
+    )
 
     test("a search in a partition that doesn't exist shows an error", async () => {
       await run('jackdaw topics create shrunk -p 2 && jackdaw produce shrunk kept')
@@ -246,7 +250,6 @@ describe.skipIf(!hasBrowser)(`records in a browser${missingBrowser}`, () => {
         await button('Show more').click()
         await poll(countRows).toBe(600)
       }
-      expect(await page.getByText('only in partition').count()).toBe(0)
       expect(await find('users --key u4 --limit 1000')).toHaveLength(600)
       await open('/topics/users?key=u5')
       await page.getByText('All records in this range were searched.').waitFor()

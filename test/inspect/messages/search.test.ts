@@ -161,17 +161,16 @@ test.each([
   expect((await search({ filter })).values).toEqual([...found, ...found].reverse())
 })
 
-test('a search for a key reads only the partition of its hash, unless the user wants all', async () => {
+test('a search for a key lists its records from all partitions, the newest first', async () => {
   const { search, partitions } = await begin(4)
-  const own = partitionForKey(bytes('user-1'), 4)
   for (const [index, partition] of partitions.entries()) {
-    append(partition, [{ key: 'user-1', value: `in ${index}` }, { key: 'user-10' }])
+    append(partition, [
+      { key: 'user-1', value: `in ${index}`, at: 1000 * (index + 1) },
+      { key: 'user-10', at: 9000 },
+    ])
   }
-  const some = await search({ filter: { key: 'user-1' } })
-  expect(some.values).toEqual([`in ${own}`])
-  expect(some.result).toMatchObject({ partitionOfKey: own, progress: { tested: 2 } })
-  const all = await search({ filter: { key: 'user-1', isInAnyPartition: true } })
-  expect(all.values.toSorted()).toEqual(['in 0', 'in 1', 'in 2', 'in 3'])
+  const { values } = await search({ filter: { key: 'user-1' } })
+  expect(values).toEqual(['in 3', 'in 2', 'in 1', 'in 0'])
 })
 
 const ownPartition = partitionForKey(bytes('user-1'), 4)
@@ -188,13 +187,10 @@ test.each([
   expect(isComplete(result)).toBe(true)
 })
 
-test.each([
-  { pass: 'first', partition: ownPartition },
-  { pass: 'second', partition: otherPartition },
-])('the $pass pass for a key continues after a partition was added', async ({ partition }) => {
+test('a search for a key continues after a partition was added', async () => {
   const { search, partitions, addPartition, cluster, scripted } = await begin(4)
   append(
-    partitions[partition]!,
+    partitions[otherPartition]!,
     ['a', 'b', 'c'].map((value) => ({ key: 'user-1', value })),
   )
   const query = { topic: 't', from: 'newest', filter: { key: 'user-1' }, limit: 2 } as const

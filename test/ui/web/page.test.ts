@@ -38,7 +38,7 @@ describe('the address of the message browser', () => {
   test('a filter has all given conditions and no others', () => {
     expect(queryOf('filter=a&key=k&where=%24.b%3D1&partition=2')).toMatchObject({
       partitions: [2],
-      filter: { text: 'a', key: 'k', isInAnyPartition: false, where: ['$.b=1'] },
+      filter: { text: 'a', key: 'k', where: ['$.b=1'] },
     })
     expect(queryOf('')).not.toHaveProperty('partitions')
     expect(queryOf('').filter).toEqual({ text: '', ignoresCase: true })

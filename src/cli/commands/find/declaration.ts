@@ -23,9 +23,9 @@ export const findCommand = defineCommand({
   options: [
     { flags: '-k, --key <key>', description: 'Only records with exactly this key' },
     {
-      flags: '--all-partitions',
-      description: 'Look for the key in every partition, not just the one that it hashes to',
-      needs: ['--key'],
+      flags: '--partition <partition>',
+      description: 'Search only this partition, or a list such as 0,1',
+      repeatable: true,
     },
     {
       flags: '--where <condition>',
@@ -60,7 +60,7 @@ export const findCommand = defineCommand({
     '--json': 'Print JSON Lines',
   },
   sections: {
-    'What to find': '--key --all-partitions --where --from --to --oldest --limit',
+    'What to find': '--key --partition --where --from --to --oldest --limit',
     Output: '--output --json',
     Decoding: '--key-format --value-format --message --key-message --registry',
   },

@@ -61,7 +61,7 @@ export async function explainNoMatch(
   { filter = {}, ...query }: MessageQuery,
   { options, decoder, signal }: Given,
 ): Promise<Advice | null> {
-  const { topic, since, until } = query
+  const { topic, partitions, since, until } = query
   const { guard, context, filters, tally } = createTally(cluster, filter)
   const meant = listMeantFilters(filter.text, context)
   const isMeant = (record: RecordView) => meant.some(({ test }) => test(record))
@@ -86,7 +86,8 @@ export async function explainNoMatch(
       ),
     )
   const period = repeat({ from: options.from, to: options.to })
-  const formats = repeat({
+  const kept = repeat({
+    partition: partitions?.join(','),
     'key-format': options.keyFormat,
     'value-format': options.valueFormat,
     message: options.message,
@@ -98,16 +99,17 @@ export async function explainNoMatch(
     const needsDashes = names.some((name) => name.startsWith('-'))
     return [
       'find',
-      ...(needsDashes ? [...flags, ...formats, '--', ...names] : [...names, ...flags, ...formats]),
+      ...(needsDashes ? [...flags, ...kept, '--', ...names] : [...names, ...flags, ...kept]),
     ]
   }
   const buildSearch = (conditions: readonly FilterOption[], times: readonly string[]) =>
     buildFind([...repeat({ key: filter.key }), ...formatFilters(conditions), ...times], filter.text)
 
   if (progress.found === 0) {
-    if (since === undefined && until === undefined) return { reasons: [`${topic} has no records`] }
+    const empty = `${topic} has no records${partitions ? ` in partition ${partitions.join(', ')}` : ''}`
+    if (since === undefined && until === undefined) return { reasons: [empty] }
     return {
-      reasons: [`${topic} has no records within ${period.join(' ')}`],
+      reasons: [`${empty} within ${period.join(' ')}`],
       next: { purpose: 'To search all records', words: buildSearch(filters, []) },
     }
   }

@@ -138,11 +138,8 @@ function buildRead(
     (name) => !(setsIsolation && name === 'isolation-level'),
   )
   const words = [...formatFilters(filters), ...repeatOptions(options.inOrder(...repeated))]
-  if (canFind && !plan.topics.names[0]!.startsWith('-')) {
-    // Another partitioner may have put the key where `find` doesn't look first.
-    const everywhere = filters.some(({ option }) => option === 'key') ? ['--all-partitions'] : []
-    return ['find', ...nameTopics(plan), ...words, ...everywhere]
-  }
+  if (canFind && !plan.topics.names[0]!.startsWith('-'))
+    return ['find', ...nameTopics(plan), ...words]
   // Unlike --from-beginning, --from never joins a group that a settings file names.
   const start = filters.some(({ option }) => option === 'from') ? [] : ['--from', 'beginning']
   return ['consume', ...nameTopics(plan), ...start, ...words]

@@ -3,11 +3,7 @@ import { type Signal, useSignal } from '@preact/signals'
 import { useEffect, useLayoutEffect, useMemo, useRef } from 'preact/hooks'
 import { countText, plural, rateText } from '../../../base/format.ts'
 import { isDate } from '../../../base/is-date.ts'
-import {
-  describeKeyPartition,
-  isComplete,
-  isFollowing as isLive,
-} from '../../../inspect/messages/coverage.ts'
+import { isComplete, isFollowing as isLive } from '../../../inspect/messages/coverage.ts'
 import { fieldName } from '../../../inspect/messages/field-name.ts'
 import type { Match } from '../../../inspect/messages/match.ts'
 import { notSearched, topicChangeTexts } from '../../../inspect/messages/not-searched.ts'
@@ -379,7 +375,6 @@ function LiveStatus({ search }: { search: Search }) {
 
 function Found({ search, asked }: { search: Search; asked: MessageQuery }) {
   const { phase, progress, result } = search.state.value
-  const keyPartition = result && describeKeyPartition(result)
   return (
     <span role="status">
       <span>
@@ -393,14 +388,6 @@ function Found({ search, asked }: { search: Search; asked: MessageQuery }) {
             phase === 'running' &&
             ` · at ${day(progress.reached)} ${clockTime(progress.reached)}`}
         </span>
-      )}
-      {keyPartition !== null && (
-        <>
-          <span class="quiet"> · only in {keyPartition} </span>
-          <button type="button" onClick={() => changeQuery({ anywhere: '1' })}>
-            Search all partitions
-          </button>
-        </>
       )}
       {result?.isCutAtUntil && (
         <>

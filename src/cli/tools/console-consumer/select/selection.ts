@@ -2,6 +2,7 @@
 
 import { refused } from '../../../../compat/tool-error.ts'
 import type { Options } from '../../../options/options.ts'
+import { parsePartitions } from '../../../options/partition-list.ts'
 import { parseBoundary } from '../../../time/moment.ts'
 import type { ConsoleConsumerOption } from '../declaration.ts'
 
@@ -87,13 +88,6 @@ export const hasImpliedEnd = (options: Options<ConsoleConsumerOption>): boolean 
 /** Ignores the option's default. */
 const readGiven = (options: Options<ConsoleConsumerOption>, name: ConsoleConsumerOption) =>
   options.has(name) ? options.text(name) : undefined
-
-function parsePartitions(lists: readonly string[]): number[] | undefined {
-  if (lists.length === 0) return undefined
-  const texts = lists.flatMap((list) => list.split(','))
-  if (texts.every((text) => /^\s*\+?\d{1,9}\s*$/.test(text))) return [...new Set(texts.map(Number))]
-  throw refused(`--partition must be a number or a list such as 0,1, not "${lists.join(',')}"`)
-}
 
 function parseStart(options: Options<ConsoleConsumerOption>, now: number): Start | undefined {
   const starts = new Map<string, Start>()
