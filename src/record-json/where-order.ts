@@ -14,6 +14,7 @@ import {
   parseIsoTime,
   parseWantedTime,
   type TimeContext,
+  toLocalDigits,
 } from './where-times.ts'
 
 /**
@@ -26,10 +27,10 @@ const columns =
 // biome-ignore format: the columns are aligned
 const table = {
   number:       ['byValue', 'byValue', 'byAmount', 'fails',  'fails',  'no',     'no'    ],
-  year:         ['byValue', 'byValue', 'byAmount', 'asText', 'fails',  'no',     'no'    ],
+  year:         ['byValue', 'byValue', 'byAmount', 'local',  'fails',  'no',     'no'    ],
   epoch:        ['byValue', 'byValue', 'byAmount', 'byTime', 'fails',  'no',     'no'    ],
   time:         ['fails',   'fails',   'fails',    'byTime', 'fails',  'no',     'no'    ],
-  timeStart:    ['fails',   'fails',   'fails',    'ifLike', 'fails',  'no',     'no'    ],
+  timeStart:    ['fails',   'fails',   'fails',    'local',  'fails',  'no',     'no'    ],
   text:         ['no',      'no',      'asText',   'ifLike', 'asText', 'asText', 'asText'],
   quotedNumber: ['byValue', 'byValue', 'asText',   'asText', 'asText', 'asText', 'no'    ],
   quotedEpoch:  ['byValue', 'byValue', 'asText',   'byTime', 'asText', 'asText', 'no'    ],
@@ -74,6 +75,9 @@ export function compileOrder(
   const mayBeTime = mayMeanTime(wanted, isQuoted)
   const byValue = (value: Candidate) => isInOrder(orderNumbers(value, wanted, number))
   const asText = (value: Candidate) => isInOrder(compare(textOf(value), wanted))
+  // The order of text only means something for a time if the condition has the start of one.
+  const ifLike: Test = (value) =>
+    !mayBeTime || beginsAlike(value as string, wanted) ? asText(value) : 'unread time'
   const cells: Record<Cell, Test> = {
     byValue,
     byAmount(value, comma) {
@@ -83,9 +87,8 @@ export function compileOrder(
     },
     byTime: (value) => isInOrder(orderTime!(value as string)!),
     asText,
-    // The order of text only means something for a time if the condition has the start of one.
-    ifLike: (value) =>
-      !mayBeTime || beginsAlike(value as string, wanted) ? asText(value) : 'unread time',
+    ifLike,
+    local: (value) => ifLike(toLocalDigits(value as string)),
     no: () => null,
     fails: () => 'wrong kind',
   }

@@ -106,7 +106,9 @@ export function mentionsTime(condition: string): boolean {
   const expression = tryParseExpression(condition)
   return (expression === null ? [] : listComparisons(expression)).some(
     ({ operator = '~', wanted }) =>
-      !operator.endsWith('~') && /\D/.test(wanted) && parseWantedTime(wanted, 0) !== null,
+      !operator.endsWith('~') &&
+      /\D/.test(wanted) &&
+      (parseWantedTime(wanted, 0) ?? completeTime(wanted)) !== null,
   )
 }
 
@@ -137,6 +139,21 @@ const toShape = (text: string): string => text.replaceAll(/\d/g, '0')
 export function beginsAlike(one: string, other: string): boolean {
   const length = Math.min(one.length, other.length)
   return toShape(one.slice(0, length)) === toShape(other.slice(0, length))
+}
+
+/** An ISO time with the digits that a local clock shows for it. Its zone is left as it is. */
+export function toLocalDigits(text: string): string {
+  const { clockSeconds, zoneSeconds } = parseIsoTime(text)!
+  if (zoneSeconds === null) return text
+  const epochMs = (clockSeconds - zoneSeconds) * 1000
+  const localMs = epochMs - new Date(epochMs).getTimezoneOffset() * 60_000
+  if (localMs === clockSeconds * 1000) return text
+  const local = new Date(localMs).toISOString()
+  // A placeholder such as 9999-12-31T23:59Z may leave the years with four digits.
+  if (!/^\d/.test(local)) return text
+  const digits = local.slice(0, 16).replaceAll(/\D/g, '')
+  let at = 0
+  return text.replaceAll(/\d/g, (digit) => digits[at++] ?? digit)
 }
 
 const earliestTimes = ['0000-01-01T00:00:00.000', '0000-01-01 00:00:00.000', '00000101T000000']

@@ -82,7 +82,14 @@ describe.each(['Asia/Tokyo', 'America/Los_Angeles'])('in %s', (zone) => {
 
   test.each([
     ['$.x>=2027-01-04', '2027-01-04', true],
-    ['$.x>2027-01-04T09', '2027-01-04T09:30:00Z', true],
+    ['$.x>2027-01-04T09', '2027-01-04T09:30:00', true],
+    ['$.x>"2027-01-04T09"', '2027-01-04T09:30:00Z', true],
+    ['$.x>="2027"', '2027-01-01T00:30:00+14:00', true],
+    ['$.x>2027-01', '2027-01-01', true],
+    ['$.x<=2027-01', '2027-01-01', false],
+    ['$.x>=2027', 2027, true],
+    ['$.x>2027', '9999-12-31T23:59:59Z', true],
+    ['$.x<2027-01', '0000-01-01T00:00:00Z', true],
     ['$.x=2027-01-04T09:30Z', '2027-01-04T09:30Z INFO', false],
     ['$.x>=2027-01', '2027-01-04T09:30:00Z', true],
     ['$.x<2027-02-31', '2027-02-28', true],
@@ -99,6 +106,22 @@ describe.each(['Asia/Tokyo', 'America/Los_Angeles'])('in %s', (zone) => {
     expect(holds(condition, text)).toBe(expected)
   })
 })
+
+test.each([
+  ['$.x>=2027-01-08T09', '2027-01-08T08:30:00Z', true],
+  ['$.x>=2027-01-08T09', '2027-01-08T13:00:00+05:30', false],
+  ['$.x<2027-01-08 09', '2027-01-08 03:30:00-05', false],
+  ['$.x>=20270108T09', '20270108T083000Z', true],
+  ['$.x>=2027-07-08T09', '2027-07-08T07:30:00Z', true],
+  ['$.x>=2027-02', '2027-01-31T23:30:00Z', true],
+  ['$.x<2027', '2027-01-01T00:30:00+02:00', true],
+])(
+  '%s on %s is %s in Paris, because a bare hour, month or year is local',
+  (condition, text, expected) => {
+    vi.stubEnv('TZ', 'Europe/Paris')
+    expect(holds(condition, text)).toBe(expected)
+  },
+)
 
 test.each([
   ['2027-01-04 09', '2027-01-04T08:30:00Z'],
