@@ -215,6 +215,9 @@ export const schemaKeys: { readonly [key: string]: SchemaType } = {
 }
 
 const fileKeys = ['topics', ...settingKeys]
+const listKeys = ['apiVersion', 'kind', 'metadata', 'items']
+const resourceKeys = ['apiVersion', 'kind', 'metadata', 'spec', 'status']
+const specKeys = ['topicName', ...Object.keys(topicKeys)]
 const recordKeys = ['key', 'value', 'headers', 'partition', 'timestamp']
 /** The output of `jackdaw consume` has these fields, but the broker sets new values for them. */
 const givenByBroker = ['topic', 'offset', 'leaderEpoch', 'timestampType']
@@ -231,9 +234,7 @@ class Reader {
       this.#fault([], 'the file has no "topics" key')
       return []
     }
-    for (const key of Object.keys(content)) {
-      if (!fileKeys.includes(key)) this.#unknownKey([key], fileKeys)
-    }
+    this.#checkKeys(content, [], fileKeys)
     const { topics } = content
     if (topics === null) return []
     if (Array.isArray(topics)) return this.#list(topics)
@@ -261,10 +262,12 @@ class Reader {
     if (resource === null) return []
     const { kind, items, metadata, spec = null } = isObject(resource) ? resource : {}
     if ((kind === 'List' || kind === 'KafkaTopicList') && Array.isArray(items)) {
+      this.#checkKeys(resource, path, listKeys)
       return items.flatMap((item, index) => this.#resource(item, [...path, 'items', index]))
     }
     const { topicName, ...settings } = isObject(spec) ? spec : {}
     const name = topicName ?? (isObject(metadata) ? metadata.name : undefined)
+    if (kind === 'KafkaTopic') this.#checkPlaces(resource, path)
     if (kind !== 'KafkaTopic') {
       const found = kind === undefined ? 'has no kind' : `is a ${formatValue(kind)}`
       this.#fault(
@@ -275,6 +278,22 @@ class Reader {
       this.#fault([...path, 'kind'], 'a KafkaTopic needs metadata.name or spec.topicName')
     } else return [this.#topic(String(name), isObject(spec) ? settings : spec, [...path, 'spec'])]
     return []
+  }
+
+  /** Other keys of `metadata` are Kubernetes' own business. */
+  #checkPlaces(resource: unknown, path: Path): void {
+    const { metadata, ...own } = isObject(resource) ? resource : {}
+    const refuse = (...keys: string[]) => {
+      const place = keys.at(-1) === 'spec' ? 'beside "metadata"' : 'under "spec"'
+      this.#fault([...path, ...keys], `"${keys.at(-1)}" belongs ${place}; check its indentation`)
+    }
+    for (const key of Object.keys(isObject(metadata) ? metadata : {})) {
+      if (key === 'spec' || specKeys.includes(key)) refuse('metadata', key)
+    }
+    for (const key of Object.keys(own)) {
+      if (specKeys.includes(key)) refuse(key)
+      else if (!resourceKeys.includes(key)) this.#unknownKey([...path, key], resourceKeys)
+    }
   }
 
   settings(content: unknown): ClusterSettings {
@@ -353,11 +372,8 @@ class Reader {
       return { path, source: given, subject: undefined, references: new Map() }
     }
     const texts = Object.keys(schemaKeys)
-    const known = ['file', ...texts, 'subject', 'references', 'message']
     const content = isObject(given) ? given : {}
-    for (const key of Object.keys(content)) {
-      if (!known.includes(key)) this.#unknownKey([...path, key], known)
-    }
+    this.#checkKeys(content, path, ['file', ...texts, 'subject', 'references', 'message'])
     const { subject, references, message } = content
     if (message !== undefined && typeof message !== 'string') {
       this.#fault([...path, 'message'], '"message" must be the name of a Protobuf message')
@@ -380,8 +396,12 @@ class Reader {
       this.#fault([...path, 'references'], '"references" must be a mapping with one key per schema')
       return null
     }
+    if (references !== undefined && isElsewhere)
+      this.#fault([...path, 'references'], `"references" belongs where ${subject} has its schema`)
     const used = Object.entries(references ?? {}).flatMap(([name, each]) => {
       const schema = this.#schema(each, [...path, 'references', name])
+      if (schema?.message !== undefined)
+        this.#fault([...schema.path, 'message'], `"message" belongs to a topic's own schema`)
       return schema === null ? [] : [[name, schema] as const]
     })
     const schemaType = schemaKeys[source ?? '']
@@ -430,8 +450,9 @@ class Reader {
     return given.value.flatMap((each: unknown, index) => {
       const path = [...given.path, index]
       const record = isObject(each) && !isTypedNumber(each) ? each : { value: each }
+      const ignored = 'key' in record || 'value' in record ? givenByBroker : []
       const unknown = Object.keys(record).filter(
-        (key) => ![...recordKeys, ...givenByBroker].includes(key),
+        (key) => ![...recordKeys, ...ignored].includes(key),
       )
       for (const key of unknown) this.#unknownKey([...path, key], recordKeys)
       if (unknown.length > 0) return []
@@ -443,6 +464,12 @@ class Reader {
         return []
       }
     })
+  }
+
+  #checkKeys(content: unknown, path: Path, known: readonly string[]): void {
+    for (const key of Object.keys(isObject(content) ? content : {})) {
+      if (!known.includes(key)) this.#unknownKey([...path, key], known)
+    }
   }
 
   #unknownKey(path: Path, known: readonly string[]): void {

@@ -281,6 +281,67 @@ test.each([
   expect(() => parse(`${resource('a', '{}')}---\n${second}`)).toThrow(message)
 })
 
+const head = 'apiVersion: kafka.strimzi.io/v1\nkind: KafkaTopic\nmetadata:\n  name: a\n'
+
+test.each([
+  [
+    `${head}spec:\n  partitions: 3\nconfig:\n  retention.ms: 1`,
+    ':7: "config" belongs under "spec"',
+  ],
+  [`${head}spec:\npartitions: 3`, ':6: "partitions" belongs under "spec"'],
+  [`${head}  spec:\n    partitions: 3`, ':5: "spec" belongs beside "metadata"'],
+  [`${head}  topicName: b`, ':5: "topicName" belongs under "spec"'],
+  [`${head}sepc: {partitions: 3}`, ':5: unknown key "sepc"; did you mean "spec"?'],
+  [`${head}acls: []`, ':5: unknown key "acls"'],
+  [`${head}items: []`, ':5: unknown key "items"'],
+  [
+    'kind: List\nitems:\n- kind: KafkaTopic\n  metadata: {name: a}\nspec: {partitions: 3}',
+    ':5: unknown key "spec"',
+  ],
+  [
+    'kind: List\nitems:\n- kind: KafkaTopic\n  metadata: {name: a}\n  replicas: 3',
+    ':5: "replicas" belongs under',
+  ],
+  [
+    'topics:\n  a:\n    schema:\n      subject: b\n      references: {c: c.avsc}',
+    ':5: "references" belongs where b has',
+  ],
+  [
+    'topics:\n  a:\n    schema:\n      file: a.proto\n      references: {c: {file: c.proto, message: C}}',
+    ':5: "message" belongs to',
+  ],
+  ['topics:\n  a:\n    records:\n      - topic: news', ':4: unknown key "topic"'],
+])('a key that would have no effect is refused with its line (%#)', (text, message) => {
+  expect(() => parse(text)).toThrow(message)
+})
+
+test('reads what kubectl prints, with any label or annotation', () => {
+  const text = `apiVersion: v1
+kind: List
+metadata: {resourceVersion: ""}
+items:
+- apiVersion: kafka.strimzi.io/v1beta2
+  kind: KafkaTopic
+  metadata:
+    annotations: {config: a, spec: b}
+    labels: {strimzi.io/cluster: c, partitions: "9"}
+    creationTimestamp: "2027-01-08T09:00:00Z"
+    finalizers: [strimzi.io/topic-operator]
+    generation: 1
+    managedFields: [{manager: kubectl}]
+    name: orders
+  spec: {partitions: 3, replicas: 2, config: {retention.ms: 1000}}
+  status: {topicName: orders, conditions: [{type: Ready}]}
+- {kind: KafkaTopic, metadata: {name: bare}}`
+  expect(parse(text).map(said)).toEqual([orders, { ...usual, name: 'bare' }])
+})
+
+test('reads a seed record that was pasted from consume', () => {
+  const line =
+    '{"topic":"b","partition":0,"offset":7,"leaderEpoch":0,"timestamp":5,"timestampType":"CreateTime","key":null,"value":"x","headers":[]}'
+  expect(parse(`topics:\n  a:\n    records:\n      - ${line}`)[0]!.records).toHaveLength(1)
+})
+
 test.each([
   'topics:\nusers: {a: X}',
   'topics:\nusers: {a: [X]}',
