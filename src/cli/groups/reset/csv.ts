@@ -55,7 +55,11 @@ export function readLong({ rows, fault }: Table): PlannedOffset[] {
  * Kafka's reader takes an empty number for 0, and reads a file whose first row is wrong as if it
  * had a group column, which hides the mistake.
  */
-export function ensureNumbers({ rows, form }: ReturnType<typeof readTable>, group: string): void {
+export function ensureNumbers(table: ReturnType<typeof readTable>, group: string): void {
+  const { rows, form } = table
+  if (rows.length === 0 && table.fault === null) throw illegalArgument('the file has no offsets')
+  const problem = form === null ? explainFirstRow(rows) : null
+  if (problem !== null) throw illegalArgument(`line ${rows[0]!.line}: ${problem}`)
   const first = rows[0]?.cells ?? []
   const startsWithGroup = first[0] === group || !isJavaInteger(first[1]?.trim() ?? '')
   const isLong = form === null ? first.length > 3 && startsWithGroup : form === 'long'
@@ -66,6 +70,25 @@ export function ensureNumbers({ rows, form }: ReturnType<typeof readTable>, grou
     const empty = ['partition', 'offset'].find((_, i) => !row.cells[columns - 2 + i]?.trim())
     if (empty !== undefined) throw illegalArgument(`line ${row.line}: the ${empty} is missing`)
   }
+}
+
+/** For a table without a usable header. Null if its first row is meant as an offset. */
+function explainFirstRow([first, ...others]: readonly Row[]): string | null {
+  if (first === undefined) return null
+  const filled = first.cells.filter((cell) => cell.trim() !== '')
+  const numbers = filled.filter(isNumber).length
+  if (numbers > 1) return null
+  const header = others.find((row) => namedColumns(row) !== null)
+  if (header !== undefined)
+    return `"${filled[0]}" comes before the header in line ${header.line}; remove that line`
+  if (numbers > 0 && filled.length > 1) return null
+  const found = findColumns(first)
+  if (found.every(({ columns }) => columns.length === 0) || filled.length < 2)
+    return `"${filled.join(',')}" is neither a header nor topic,partition,offset; remove that line`
+  const { name, columns } = found.find(isUnusable)!
+  return columns.length === 0
+    ? `the header has no ${name} column; name one "${name}"`
+    : `the header has more than one ${name} column, ${nameColumns(first, columns)}; keep one`
 }
 
 function parseLongRow(row: Row): PlannedOffset {
@@ -138,6 +161,7 @@ export function readTable(file: string): Table & { readonly form: 'short' | 'lon
   const { rows, fault } = csvRows(text, separatorOf(text))
   const columns = rows.length === 0 ? null : namedColumns(rows[0]!)
   if (columns === null) return { rows: rows.map(withoutFilling), fault, form: null }
+  refuseOtherTarget(rows, columns)
   const chosen = rows.slice(1).map(({ cells, line }) => {
     return { cells: columns.map((column) => cells[column] ?? ''), line }
   })
@@ -166,19 +190,43 @@ const names = {
   offset: ['offset', 'newoffset', 'currentoffset'],
 } as const
 
-/** The positions of the columns, if the row is a header. Otherwise null. */
-function namedColumns({ cells }: Row): readonly number[] | null {
+type Found = { readonly name: string; readonly columns: readonly number[] }
+
+function findColumns({ cells }: Row): Found[] {
   const words = cells.map((cell) => cell.toLowerCase().replace(/[^a-z]/g, ''))
-  const columnsOf = (name: keyof typeof names) =>
-    words.flatMap((word, column) => (names[name].some((each) => each === word) ? [column] : []))
-  const [group, ...others] = [
-    columnsOf('group'),
-    columnsOf('topic'),
-    columnsOf('partition'),
-    columnsOf('offset'),
-  ]
-  if (group!.length > 1 || others.some(({ length }) => length !== 1)) return null
-  return [...group!, ...others.flat()]
+  return Object.entries<readonly string[]>(names).map(([name, known]) => ({
+    name,
+    columns: words.flatMap((word, column) => (known.includes(word) ? [column] : [])),
+  }))
+}
+
+const isUnusable = ({ name, columns: { length } }: Found): boolean =>
+  length > 1 || (length === 0 && name !== 'group')
+
+/** The positions of the columns, if the row is a header. Otherwise null. */
+function namedColumns(row: Row): readonly number[] | null {
+  const found = findColumns(row)
+  return found.some(isUnusable) ? null : found.flatMap(({ columns }) => columns)
+}
+
+const isNumber = (cell: string): boolean => /^\s*[+-]?\d[\d.,]*\s*$/.test(cell)
+
+const nameColumns = ({ cells }: Row, columns: readonly number[]): string =>
+  columns.map((column) => `"${cells[column]!.trim()}"`).join(' and ')
+
+/** Beside a column such as `target_offset`, the one that would be read has the old offsets. */
+function refuseOtherTarget([header, ...rows]: readonly Row[], columns: readonly number[]): void {
+  const other = header!.cells.findIndex((name, column) => {
+    const words = name.replace(/(?<=[a-z])(?=[A-Z])|[^A-Za-z]+/g, ' ')
+    const isTarget = /\b(offset)?(target|new|reset|desired)(to|offset)?\b/i.test(words)
+    if (!isTarget || /\blag\b/i.test(words) || columns.includes(column)) return false
+    return rows.some(({ cells }) => isNumber(cells[column] ?? ''))
+  })
+  if (other < 0) return
+  const both = nameColumns(header!, [columns.at(-1)!, other])
+  throw illegalArgument(
+    `line ${header!.line}: both ${both} may have the new offsets; keep one of them, and name it "offset"`,
+  )
 }
 
 function withoutFilling({ cells, line }: Row): Row {
