@@ -130,6 +130,18 @@ test("a new cluster's data is private", async () => {
   expect(statSync(join(session.home, 'data')).mode & 0o777).toBe(0o700)
 })
 
+test("a new cluster's history is private, and its directory is not", async () => {
+  await succeed('umask 022 && jackdaw topics list')
+  const modes = ['history', ''].map((name) => statSync(join(session.home, name)).mode & 0o777)
+  expect(modes).toEqual([0o700, 0o755])
+})
+
+test("an existing history and the cluster's directory keep their modes", async () => {
+  const paths = [join(session.home, 'history'), session.home]
+  await succeed(`mkdir -p ${paths[0]} && chmod 775 ${paths.join(' ')} && jackdaw topics list`)
+  expect(paths.map((path) => statSync(path).mode & 0o777)).toEqual([0o775, 0o775])
+})
+
 test('an existing data directory keeps its mode', async () => {
   const data = join(session.home, 'data')
   await succeed(`mkdir -p ${data} && chmod 750 ${data} && jackdaw topics list`)
