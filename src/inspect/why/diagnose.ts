@@ -284,7 +284,9 @@ function explains(cause: Finding, symptom: Finding, clients: Clients | null): bo
     case 'offset-out-of-range':
       return isSameGroup && kind === 'read-twice'
     case 'expired':
-      return isAskedMissing(symptom)
+      return (
+        isAskedMissing(symptom) || (isSameGroup && kind === 'expired' && symptom.isNote === true)
+      )
     case 'data-lost':
       return isSameTopic && isNotProduced(kind)
     case 'disk-full':

@@ -54,20 +54,10 @@ export function findExpiry(facts: Facts, clients: Clients | null): Finding[] {
     ...findKept(expiry, isShown),
     ...expiry.offsets
       .filter(({ group, topics }) => group === asked || topics.includes(asked))
-      .map(({ group, at, reason }): Finding => {
-        const isGone = group === asked && !isListed(group) && !mayLackGroups
-        return {
-          kind: 'expired',
-          topic: null,
-          group,
-          text: `Committed offsets of group ${group} expired at ${formatMoment(at)}${isGone ? ', and the group no longer exists' : ''}.`,
-          evidence: [
-            `${reason}.`,
-            'A consumer without a committed offset starts where auto.offset.reset says, by default at the end.',
-          ],
-          command: ['consumer-groups', '--describe', '--history', '--group', group],
-          isNote: !isGone || isShown(asked),
-        }
+      .map((expired): Finding => {
+        const isGone = expired.group === asked && !isListed(asked) && !mayLackGroups
+        const outcome = isGone ? ', and the group no longer exists' : ''
+        return { ...describeExpired(expired, outcome), isNote: !isGone || isShown(asked) }
       }),
     ...expiry.records
       .filter(({ topic }) => isShown(topic))
@@ -87,6 +77,22 @@ export function findExpiry(facts: Facts, clients: Clients | null): Finding[] {
       ),
   ]
 }
+
+/** `outcome` continues the first sentence. */
+export const describeExpired = (
+  { group, at, reason }: Expiry['offsets'][number],
+  outcome: string,
+): Finding => ({
+  kind: 'expired',
+  topic: null,
+  group,
+  text: `Committed offsets of group ${group} expired at ${formatMoment(at)}${outcome}.`,
+  evidence: [
+    `${reason}.`,
+    'A consumer without a committed offset starts where auto.offset.reset says, by default at the end.',
+  ],
+  command: ['consumer-groups', '--describe', '--history', '--group', group],
+})
 
 function findDue({ due }: Expiry): Finding[] {
   if (due === null) return []

@@ -170,13 +170,16 @@ export function findRewinds({
     .map((at) => {
       // A commit in a transaction may have been aborted.
       const commits = clients?.listCommits(id, at).filter(({ kind }) => kind === 'commit') ?? []
-      const rewinds = listRewinds(traceMoves(commits))
-      return { at, rewinds: rewinds.filter((move) => move.at > facts.now - rewindMs) }
+      const rewinds = listRewinds(traceMoves(commits)).filter(
+        (move) => move.at > facts.now - rewindMs,
+      )
+      const isPast = rewinds.every(({ before }) => (at.committed ?? -1) >= before)
+      return { at, rewinds, isPast }
     })
-    .sort((a, b) => b.rewinds.length - a.rewinds.length)
+    .sort((a, b) => b.rewinds.length - a.rewinds.length || Number(a.isPast) - Number(b.isPast))
   const last = found?.rewinds.at(-1)
   if (found === undefined || last === undefined) return []
-  const { at, rewinds } = found
+  const { at, rewinds, isPast } = found
   const { connection, from } = last
   const repeats = rewinds.filter((move) => move.connection === connection && move.from === from)
   const isCause = repeats.length >= rewindsMin && isOpen(connection)
@@ -185,10 +188,10 @@ export function findRewinds({
     {
       ...about,
       kind: 'rewound',
-      text: `The committed offset of group ${id} in ${namesOf([at])} has ${describeRewinds(rewinds)}.`,
+      text: `The committed offset of group ${id} in ${namesOf([at])} ${isPast ? `${describeRewinds(rewinds)}, and is now at ${at.committed}` : `has ${describeRewinds(rewinds)}`}.`,
       evidence: [
         `${describeClient(connection)} committed offset ${from}, ${secondsText(facts.now - last.at)} ago${isStranger ? `. The partition's owner is ${at.clientId}` : ''}.`,
-        'A consumer that resumes there gets the later records again.',
+        ...(isPast ? [] : ['A consumer that resumes there gets the later records again.']),
         ...(isCause
           ? [
               'A consumer must commit only its current partitions, and forget those that are revoked.',
@@ -326,7 +329,7 @@ const topicOptionFor = ({ type }: GroupView): string =>
   type === 'streams' ? '--input-topic' : '--topic'
 
 /** Covers only these partitions, because the group would read the others twice. */
-function resetToEarliest(
+export function resetToEarliest(
   { group, facts }: GroupCase,
   affected: readonly PartitionCase[],
 ): string[] {

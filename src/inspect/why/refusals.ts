@@ -73,9 +73,10 @@ export function hasSucceededSince(refusal: Refusal, clients: Clients): boolean {
     )
     if (hasJoined && (isJoinRefusal(refusal) || /Heartbeat|SyncGroup/.test(refusal.api)))
       return true
+    const isLater = (at: number) => at > lastAt && !isPartOfRefused(refusal, at)
     return connection.activities.some(
       (activity) =>
-        (isRetry ? activity.lastAt : activity.firstAt) > lastAt &&
+        isLater(isRetry ? activity.lastAt : activity.firstAt) &&
         (topic === '' || activity.topic === topic) &&
         (group === '' || activity.name === group) &&
         activity.kind.startsWith(findActivityKind(refusal)) &&
@@ -83,6 +84,13 @@ export function hasSucceededSince(refusal: Refusal, clients: Clients): boolean {
     )
   })
 }
+
+/** A broker notes the offsets in a response just before its errors. */
+const sameResponseMs = 50
+
+/** A lookup that is refused for one partition still answers for the others, to no avail. */
+const isPartOfRefused = ({ api, times }: Refusal, at: number): boolean =>
+  api === 'OffsetFetch' && times.some((time) => time >= at && time - at <= sameResponseMs)
 
 /** Empty if any activity on the topic or group shows success. */
 const findActivityKind = (refusal: Refusal): string =>

@@ -171,6 +171,9 @@ export function describeStage(group: GroupCase, accounts: readonly Account[]): F
   const committedAt = Math.max(...group.evidence.map(({ commits }) => commits.at(-1)?.at ?? 0))
   const isExact = accounts.every(({ ends, nextOffset }) => isAppendTimeExact(ends, nextOffset))
   const isTimed = group.clients !== null
+  // A later commit may have gone to a broker that has stopped or restarted since.
+  const brokerIds = facts.brokers.map((broker) => broker.id)
+  const isLastKnown = committedAt > 0 && group.clients?.covers(brokerIds, committedAt)
   const end = clause!.replace('committed', verb)
   return {
     ...about,
@@ -183,7 +186,7 @@ export function describeStage(group: GroupCase, accounts: readonly Account[]): F
             `The oldest was written ${isExact ? 'about' : 'at least'} ${secondsText(facts.now - appendedAt)} ago.`,
           ]
         : []),
-      ...(isTimed && committedAt > 0 && !accounts.some(({ hasOwnOffsets }) => hasOwnOffsets)
+      ...(isLastKnown && !accounts.some(({ hasOwnOffsets }) => hasOwnOffsets)
         ? [`The group's offsets last changed ${secondsText(facts.now - committedAt)} ago.`]
         : []),
       ...explainStart(group, accounts),

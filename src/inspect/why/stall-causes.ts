@@ -14,6 +14,7 @@ import {
 } from '../../client/libraries.ts'
 import { type Candidate, type Finding, recordsText, secondsText } from './cause.ts'
 import { describeClient, exactMs, findAppendTime, isAppendTimeExact, isOpen } from './clients.ts'
+import { describeExpired } from './expiry-causes.ts'
 import { selectCandidates } from './explanation.ts'
 import type { Facts } from './facts.ts'
 import {
@@ -124,6 +125,20 @@ function hasWaitedLong(at: PartitionCase, { now, topics }: Facts): boolean {
 
 /** `partitions` are the owned ones whose lag nothing else explains. */
 export function findStalls(group: GroupCase, partitions: readonly Account[]): Finding[] {
+  // Without its commit, all of a partition counts as lag, however far its consumer has got.
+  const findExpired = ({ topic, committed }: Account) =>
+    group.facts.expiry?.offsets.findLast(
+      (expired) =>
+        committed === null && expired.group === group.id && expired.topics.includes(topic),
+    )
+  return [...groupBy(partitions, findExpired)].flatMap(([expired, own]) => {
+    if (expired === undefined) return describeStalls(group, own)
+    const idle = listStalls(group, own)
+    return idle.length === 0 ? [] : describeExpired(expired, `, so it has none in ${namesOf(idle)}`)
+  })
+}
+
+function describeStalls(group: GroupCase, partitions: readonly Account[]): Finding[] {
   const { id, about, clients, facts } = group
   const all = listStalls(group, partitions).sort((a, b) => b.forMs - a.forMs)
   if (all.length === 0) return []

@@ -2,9 +2,12 @@ import { expect, test } from 'vitest'
 import type { Deliveries } from '../../../src/inspect/groups/deliveries.ts'
 import type { GroupPartitionView, MemberView } from '../../../src/inspect/types.ts'
 import { omitWaitCount } from '../../../src/inspect/why/cause.ts'
+import { Clients } from '../../../src/inspect/why/clients.ts'
 import { diagnose } from '../../../src/inspect/why/diagnose.ts'
 import type { Facts, Gap, GroupFacts, TopicFacts } from '../../../src/inspect/why/facts.ts'
+import { buildGroupCase } from '../../../src/inspect/why/group-case.ts'
 import { isGeneratedId } from '../../../src/inspect/why/repeats.ts'
+import { accountFor, describeStage } from '../../../src/inspect/why/stages.ts'
 import {
   aclOperations,
   aclPermissions,
@@ -1655,4 +1658,101 @@ test('a group that is seen to keep up needs no confirmation of its lag', () => {
   const partition = { committed: 90n, lag: 10n, timeLagMs: null, trend: 'steady' } as const
   const groups = [group({ partition, more: { partitions: [{ ...unconfirmed, commits }] } })]
   expect(diagnose(facts({ groups, timelines: null })).news).toMatch(/^No problems found/)
+})
+
+const describeAll = (given: Partial<Facts>) => {
+  const { causes, notes } = diagnose(facts(given))
+  return [...causes, ...notes].map(describeFinding).join('\n')
+}
+
+test.each([
+  [100, /moved back from 100 to 0, and is now at 100\./, false],
+  [60, /has moved back from 100 to 0\./, true],
+])(
+  'a reset to the start and then to %i announces a replay only if one is left',
+  (offset, says, isReplay) => {
+    const resets = activity('commit', 'billing', [30, 100, 100], [20, 0, 0], [10, offset, offset])
+    const partition = { committed: BigInt(offset), lag: BigInt(100 - offset) }
+    const text = describeAll({
+      groups: [group({ partition, members: [], view: { state: 'Empty' } })],
+      ...withTimeline([], [connection('admin', { activities: [resets] })]),
+    })
+    expect(text).toMatch(says)
+    expect(text.includes('gets the later records again')).toBe(isReplay)
+  },
+)
+
+test.each([
+  ['has run all along', [timeline(2, 900, [])], true],
+  ['has stopped', [], false],
+  ['has restarted since', [timeline(2, 5, [])], false],
+])(
+  "the age of a group's offsets is only given if no later commit can be missing: a broker %s",
+  (_, others, hasAge) => {
+    const commits = activity('commit', 'billing', [150, 40, 40])
+    const given = facts({
+      groups: [group({ partition: behind })],
+      brokers: [1, 2].map((id) => ({
+        id,
+        isRunning: id === 1 || others.length > 0,
+        fullDirectories: [],
+      })),
+      timelines: [timeline(1, 900, [worker([commits]), producing(2, { id: 2 })]), ...others],
+    })
+    const found = buildGroupCase(given.groups[0]!, given, new Clients(given.timelines!))
+    const text = describeFinding(describeStage(found, accountFor(found, false))!)
+    expect(text.includes('last changed 2m 30s ago')).toBe(hasAge)
+  },
+)
+
+test.each([
+  ['answers for the other partition', [40, 28, 16, 4], true],
+  ['succeeds in between', [40, 28, 16, 15], false],
+  ['has succeeded since', [40, 28, 16, 4, 3], false],
+])('a lookup of offsets that a transaction holds %s', (_, seconds, isCause) => {
+  const steps = seconds.map((at): [number, number, number] => [at, 40, 40])
+  const refused = failing('UNSTABLE_OFFSET_COMMIT', ofGroup('OffsetFetch'))
+  const clients = [worker([activity('resume', 'billing', ...steps)])]
+  const causes = findCauses(facts({ ...stalled, ...withTimeline([refused], clients) }))
+  expect(/open transaction holds the offsets/.test(causes.map(describeFinding).join())).toBe(
+    isCause,
+  )
+})
+
+/** A consumer that uses assign() commits in partition 0, and has lost its commit in partition 1. */
+function withExpiredCommit(first: Partial<GroupPartitionView>): Partial<Facts> {
+  const { detail, ...rest } = group({ partition: first, members: [], view: { state: 'Empty' } })
+  const second = { ...detail.partitions[0]!, partition: 1, committed: null, lag: 100n }
+  const activities = [0, 1].flatMap((partition) =>
+    [
+      activity('resume', 'billing', [700, 0, 0]),
+      activity('fetch', '', [700, 0, 100]),
+      activity('commit', 'billing', [690, 40, 40]),
+    ].map((own) => ({ ...own, partition })),
+  )
+  const log = topic().partitions[0]!
+  const expired = { group: 'billing', topics: ['orders'], at: now - 60_000, reason: 'Unused' }
+  return {
+    asked: 'billing',
+    topics: [topic({}, { partitions: [log, { ...log, partition: 1 }] })],
+    groups: [{ ...rest, detail: { ...detail, partitions: [...detail.partitions, second] } }],
+    expiry: { due: null, records: [], offsets: [expired] },
+    ...withTimeline([], [connection('worker-1', { activities })]),
+  }
+}
+
+test('an expired commit is the cause of the lag in its partition, and no stall', () => {
+  const { causes, notes } = diagnose(facts(withExpiredCommit({})))
+  expect(causes.map(({ kind, text }) => [kind, text])).toEqual([
+    ['expired', expect.stringContaining('so it has none in orders 1')],
+  ])
+  expect(notes.map(describeFinding).join()).not.toMatch(/expired|hangs/)
+})
+
+test('a hang in a partition with a commit is found beside an expired one', () => {
+  expect(
+    findCauses(facts(withExpiredCommit(behind)))
+      .map(describeFinding)
+      .join(),
+  ).toMatch(/hasn't committed past offset 40 of orders 0/)
 })
