@@ -52,6 +52,9 @@ export function runningRegistry(host: ClusterHost, home: Home): RunningRegistry 
   return { url: urlOf(port), host: address, port, pid }
 }
 
+export const isStopped = (host: ClusterHost, home: Home): boolean =>
+  brokerIds(host, home).every((id) => runningProcess(host, home, id) === null)
+
 /**
  * Removes the file of a holder that isn't one of this directory's brokers. They would leave the port
  * to a live one, and tools would wait for the successor of a dead one.
@@ -61,8 +64,7 @@ export function forgetOtherHolder(host: ClusterHost, home: Home): void {
   if (holder === null || runningRegistry(host, home) !== null) return
   // A temporary cluster only remembers its registry's port in this file.
   const hasFixedPort = findPlannedRegistry(host, home) !== null
-  const isIdle = brokerIds(host, home).every((id) => runningProcess(host, home, id) === null)
-  if ((hasFixedPort && isIdle) || checkProcess(host.processes, holder) === 'alive')
+  if ((hasFixedPort && isStopped(host, home)) || checkProcess(host.processes, holder) === 'alive')
     host.disk.remove(registryPath(home))
 }
 
@@ -162,8 +164,8 @@ export function describeLostRegistry(
   const command = (words: string) =>
     `"jackdaw ${words}${namesHome ? ` --home ${plainWord(home.root)}` : ''}"`
   const problem = `the schema registry${namesHome ? ` of the cluster in ${home.root}` : ''} isn't running`
-  if (brokerIds(host, home).every((id) => runningProcess(host, home, id) === null))
-    return `${problem}; run ${command('start --registry')}`
+  if (isStopped(host, home))
+    return `${problem}, because the cluster is stopped; run ${command('start --registry')}`
   const planned = findPlannedRegistry(host, home)
   // Only the user knows whose registry has the port: a copy has its original's ID and fingerprint.
   const remedy = answeringBrokers(host, home)[0]?.containerRegistryPort

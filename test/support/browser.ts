@@ -3,15 +3,15 @@ import { type Browser, chromium, type Page } from 'playwright-core'
 import { which } from './project.ts'
 
 const names = ['chromium', 'chromium-browser', 'google-chrome']
-const executablePath = names.map(which).find((path) => path !== null)
+export const browserPath = names.map(which).find((path) => path !== null)
 
-export const hasBrowser = executablePath !== undefined
+export const hasBrowser = browserPath !== undefined
 /** For the title of tests that are skipped without a browser. */
 export const missingBrowser = hasBrowser ? '' : ' (skipped: this machine has no Chromium)'
 
-export function startBrowser(): Promise<Browser> {
+export function startBrowser(executablePath = browserPath!): Promise<Browser> {
   return chromium.launch({
-    executablePath: executablePath!,
+    executablePath,
     args: [
       // Root, as in a container, cannot use the sandbox.
       '--no-sandbox',

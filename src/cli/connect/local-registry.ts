@@ -13,6 +13,7 @@ import {
   describeLostRegistry,
   findPlannedRegistry,
   hasStoredTopic,
+  isStopped,
   noteLostRegistry,
   runningRegistry,
 } from '../../cluster/registry.ts'
@@ -135,8 +136,11 @@ export async function chooseLocalRegistry(
     const ids = answeringBrokers(host, home).map(({ clusterId }) => clusterId)
     return borrow(usual.make === 'jackdaw' && !ids.some((id) => id === storedIn))
   }
-  if (use.isRead && isUnused()) return borrow(usual.make === 'jackdaw')
-  if (usual.make === 'none' && (await identify(planned)).make !== 'jackdaw') return borrow()
+  // A stopped cluster's registry is down with it, and no other takes its place.
+  if (!isStopped(host, home)) {
+    if (use.isRead && isUnused()) return borrow(usual.make === 'jackdaw')
+    if (usual.make === 'none' && (await identify(planned)).make !== 'jackdaw') return borrow()
+  }
   // One of the cluster's brokers may have taken the port during these checks.
   if (runningRegistry(host, home) !== null) return chooseLocalRegistry(target, machine, use)
   const wording = chooseWording(home, target, machine)
