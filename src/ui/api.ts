@@ -13,6 +13,7 @@ import type {
   SearchProgress,
   SearchResult,
   TopicChange,
+  Unsearched,
 } from '../inspect/messages/types.ts'
 import type {
   ClusterView,
@@ -181,6 +182,8 @@ export interface Saved {
   readonly aborted: number
   /** As in `MessageView.isUnstable`. */
   readonly unstable: number
+  /** The saved records that a registry's failure has left as bytes. */
+  readonly undecoded?: Unsearched | undefined
 }
 
 /** The call `fields` answers with the paths of the fields of these records. */
@@ -342,6 +345,8 @@ export interface ReaderVerdict {
   readonly text: string
   /** Why it cannot, and what would help. */
   readonly faults: readonly string[]
+  /** Set if the versions couldn't be compared. */
+  readonly isUnknown?: true
 }
 
 export interface NewSchemaInput {

@@ -1,10 +1,10 @@
 /** Records as CSV (RFC 4180) for a spreadsheet, with a row for each record. */
-import { isUtf8 } from 'node:buffer'
 import { isDate } from '../../base/is-date.ts'
 import { recordKey, recordValue } from '../../protocol/batch/reader.ts'
 import { fieldTexts } from '../../record-json/json-path.ts'
 import type { RecordView } from '../../record-json/record-view.ts'
 import { fieldName } from './field-name.ts'
+import { readText } from './message-view.ts'
 
 /** Without this mark, spreadsheets read UTF-8 as another encoding. */
 const byteOrderMark = '\ufeff'
@@ -19,14 +19,14 @@ export function csvRow(
   { partition, cursor }: RecordView,
   fields: readonly (readonly string[])[],
 ): string {
-  const value = textOf(recordValue(cursor))
+  const value = recordValue(cursor)
   return row([
     timeOf(cursor.timestamp()),
     String(partition),
     String(cursor.offset()),
     textOf(recordKey(cursor)),
-    ...fieldTexts(value ?? '', fields),
-    value,
+    ...fieldTexts(value === null ? '' : Buffer.from(value).toString(), fields),
+    textOf(value),
   ])
 }
 
@@ -40,7 +40,7 @@ function timeOf(at: bigint): string {
 function textOf(part: Uint8Array | null): string | null {
   if (part === null) return null
   const bytes = Buffer.from(part.buffer, part.byteOffset, part.length)
-  return isUtf8(bytes) ? bytes.toString() : `0x${bytes.toString('hex')}`
+  return readText(bytes) ?? `0x${bytes.toString('hex')}`
 }
 
 const row = (cells: readonly (string | null)[]): string => `${cells.map(cell).join(',')}\r\n`

@@ -58,6 +58,12 @@ export function decodedView(
 /** Control characters other than tab, line feed and carriage return. */
 const control = /[\u0000-\u0008\u000b\u000c\u000e-\u001f\u007f]/
 
+/** Null if the bytes are binary. */
+export function readText(bytes: Buffer): string | null {
+  const text = isUtf8(bytes) ? bytes.toString() : null
+  return text === null || control.test(text) ? null : text
+}
+
 /** Determines the kind of a part from its first `bytesMax` bytes. */
 export function partView(part: Uint8Array | null, bytesMax = partBytesDefault): PartView | null {
   if (part === null) return null
@@ -65,10 +71,8 @@ export function partView(part: Uint8Array | null, bytesMax = partBytesDefault): 
   const isCut = size > bytesMax
   const shown = isCut ? part.subarray(0, characterStart(part, bytesMax)) : part
   const buffer = Buffer.from(shown.buffer, shown.byteOffset, shown.length)
-  const text = isUtf8(shown) ? buffer.toString() : null
-  if (text === null || control.test(text)) {
-    return { kind: 'binary', text: buffer.toString('base64'), size, isCut }
-  }
+  const text = readText(buffer)
+  if (text === null) return { kind: 'binary', text: buffer.toString('base64'), size, isCut }
   return { kind: isJson(shown, text, isCut) ? 'json' : 'text', text, size, isCut }
 }
 

@@ -9,6 +9,8 @@ export interface ReaderVerdict {
   readonly text: string
   /** Why it cannot, and what would help. */
   readonly faults: readonly string[]
+  /** Set if the versions couldn't be compared, so that no faults mean nothing. */
+  readonly isUnknown?: true
 }
 
 /** As `lineChanges` writes them. Empty if the versions are identical. */
@@ -38,7 +40,7 @@ export async function verdictsOn(
 ): Promise<ReaderVerdict[]> {
   if (older.schemaType !== newer.schemaType) {
     const text = `version ${older.version} is ${older.schemaType}, version ${newer.version} ${newer.schemaType}`
-    return [{ text, faults: [] }]
+    return [{ text, faults: [], isUnknown: true }]
   }
   const isLenient = (await registry.getSettings(older.subject)).compatibilityPolicy === 'LENIENT'
   try {
@@ -49,7 +51,9 @@ export async function verdictsOn(
     ]
   } catch (error) {
     if (!(error instanceof SchemaError)) throw error
-    return [{ text: `the schemas cannot be compared: ${error.message}`, faults: [] }]
+    return [
+      { text: `the schemas cannot be compared: ${error.message}`, faults: [], isUnknown: true },
+    ]
   }
 }
 

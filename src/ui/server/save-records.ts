@@ -5,8 +5,9 @@ import { AbortedRecords } from '../../inspect/messages/aborted.ts'
 import { csvHead, csvRow } from '../../inspect/messages/csv.ts'
 import { readRecords } from '../../inspect/messages/records-at.ts'
 import { type Match, recordOf } from '../../inspect/messages/scan.ts'
+import { toUnsearched, UnsearchedRecords } from '../../inspect/messages/unsearched.ts'
 import { RecordJsonWriter } from '../../record-json/record-json-writer.ts'
-import type { RecordDecoder } from '../../record-json/record-view.ts'
+import { forFilter, type RecordDecoder } from '../../record-json/record-view.ts'
 import type { Saved, SaveInput } from '../api.ts'
 import type { Reply } from './web-server.ts'
 
@@ -70,10 +71,15 @@ export async function sendCsv(
   { decoder, steps }: { readonly decoder: RecordDecoder; readonly steps: readonly string[][] },
 ): Promise<Saved> {
   const rows = new Map<string, string>()
+  const asBytes = new UnsearchedRecords()
   decoder.refresh()
   await readListed(cluster, input, signal, async (matches) => {
-    for (const match of matches)
-      rows.set(identify(match), csvRow(await decoder.decode(recordOf(input.topic, match)), steps))
+    for (const match of matches) {
+      const decoded = await decoder.decode(recordOf(input.topic, match), forFilter)
+      const failure = decoder.findFailure?.(decoded)
+      if (failure) asBytes.count(toUnsearched(decoded, failure))
+      rows.set(identify(match), csvRow(decoded, steps))
+    }
   })
   await send(csvHead(input.fields))
   let text = ''
@@ -84,5 +90,5 @@ export async function sendCsv(
     text = ''
   }
   await send(text)
-  return { saved: rows.size, aborted: 0, unstable: 0 }
+  return { saved: rows.size, aborted: 0, unstable: 0, undecoded: asBytes.counts.undecoded }
 }

@@ -45,6 +45,8 @@ test.each([
   ['a negative number', '-12.5', '-12.5'],
   ['a line break', 'a\nb', '"a\nb"'],
   ['bytes that are not text', Uint8Array.of(0xff, 1), '0xff01'],
+  ['the long 42', Uint8Array.of(0, 0, 0, 0, 0, 0, 0, 42), '0x000000000000002a'],
+  ['long binary data', new Uint8Array(70_000), `0x${'00'.repeat(70_000)}`],
   ['no key', null, ''],
 ])('a key stays what it is in a spreadsheet: %s', (_, key, cell) => {
   expect(rowOf(key, null)).toBe(`${start},2,7,${cell},\r\n`)

@@ -33,7 +33,7 @@ export function AddUser({
   users: readonly string[] | null
   onClose: () => void
 }) {
-  // The button must not turn into "Change the password" under the pointer.
+  // The button must not turn into "Change the password" under the pointer, only after a refusal.
   const known = useRef(users)
   known.current ??= users
   const [name, setName] = useState('')
@@ -50,7 +50,13 @@ export function AddUser({
       isDone={added !== null}
       onClose={onClose}
       onAction={async () => {
-        const done = await call('addUser', { user, password, isNew: !exists })
+        const done = await call('addUser', { user, password, isNew: !exists }).catch(
+          async (cause) => {
+            const now = await call('users', null).catch(() => null)
+            known.current = now?.map(({ name }) => name) ?? known.current
+            throw cause
+          },
+        )
         setAdded({ ...done, user })
         const { madePassword, lacksListener } = done
         const made = madePassword === null ? '' : ` Copy it now: ${madePassword}`

@@ -135,7 +135,11 @@ export function AccessPage() {
           label="ACLs"
           {...removable(ruleColumns, (rule) => setOpen({ kind: 'remove-rule', rule }))}
           rows={sorted(
-            rules.value.filter((rule) => fits(`${rule.principal} ${ruleText(rule)}`)),
+            rules.value.filter(
+              (rule) =>
+                fits(`${rule.principal} ${ruleText(rule)}`) ||
+                fits(ruleColumns.map(({ text }) => text(rule)).join(' ')),
+            ),
             { column: ruleColumns[3]!, isReversed: false },
           )}
           by="PRINCIPAL"

@@ -35,10 +35,17 @@ const column = (
   more: Partial<Column<MessageRow>> = {},
 ): Column<MessageRow> => ({ title, text, value: () => null, help: '', rank: 0, ...more })
 
+/** A text as wide as the label with its frame. */
+function measureLabel(row: MessageRow): string {
+  const state = describeTransaction(row)
+  return state ? `__${state.label}` : ''
+}
+
 const selection = column('', () => '', { help: 'Records to resend' })
 /** `fields` are paths such as `$.customer.city`. */
 const columnsWith = (fields: readonly string[]): Column<MessageRow>[] => [
-  column('TIME', timeText, { help: "The record's timestamp." }),
+  // The transaction's label needs a column that is never left out or cut.
+  column('TIME', (row) => timeText(row) + measureLabel(row), { help: "The record's timestamp." }),
   column('PARTITION', ({ partition }) => String(partition), { isNumber: true, rank: 3 }),
   column('OFFSET', ({ offset }) => offset, { isNumber: true, rank: 2 }),
   column('KEY', ({ key }) => key ?? 'no key'),
@@ -64,7 +71,12 @@ const cellsWith = (selected: Selected, fields: readonly string[]) => ({
       onChange={() => toggle(selected, row)}
     />
   ),
-  TIME: timeCell,
+  TIME: (row: MessageRow) => (
+    <>
+      <TransactionLabel row={row} />
+      {timeCell(row)}
+    </>
+  ),
   ...Object.fromEntries(
     fields.map((field, index) => [
       field,
@@ -73,16 +85,12 @@ const cellsWith = (selected: Selected, fields: readonly string[]) => ({
   ),
   KEY: ({ key, match }: MessageRow) =>
     match?.part === 'key' ? <Marked match={match} /> : textCell(key, 'no key'),
-  VALUE: ({ value, schema, match, ...row }: MessageRow) => (
-    <>
-      <TransactionLabel row={row} />
-      {match === undefined || match.part === 'key' ? (
-        textCell(value, 'no value', schema)
-      ) : (
-        <Marked match={match} schema={schema} />
-      )}
-    </>
-  ),
+  VALUE: ({ value, schema, match }: MessageRow) =>
+    match === undefined || match.part === 'key' ? (
+      textCell(value, 'no value', schema)
+    ) : (
+      <Marked match={match} schema={schema} />
+    ),
 })
 
 function TransactionLabel({ row }: { row: Pick<MessageRow, 'isAborted' | 'isUnstable'> }) {

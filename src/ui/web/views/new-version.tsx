@@ -16,7 +16,7 @@ import { Changes, Verdicts } from './versions.tsx'
 const typingMs = 300
 
 /** What was written for a subject, so that a look at another view does not lose it. */
-const drafts = new Map<string, string>()
+const drafts = new Map<string, Pick<NewSchemaInput, 'type' | 'text'>>()
 
 interface Outcome {
   readonly input: NewSchemaInput
@@ -36,8 +36,8 @@ export function NewVersion({
   known: SubjectView | null
   onChanged: () => void
 }) {
-  const [type, setType] = useState(known?.type ?? 'AVRO')
-  const [text, setText] = useState(drafts.get(subject) ?? '')
+  const [type, setType] = useState(drafts.get(subject)?.type ?? known?.type ?? 'AVRO')
+  const [text, setText] = useState(drafts.get(subject)?.text ?? '')
   const [outcome, setOutcome] = useState<Outcome | null>(null)
   const [round, setRound] = useState(0)
   const isAsking = useSignal(false)
@@ -74,13 +74,15 @@ export function NewVersion({
   const fits = isTried && trial !== null && trial.faults.length === 0 && trial.same === null
   return (
     <div class="scrolls schema">
-      {known !== null ? (
-        <Rule level={known.compatibility} />
-      ) : (
+      {known !== null && <Rule level={known.compatibility} />}
+      {known?.type !== type && (
         <select
           aria-label="Type"
           value={type}
-          onChange={(event) => setType(event.currentTarget.value)}
+          onChange={(event) => {
+            drafts.set(subject, { type: event.currentTarget.value, text })
+            setType(event.currentTarget.value)
+          }}
         >
           {[...typeTitles].map(([each, title]) => (
             <option key={each} value={each}>
@@ -97,7 +99,7 @@ export function NewVersion({
             spellcheck={false}
             value={text}
             onInput={(event) => {
-              drafts.set(subject, event.currentTarget.value)
+              drafts.set(subject, { type, text: event.currentTarget.value })
               setText(event.currentTarget.value)
             }}
           />
@@ -130,7 +132,10 @@ export function NewVersion({
           onAction={async () => {
             const input = { subject, type, text, latestId: trial!.latestId }
             // After a refusal, this checks the schema against the versions that exist now.
-            const { version } = await call('registerSchema', input).finally(onChanged)
+            const { version } = await call('registerSchema', input).finally(() => {
+              onChanged()
+              setRound(round + 1)
+            })
             drafts.delete(subject)
             const next = addressOf(['schemas', subject], { version: String(version) })
             return { text: `Registered version ${version} of ${subject}.`, next }

@@ -2,6 +2,7 @@
 import { useSignal } from '@preact/signals'
 import { exactText, plural } from '../../../base/format.ts'
 import type { MessageRow, RowsInput, Saved, SaveInput } from '../../api.ts'
+import { plain } from '../plain.ts'
 import type { Search } from '../search.ts'
 import { messageOf, stream } from '../server.ts'
 
@@ -33,6 +34,11 @@ function describeLeftOut({ saved, aborted, unstable }: Saved, listed: number): s
   return `Saved ${count}, and left out ${reasons.filter(Boolean).join(', ')}.`
 }
 
+const describeUndecoded = ({ undecoded }: Saved): string | null =>
+  undecoded === undefined
+    ? null
+    : `The file has ${plural(undecoded.count, 'record')} as bytes, without fields, because decoding failed: ${plain(undecoded.reason)}`
+
 function download(name: string, file: Blob): void {
   const link = document.createElement('a')
   link.href = URL.createObjectURL(file)
@@ -56,7 +62,8 @@ export function SaveRecords({ search, asked }: { search: Search; asked: RowsInpu
     const onValue = (value: string | Saved) => {
       if (typeof value === 'string') return void lines.push(value)
       if (value.saved > 0) download(`${topic}.${ending}`, new Blob(lines, { type }))
-      problem.value = describeLeftOut(value, records.length)
+      const problems = [describeLeftOut(value, records.length), describeUndecoded(value)]
+      problem.value = problems.filter(Boolean).join(' ') || null
     }
     const { topicId } = search
     const input = { topic, topicId, records, format, fields, keyFormat, valueFormat }

@@ -6,9 +6,10 @@ import { capitalize, countText, plural } from '../../../base/format.ts'
 import { describeNone } from '../../../inspect/hidden.ts'
 import type { Column } from '../../../inspect/watch/columns.ts'
 import type { SubjectView } from '../../api.ts'
-import type { CallInput } from '../../calls.ts'
+import type { CallInput, CallValue } from '../../calls.ts'
+import { toWire } from '../../wire.ts'
 import { addressOf, changeQuery, go, path, query } from '../address.ts'
-import { useAnswer, useRecovery } from '../answer.ts'
+import { useAnswer, useRepeatedAnswer } from '../answer.ts'
 import { Dialog } from '../parts/dialog.tsx'
 import { Empty, Field, FilterField, Header, NameLink, Tabs } from '../parts/parts.tsx'
 import { Table } from '../parts/table.tsx'
@@ -49,28 +50,42 @@ export function Schemas() {
   useEffect(() => {
     focus.value = {}
   }, [])
-  return subject === undefined ? <Subjects /> : <Subject subject={subject} />
+  return subject === undefined ? <Subjects /> : <Subject key={subject} subject={subject} />
 }
 
-/** The subjects are null until it's also known whose registry they are from. */
+const refreshMs = 5000
+
+/**
+ * The subjects are null until it's also known whose registry they are from. After that, they stay
+ * the same object until they change, so that a repeated read disturbs no draft or dialog.
+ */
 function useSubjects<Name extends 'subjects' | 'summaries'>(name: Name, input: CallInput<Name>) {
-  const answer = useAnswer(name, input)
+  const answer = useRepeatedAnswer(name, input, () => refreshMs)
   const registry = useAnswer('registry', null)
   // A repeated read may have reached another registry.
   useEffect(() => {
     if (answer.isAsking && answer.at !== 0) registry.askAgain()
   }, [answer.isAsking])
+  const subjects = useRef<CallValue<Name> | null>(null)
+  const fresh = registry.value && answer.value
+  if (fresh && toWire(fresh) !== toWire(subjects.current)) subjects.current = fresh
+  const owner = useRef(registry.value)
+  owner.current = registry.value ?? owner.current
+  const error = answer.error ?? registry.error
   return {
-    subjects: (registry.value && answer.value) ?? null,
-    error: answer.error ?? registry.error,
-    isBorrowed: registry.value?.isBorrowed === true,
-    mayHide: registry.value?.mayHide === true || cluster.value?.mayHide === true,
+    subjects: subjects.current,
+    at: answer.at,
+    problem: error !== null && (
+      <NoRegistry reason={error} isStale={subjects.current !== null} onRetry={answer.askAgain} />
+    ),
+    isBorrowed: owner.current?.isBorrowed === true,
+    mayHide: owner.current?.mayHide === true || cluster.value?.mayHide === true,
     load: answer.askAgain,
   }
 }
 
 function Subjects() {
-  const { subjects, error, isBorrowed, mayHide, load } = useSubjects('subjects', {})
+  const { subjects, at, problem, isBorrowed, mayHide } = useSubjects('subjects', {})
   const isNaming = useSignal(false)
   const text = (query.value.get('filter') ?? '').toLowerCase()
   const found = subjects?.filter((subject) => subject.toLowerCase().includes(text)) ?? []
@@ -89,8 +104,8 @@ function Subjects() {
           </button>
         )}
       </Header>
-      {error !== null && <NoRegistry reason={error} onRetry={load} />}
-      {error === null && subjects !== null && (
+      {problem}
+      {subjects !== null && (
         <>
           <div class="tools">
             <FilterField label="Filter schemas" onInput={(filter) => changeQuery({ filter })} />
@@ -101,6 +116,7 @@ function Subjects() {
           </div>
           <SubjectTable
             subjects={found}
+            at={at}
             empty={
               text === '' ? (
                 <Empty title={`${capitalize(describeNone('schemas', mayHide))}.`}>
@@ -127,29 +143,37 @@ function Subjects() {
 /** Asks only for what is on the screen, because a registry can have thousands of subjects. */
 function SubjectTable({
   subjects,
+  at,
   empty,
 }: {
   subjects: readonly string[]
+  /** When the list was read. Its rows are read again with it. */
+  at: number
   empty: preact.ComponentChildren
 }) {
   const [known, setKnown] = useState<ReadonlyMap<string, SubjectView>>(new Map())
   const asked = useRef(new Set<string>())
-  const [failed, setFailed] = useState<readonly string[]>([])
-  const ask = (names: readonly string[]) =>
-    call('summaries', { subjects: names }).then(
-      (found) =>
-        setKnown((all) => new Map([...all, ...found.map((each) => [each.subject, each] as const)])),
-      () => setFailed((earlier) => [...earlier, ...names]),
-    )
-  useRecovery(failed.length > 0, () => {
-    setFailed([])
-    void ask(failed)
-  })
+  const reading = useRef({ shown: [] as readonly SubjectView[], pending: 0 }).current
   const show = (rows: readonly SubjectView[]) => {
+    reading.shown = rows
     const missing = rows.flatMap(({ subject }) => (asked.current.has(subject) ? [] : [subject]))
     for (const each of missing) asked.current.add(each)
-    if (missing.length > 0) void ask(missing)
+    if (missing.length === 0) return
+    const take = (found: readonly SubjectView[]) => {
+      reading.pending--
+      const others = (all: typeof known) => [...all].filter(([name]) => !missing.includes(name))
+      setKnown(
+        (all) => new Map([...others(all), ...found.map((each) => [each.subject, each] as const)]),
+      )
+    }
+    reading.pending++
+    call('summaries', { subjects: missing }).then(take, () => take([]))
   }
+  useEffect(() => {
+    if (reading.pending > 0) return
+    asked.current.clear()
+    show(reading.shown)
+  }, [at])
   return (
     <Table
       label="Schemas"
@@ -167,7 +191,16 @@ function SubjectTable({
   )
 }
 
-function NoRegistry({ reason, onRetry }: { reason: string; onRetry: () => void }) {
+function NoRegistry({
+  reason,
+  isStale,
+  onRetry,
+}: {
+  reason: string
+  isStale: boolean
+  onRetry: () => void
+}) {
+  if (isStale) return <p class="error">This page may be out of date. {plain(reason)}.</p>
   return (
     <Empty title="The schemas couldn't be loaded.">
       <p>{plain(reason)}.</p>
@@ -204,14 +237,15 @@ function NameSubject({ onClose }: { onClose: () => void }) {
 }
 
 export function TopicSchemas({ topic }: { topic: string }) {
-  const { subjects, error, isBorrowed, mayHide, load } = useSubjects('subjects', { topic })
-  if (error !== null) return <NoRegistry reason={error} onRetry={load} />
-  if (subjects === null) return null
+  const { subjects, at, problem, isBorrowed, mayHide } = useSubjects('subjects', { topic })
+  if (subjects === null) return <>{problem}</>
   return (
     <>
+      {problem}
       {isBorrowed && <h2>{markBorrowed('Schemas', isBorrowed)}</h2>}
       <SubjectTable
         subjects={subjects}
+        at={at}
         empty={
           <Empty title={`This topic has no schema${mayHide ? ', or you may not see it' : ''}.`}>
             <a href={addressOf(['schemas', `${topic}-value`, 'new'])}>Add a value schema</a>
@@ -228,7 +262,7 @@ const tabs = [
 ] as const
 
 function Subject({ subject }: { subject: string }) {
-  const { subjects, error, isBorrowed, load } = useSubjects('summaries', { subjects: [subject] })
+  const { subjects, problem, isBorrowed, load } = useSubjects('summaries', { subjects: [subject] })
   const [, , tab = 'versions'] = path.value
   const known = subjects?.[0] ?? null
   return (
@@ -245,13 +279,13 @@ function Subject({ subject }: { subject: string }) {
         )}
         {known !== null && mayChange.value && <SubjectActions known={known} onChanged={load} />}
       </Header>
-      {error !== null && <NoRegistry reason={error} onRetry={load} />}
-      {error === null && known !== null && <Tabs tabs={tabs} />}
-      {error === null && subjects !== null && tab === 'new' && (
+      {problem}
+      {known !== null && <Tabs tabs={tabs} />}
+      {subjects !== null && tab === 'new' && (
         <NewVersion subject={subject} known={known} onChanged={load} />
       )}
-      {error === null && tab !== 'new' && known !== null && <Versions known={known} />}
-      {error === null && subjects?.length === 0 && tab !== 'new' && (
+      {tab !== 'new' && known !== null && <Versions key={known.latestId} known={known} />}
+      {subjects?.length === 0 && tab !== 'new' && (
         <Empty title="Subject not found.">
           <a href={addressOf(['schemas', subject, 'new'])}>Add its first version</a>
           <a href={addressOf(['schemas'])}>Show all schemas</a>

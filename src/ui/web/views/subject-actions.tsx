@@ -26,7 +26,10 @@ export function SubjectActions({
   known: SubjectView
   onChanged: () => void
 }) {
-  const { subject, versions, latestId, compatibility } = known
+  const { subject, compatibility } = known
+  /** A version that arrives while the dialog is open must not be deleted unseen. */
+  const confirmed = useSignal<SubjectView | null>(null)
+  const { versions, latestId } = confirmed.value ?? known
   const open = useSignal<'level' | 'delete' | null>(null)
   const level = useSignal(compatibility)
   const close = () => {
@@ -44,7 +47,13 @@ export function SubjectActions({
       >
         Change compatibility …
       </button>
-      <button type="button" onClick={() => (open.value = 'delete')}>
+      <button
+        type="button"
+        onClick={() => {
+          confirmed.value = known
+          open.value = 'delete'
+        }}
+      >
         Delete …
       </button>
       {open.value === 'level' && (
@@ -82,6 +91,7 @@ export function SubjectActions({
               await call('deleteSubject', { subject, versions, latestId })
             } catch (cause) {
               // The dialog then shows the versions that the subject has now.
+              confirmed.value = null
               onChanged()
               throw cause
             }

@@ -79,8 +79,8 @@ function Compared({ comparison: { changes, verdicts } }: { comparison: Compariso
 
 export const Verdicts = ({ verdicts }: { verdicts: readonly ReaderVerdict[] }) => (
   <ul class="verdicts">
-    {verdicts.map(({ text, faults }) => (
-      <li key={text} class={faults.length === 0 ? 'good' : 'bad'}>
+    {verdicts.map(({ text, faults, isUnknown }) => (
+      <li key={text} class={isUnknown ? 'unknown' : faults.length === 0 ? 'good' : 'bad'}>
         {plain(sentence(text))}.
         {faults.map((fault) => (
           <p key={fault}>{plain(fault)}</p>
