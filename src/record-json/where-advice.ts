@@ -1,7 +1,7 @@
 /** Explains why a comparison has no answer for a value, and gives conditions that have one. */
 import { momentForms } from '../base/moment.ts'
-import { adviseOnAmounts, amountPatterns, readAmount } from './where-amounts.ts'
-import { type Candidate, numeric, textOf } from './where-fields.ts'
+import { readAmount } from './where-amounts.ts'
+import { type Candidate, textOf } from './where-fields.ts'
 import { chooseColumn, compileOrder, type Order, type Problem } from './where-order.ts'
 import {
   type Comparison,
@@ -10,7 +10,7 @@ import {
   parseExpression,
   rewrite,
 } from './where-syntax.ts'
-import { beginsAlike, completeTime, isoTime, parseWantedTime } from './where-times.ts'
+import { beginsAlike, completeTime, parseWantedTime } from './where-times.ts'
 
 /** Whether a record meets a condition depends on a value that can't be compared. */
 export interface Incomparable {
@@ -50,29 +50,34 @@ export function describeIncomparable(incomparable: Unanswered, place: string): s
     .map((other) => ({ ...other, ...compileOrder(other, text, { now, name: '' }) }))
   if (problem === 'two readings') {
     const { thousands, decimal } = readAmount(own)!
-    return `${subject}, and the result depends on whether that means ${thousands} or ${Number(decimal)}\n${adviseOnAmounts(text, orders)}`
+    return [
+      `${subject}, and the result depends on whether that means ${thousands} or ${Number(decimal)}`,
+      'To leave out the amounts that can be read both ways, use this condition:',
+      `  ${addGuard(text, orders, `${field}!~^[-+]?[1-9][0-9]{0,2},[0-9]{3}$`)}`,
+    ].join('\n')
   }
   const failing = orders.filter(({ test }) => test(value) === 'wrong kind')
   const { wantedKind } = orders.find(({ start }) => start === comparison.start)!
   const advice =
     adviseEpochs(incomparable, failing) ??
     adviseQuotes(incomparable, failing) ??
-    advisePattern(incomparable, orders)
+    advisePattern(incomparable, failing)
   return [`${subject}, which can't be compared with the ${wantedKind} ${wanted}`, ...advice].join(
     '\n',
   )
 }
 
 function describeUndecoded({ comparison, text, cause }: Undecoded, place: string): string {
-  const expression = parseExpression(text, '')
-  const paths = listComparisons(expression).filter(({ field }) => field.startsWith('$'))
+  const paths = listComparisons(parseExpression(text, '')).filter(({ field }) =>
+    field.startsWith('$'),
+  )
   const hasIndex = paths.some(({ field }) => /^\$(\[\d|\.\d|$)/.test(field))
-  const guard = hasIndex ? 'value~^[{[] and ' : 'value~^[{] and '
+  const guard = hasIndex ? 'value~^[{[]' : 'value~^[{]'
   return [
     `${comparison.field} can't be read at ${place}, because the value has a schema ID and wasn't decoded`,
     ...(cause ? [`${cause.replace(/\.$/, '')}.`] : []),
     `To search only the values that begin with ${hasIndex ? '{ or [' : '{'}, use this condition:`,
-    `  ${expression.kind === 'or' ? rewrite(text, paths, (_, source) => guard + source) : guard + text}`,
+    `  ${addGuard(text, paths, guard)}`,
   ].join('\n')
 }
 
@@ -119,30 +124,33 @@ function adviseQuotes({ value, text }: Incomparable, orders: readonly CompiledOr
   return ['To compare them as text, use this condition:', `  ${rewrite(text, orders, quote)}`]
 }
 
-/** The pattern leaves out every value of the wrong kind, not only those that look like this one. */
+/** Short enough to check by eye, and therefore narrower than what can be compared. */
+const plainForms = {
+  number: { what: 'plain numbers such as 12 or -0.5', pattern: /^-?[0-9]+(\.[0-9]+)?$/ },
+  time: {
+    what: 'dates and times such as 2027-01-04 or 2027-01-04T09:00:00Z',
+    pattern: /^\d{4}-\d\d-\d\d([T ][\d:.]+(Z|[+-][\d:]+)?)?$/,
+  },
+}
+
 function advisePattern({ value, text }: Incomparable, orders: readonly CompiledOrder[]): string[] {
   const own = textOf(value)
-  const buildGuard = ({ field, failing }: CompiledOrder): string => {
-    if (failing.length === 0) return ''
-    const takesTimes = !failing.includes('iso')
-    const patterns = [
-      ...(failing.includes('number') ? [] : [...amountPatterns, numeric]),
-      ...(takesTimes ? [isoTime] : []),
-    ]
-    const comparable = patterns.map(({ source }) => source.slice(1, -1)).join('|')
-    // The pattern for times doesn't know which days a month has.
-    const badDay = takesTimes && isoTime.test(own) ? ` and ${field}!~^${own.slice(0, 10)}` : ''
-    return String.raw` and ${field}!~^(?!(?:${comparable}|\P{Nd}*)$)${badDay}`
-  }
-  const guarded = rewrite(text, orders, (order, source) => {
-    const next = orders[orders.indexOf(order) + 1]
-    const isJoined = next && /^\s*(and|&&)\s*$/i.test(text.slice(order.end, next.start))
-    const guard = buildGuard(order)
-    return isJoined && buildGuard(next) === guard ? source : source + guard
-  })
-  // A record may have several headers of one name, and the pattern rejects it for any of them.
-  const what = orders[0]!.field.startsWith('header.')
-    ? 'the records with such a value'
-    : 'such values'
-  return [`To leave out ${what}, use this condition:`, `  ${guarded}`]
+  // A year or an epoch can be compared with both kinds.
+  const { field, wantedKind, failing } = orders[0]!
+  const isTime = wantedKind === 'time' || (!failing.includes('iso') && /^\d{4}[-/]\d/.test(own))
+  const { what, pattern } = plainForms[isTime ? 'time' : 'number']
+  // The pattern doesn't know which days a month has.
+  const [purpose, guard] = pattern.test(own)
+    ? ['leave out this value', `${field}!="${own}"`]
+    : [`compare only ${what}, and leave out all other values`, `${field}~${pattern.source}`]
+  return [`To ${purpose}, use this condition:`, `  ${addGuard(text, orders, guard)}`]
 }
+
+/** The condition with `guard` before each of these comparisons, but only once before a range. */
+const addGuard = (text: string, comparisons: readonly Comparison[], guard: string): string =>
+  rewrite(text, comparisons, (comparison, source) => {
+    const previous = comparisons[comparisons.indexOf(comparison) - 1]
+    const isJoined =
+      previous && /^\s*(and|&&)\s*$/i.test(text.slice(previous.end, comparison.start))
+    return isJoined ? source : `${guard} and ${source}`
+  })

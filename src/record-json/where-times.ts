@@ -165,11 +165,8 @@ export function completeTime(start: string): string | null {
   return start + earliest.slice(start.length)
 }
 
-/**
- * Java appends the zone's name in brackets, as in RFC 9557, and Go writes `+0000 UTC`. It has no
- * flags, because advice repeats its source in a condition.
- */
-export const isoTime =
+/** Java appends the zone's name in brackets, as in RFC 9557, and Go writes `+0000 UTC`. */
+const isoTime =
   /^\d{4}(?=-\d\d(-|$)|\d{4}[Tt])-?(0[1-9]|1[0-2])(-?\d\d([Tt ]([01]\d|2[0-3]):?[0-5]\d(:?([0-5]\d|60)([.,]\d+)?)?( ?([Zz]|UTC|utc|[+-]([01]\d|2[0-3])(:?[0-5]\d)?)(\[[^\]]+\]| UTC| utc)?)?)?)?$/
 
 const daySeconds = 86_400

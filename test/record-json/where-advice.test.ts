@@ -1,5 +1,4 @@
 /** What a value that can't be compared is called, and that its advice works as printed. */
-import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { parseWhere } from '../../src/record-json/where.ts'
 import { describeIncomparable, type Incomparable } from '../../src/record-json/where-advice.ts'
@@ -42,50 +41,43 @@ test.each([
   }
 })
 
+const number = String.raw`$.x~^-?[0-9]+(\.[0-9]+)?$`
+const time = String.raw`$.x~^\d{4}-\d\d-\d\d([T ][\d:.]+(Z|[+-][\d:]+)?)?$`
+
 test.each([
-  ['$.x>=09:00', '9:30:00'],
-  ['$.x>=09:00', '10:30 PM'],
-  ['$.x>=2027-01-05', '2027/01/04'],
-  ['$.x>30m', '45s'],
-  ['$.x>30m', '45m'],
-  ['$.x>1000', '1500 €'],
-  ['$.x>1.9', '1.8.2'],
-  ['$.x>1h', '2027-02-30 10:00'],
-])('%s on %s gets a pattern, because quotes would give a wrong order', (condition, x) => {
-  const [advised, ...others] = explain(condition, x).advised
-  expect([advised?.startsWith(`${condition} and $.x!~`), others]).toEqual([true, []])
-  expect(answer(advised!, x)).toBe(false)
+  ['$.x>=09:00', '9:30:00', time],
+  ['$.x>=09:00', '10:30 PM', time],
+  ['$.x>=2027-01-05', '2027/01/04', time],
+  ['$.x>=2027', '2027/01/04', time],
+  ['$.x>30m', '45s', time],
+  ['$.x>30m', '45m', time],
+  ['$.x>1000', '1500 €', number],
+  ['$.x>1000 and $.x<3000', '1500 €', number],
+  ['$.x>1.9', '1.8.2', number],
+  ['$.x>1h', '2027-02-30 10:00', '$.x!="2027-02-30 10:00"'],
+  ['$.x>1000', '12,000', '$.x!~^[-+]?[1-9][0-9]{0,2},[0-9]{3}$'],
+])('%s on %s gets a guard, because quotes would give a wrong order', (condition, x, guard) => {
+  expect(explain(condition, x).advised).toEqual([`${guard} and ${condition}`])
+  expect(answer(`${guard} and ${condition}`, x)).toBe(false)
 })
 
-test('the advised pattern leaves out every value that fails, and no other', () => {
-  const samples = [
-    ...['1.200.000', '1.234,56', "1'250.75", '12,34,567', '1 250,5', '-1e3', '.5', '1500 €', '٣'],
-    ...['2027-01-04', '2026-12', '2026-27', '0000-00-00 00:00:00', '2027-01-04t09:00z', 'n/a', ''],
-    ...['20270104T083000Z', '2027-01-04 08:30:00 +0000 UTC', '2027-01-04 09:00 CET', '1\n2'],
-  ]
-  const damaged = fc
-    .tuple(fc.constantFrom(...samples), fc.nat(12), fc.constantFrom(...'.,- :Te0', ''))
-    .map(([text, at, sign]) => text.slice(0, at) + sign + text.slice(at + 1))
-  const values = [...samples, 7, 1e21, null, ...fc.sample(damaged, { numRuns: 150, seed: 1 })]
-  const conditions = [
-    '$.x>5',
-    '$.x>1000 and $.x<=3000',
-    'key<1799053200',
-    '$.x<1h or (header.x>=2026-12 and $.type=sale)',
-    '$.type=refund or $.x<2027-01-05',
-  ]
-  for (const condition of conditions) {
-    const { advised } = explain(condition, 'v1')
-    expect(advised[0]).not.toContain("'")
-    // The header is another field, with advice of its own.
-    const text =
-      answer(advised[0]!, 'v1') === 'fails' ? explain(advised[0]!, 'v1').advised : advised
-    for (const x of values) {
-      const before = answer(condition, x)
-      const isBadDay = /^\d{4}-?\d\d-?00/.test(String(x))
-      const isOtherProblem = before === 'fails' && !/compared/.test(explain(condition, x).message!)
-      if (isBadDay || isOtherProblem) continue
-      expect(answer(text[0]!, x), `${condition} on ${x}`).toBe(before === true)
-    }
-  }
+test.each([
+  ['$.x>5', [7, '12', '-0.5', 3], ['1500 €', '1.200.000', '2027-01-04', '1\n2', '12,5']],
+  [
+    '$.x<1h',
+    ['2027-01-04', '2027-01-04T09:00:00.5+01:00', '2027-02-01 09:00'],
+    [17, '2027-01-04 09:00 CET'],
+  ],
+])(
+  'the advice for %s keeps the plain values, and leaves out all others',
+  (condition, kept, others) => {
+    const [advised] = explain(`${condition} or $.type=refund`, 'v1').advised
+    for (const x of kept) expect(answer(advised!, x), String(x)).toBe(answer(condition, x))
+    for (const x of others) expect(answer(advised!, x), String(x)).toBe(false)
+  },
+)
+
+test('a guard leaves the other alternatives of the condition alone', () => {
+  const [advised] = explain('$.x>5 or key=v2', 'v1').advised
+  expect([answer(advised!, 'v1'), answer(advised!, 'v2')]).toEqual([false, true])
 })

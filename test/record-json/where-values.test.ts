@@ -1,4 +1,3 @@
-import fc from 'fast-check'
 import { afterEach, describe, expect, test, vi } from 'vitest'
 import { stopAt, toUnsearched } from '../../src/inspect/messages/unsearched.ts'
 import { RecordCursor } from '../../src/protocol/batch/cursor.ts'
@@ -189,40 +188,13 @@ test('a timestamp that spells a date is refused', () => {
   expect(() => parseWhere('timestamp>20270104090000', given)).toThrow('timestamp takes a time')
 })
 
-test('the two suggested conditions read every amount as they say', () => {
-  const size = fc.oneof(
-    fc.integer({ min: 1000, max: 999_999 }),
-    fc.constantFrom(1000, 1001, 9999, 10_000, 25_000, 999_999),
-  )
-  const limit = fc.tuple(size, fc.constantFrom(1, 1000)).map(([whole, unit]) => whole / unit)
-  const operator = fc.constantFrom('<', '<=', '>', '>=')
-  const order = fc.tuple(operator, limit)
-  const orders = fc.array(order, { minLength: 1, maxLength: 2 })
-  const sizes = fc.array(size, { minLength: 8, maxLength: 8 })
-  let failures = 0
-  fc.assert(
-    fc.property(orders, sizes, fc.constantFrom(1, -1), (orders, sizes, sign) => {
-      const condition = orders.map(([how, limit]) => `$.x${how}${sign * limit}`).join(' and ')
-      const amounts = sizes.map((size) => sign * size)
-      const spell = (amount: number) => amount.toLocaleString('en-US')
-      const messages = amounts.flatMap((amount) => {
-        try {
-          holds(condition, spell(amount))
-          return []
-        } catch (error) {
-          return (error as Error).message
-        }
-      })
-      if (messages.length === 0) return
-      failures++
-      const [thousands, decimal] = messages[0]!.match(/(?<=^ {2}).+/gm)!
-      for (const amount of amounts) {
-        expect(holds(thousands!, spell(amount))).toBe(holds(condition, amount))
-        expect(holds(decimal!, spell(amount))).toBe(holds(condition, amount / 1000))
-        expect(holds(thousands!, amount)).toBe(holds(condition, amount))
-      }
-    }),
-    { numRuns: 200, seed: 1 },
-  )
-  expect(failures).toBeGreaterThan(100)
+test('the suggested condition leaves out the amounts with two readings, and keeps the others', () => {
+  const advised = '$.x!~^[-+]?[1-9][0-9]{0,2},[0-9]{3}$ and $.x>1000'
+  expect(() => holds('$.x>1000', '12,000')).toThrow(advised)
+  const amounts = ['12,000', '-999,999', '1,250.75', '1,200,300', '1500', '0,500']
+  expect(amounts.filter((amount) => holds(advised, amount))).toEqual([
+    '1,250.75',
+    '1,200,300',
+    '1500',
+  ])
 })

@@ -79,7 +79,7 @@ test("find goes on after values that it can't compare, fails, and its advice wor
     expect.stringContaining("the search is incomplete, because 2 records couldn't be compared"),
   ])
   const again = await find(`sums '${/^ {2}(.+)/m.exec(stderr)![1]}'`)
-  expect([again.code, listOffsets(again.stdout)]).toEqual([0, '0,4'])
+  expect([again.code, listOffsets(again.stdout)]).toEqual([0, '4'])
 })
 
 test.each(['find times', 'consume times -e'])(
@@ -126,10 +126,10 @@ test('redrive stops at an amount with two answers, and says what it has sent', a
   expect(sent).toBeGreaterThan(0)
   expect(sent).toBeLessThanOrEqual(1200)
   expect(stdout).toContain(`Sent ${sent.toLocaleString('en-US')} `)
-  const advised = /thousands, use this condition:\n +(.+)\n/.exec(stderr)?.[1]
+  const advised = /both ways, use this condition:\n +(.+)\n/.exec(stderr)?.[1]
   const again = await session.sh(
     `jackdaw redrive dead --send-to large --where '${advised}' --execute`,
   )
   expect(again.code, again.stderr).toBe(0)
-  expect(Number((await session.sh('jackdaw consume large -e -q | wc -l')).stdout)).toBe(1202)
+  expect(Number((await session.sh('jackdaw consume large -e -q | wc -l')).stdout)).toBe(1201)
 })
