@@ -1,3 +1,7 @@
+/**
+ * What a listener does for its security protocol: it speaks TLS, and it finds out who its clients
+ * are. Loaded only for a listener that is not PLAINTEXT.
+ */
 import type { Address, ServerSocket, Socket, SocketEvents } from '../../host/net.ts'
 import { ensureUsable, type TlsContext } from '../../host/tls.ts'
 import { type ClientAuth, TlsServer } from '../../host/tls-server.ts'

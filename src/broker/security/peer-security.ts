@@ -1,3 +1,4 @@
+/** How this node connects to a secured listener of another node. */
 import { fetchText } from '../../host/fetch-text.ts'
 import { tlsNet } from '../../host/tls.ts'
 import { KafkaError } from '../../protocol/errors.ts'

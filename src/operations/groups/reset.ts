@@ -167,7 +167,6 @@ function refusalOf(description: GroupDescription | null): string | null {
   if (description === null) return null
   const { state, members } = description
   if (state === 'Empty' || state === 'Dead') return null
-
   return members.length === 0
     ? `The group is ${state}. You can reset its offsets only when it has no active members.`
     : `Stop its members first: ${listSome(members.map(nameOf), namesMax)}.`
