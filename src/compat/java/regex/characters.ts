@@ -1,9 +1,9 @@
+import { succeeds } from '../../../base/or-null.ts'
+
 /**
  * The character classes of java.util.regex.Pattern, in JavaScript's syntax with the `v` flag. As in
  * Java without UNICODE_CHARACTER_CLASS, `\d`, `\s` and `\w` contain only ASCII characters.
  */
-import { succeeds } from '../../../base/or-null.ts'
-
 export const shorthands: { readonly [letter: string]: string } = {
   d: '0-9',
   s: '\\u{9}-\\u{d}\\u{20}',
