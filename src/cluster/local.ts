@@ -1,8 +1,10 @@
 /** Finds the local cluster for a tool without `--bootstrap-server`, and starts it if none runs. */
 import { plainWord } from '../base/shell-word.ts'
+import { pollUntil } from '../host/clock.ts'
 import type { Address } from '../host/net.ts'
 import {
   type BrokerProcess,
+  type BrokerStatus,
   brokerIds,
   ClusterError,
   type ClusterHost,
@@ -13,13 +15,20 @@ import { assertNotGone } from './graduation.ts'
 import { type Environment, findHome, type Home } from './home.ts'
 import { listConnected } from './majority.ts'
 import { portNote } from './ports.ts'
-import { startBrokers, withHome } from './start.ts'
+import { startBrokers, startTimeoutMs, withHome } from './start.ts'
+
+/**
+ * Limits what a command may start. A report on an `existing` cluster creates none, and a check of
+ * a `running` one starts none, because that would hide the outage.
+ */
+export type Requirement = 'existing' | 'running'
 
 export interface LocalOptions {
   readonly host: ClusterHost
   readonly env: Environment
   readonly home?: string | undefined
   readonly autoStart: boolean
+  readonly requires?: Requirement | undefined
   /** How many brokers the command needs. Only a new cluster gets them. */
   readonly brokers?: number | undefined
   /** Called before a start, which takes a moment. */
@@ -48,14 +57,14 @@ export async function findOrStartLocal(options: LocalOptions): Promise<Address[]
 }
 
 async function findOrStart(home: Home, options: LocalOptions): Promise<Address[]> {
-  const { host, autoStart, onStarting, advice, explainsPorts = false } = options
+  const { host, autoStart, requires, onStarting, advice, explainsPorts = false } = options
   const count = chooseBrokerCount(options.brokers)
   let current = await settledStatusOf(host, home)
   const runningCount = current.filter(({ state }) => state === 'running').length
   // Another command may still be starting the other brokers, and holds the lock meanwhile.
   if (runningCount > 0 && runningCount < count) {
     current = await withHome(host, home, () => statusOf(host, home))
-  }
+  } else if (runningCount === 0 && requires === 'running') current = await awaitStart(host, home)
   const connected = listConnected(current)
   if (connected.length > 0)
     return connected.map(({ brokerProcess }) => ({ path: brokerProcess!.socket }))
@@ -64,12 +73,13 @@ async function findOrStart(home: Home, options: LocalOptions): Promise<Address[]
   const paused = brokers.filter(({ state }) => state === 'paused').map(({ id }) => id)
   if (paused.length > 0) throw allPaused(paused, home, options)
   const starting = brokers.some(({ state }) => state === 'starting')
-  if (!autoStart && !starting) {
+  const known = brokerIds(host, home)
+  const mayStart = autoStart && (requires === undefined || known.length > 0)
+  if (requires === 'running' || (!mayStart && !starting)) {
     const start = `"jackdaw start${formatHomeOption(home, options)}"`
     const usual = `start one with ${start}, or specify a cluster with --bootstrap-server`
     throw new ClusterError(`no broker is running in ${home.root}; ${advice ?? usual}`)
   }
-  const known = brokerIds(host, home)
   const all = known.length === 0 ? Array.from({ length: count }, (_, index) => index + 1) : known
   const brokerProcesses = await startBrokers(host, home, {
     all,
@@ -86,6 +96,14 @@ async function findOrStart(home: Home, options: LocalOptions): Promise<Address[]
   })
   if (known.length > 0) await options.onRestarted?.(brokerProcesses, home)
   return brokerProcesses.map(({ socket }) => ({ path: socket }))
+}
+
+/** Waits for a start by another command, which holds the lock, or by a broker's supervisor. */
+async function awaitStart(host: ClusterHost, home: Home): Promise<BrokerStatus[]> {
+  if (host.disk.stat(home.run) !== null) await withHome(host, home, () => {})
+  const hasEnded = () => statusOf(host, home).every(({ state }) => state !== 'starting')
+  await pollUntil(host.clock, hasEnded, { timeoutMs: startTimeoutMs, intervalMs: 50 })
+  return statusOf(host, home)
 }
 
 /** What a suggested command needs to reach this cluster instead of the default one. */

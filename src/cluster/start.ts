@@ -110,7 +110,7 @@ export interface Attached {
 /**
  * The time limit for a start. It begins again whenever the broker reports that it opens partitions.
  */
-const startTimeoutMs = 60_000
+export const startTimeoutMs = 60_000
 const readyWaitMs = 2000
 const killWaitMs = 10_000
 /** How long a failed start waits for its other brokers. Without a quorum, they never get ready. */

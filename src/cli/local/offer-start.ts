@@ -15,10 +15,11 @@ import type { Machine } from '../run/machine.ts'
 /** Asks whether to start the local cluster, if it's stopped and these addresses lead to it. */
 export async function offerStart(
   given: readonly string[],
-  { options, machine }: { options: Options; machine: Machine },
+  { options, machine, mayCreate }: { options: Options; machine: Machine; mayCreate: boolean },
 ): Promise<boolean> {
-  const own = findStoppedAddress(given, context(machine, { home: options.text('home') }))
-  if (own === null) return false
+  const local = context(machine, { home: options.text('home') })
+  const own = findStoppedAddress(given, local)
+  if (own === null || (!mayCreate && brokerIds(local.host, local.home).length === 0)) return false
   const ports = given.map(parseLoopbackPort)
   // Another broker, such as one in a container, may have the port.
   for (const port of ports) if (!(await isFree(port))) return false

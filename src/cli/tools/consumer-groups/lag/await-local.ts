@@ -1,18 +1,21 @@
 /** `--until-lag` waits for a stopped or paused local cluster, as for any unreachable broker. */
 import { pause } from '../../../../host/clock.ts'
-import { findAddresses } from '../../../connect/server.ts'
+import { findAddresses, type Server } from '../../../connect/server.ts'
 import type { Call } from '../../../run/invocation.ts'
 import { formatTimeout, intervalOf, parseAwaitedLimits, warn } from './lag.ts'
 
 /** Resolves with the part of `--timeout` that it has used, or with null if no broker came. */
-export async function awaitLocalCluster({ options, machine }: Call): Promise<number | null> {
+export async function awaitLocalCluster(
+  server: Server,
+  { options, machine }: Call,
+): Promise<number | null> {
   // An invalid limit is refused before the wait.
   parseAwaitedLimits(options)
   const { clock } = machine
   const timeoutMs = Number(options.long('timeout'))
   const intervalMs = intervalOf(options)
   const findObstacle = (env = machine.env) =>
-    findAddresses({ kind: 'local' }, options, { ...machine, env }).then(
+    findAddresses(server, options, { ...machine, env }).then(
       () => null,
       (error: Error) => (error.name === 'ClusterError' ? error : Promise.reject(error)),
     )
