@@ -94,9 +94,10 @@ export class Cluster {
     this.#connections.keepsRequestsApart = true
   }
 
-  /** Requests share the general connection until a broker has held one of a live view. */
+  /** Requests share the general connection, except for a live view's fetches, until one is held. */
   choosePurpose(own: Purpose): Purpose {
-    return this.#connections.keepsRequestsApart && this.delays.hasSeenHold ? own : 'general'
+    const isApart = own === 'records' || this.delays.hasSeenHold
+    return this.#connections.keepsRequestsApart && isApart ? own : 'general'
   }
 
   /**

@@ -22,7 +22,8 @@ import { Unavailable } from './unavailable.ts'
  * A broker answers the requests of one connection in order. So a Fetch that waits for records would
  * delay a heartbeat. Fetches and requests to the coordinator have connections of their own, and
  * so do the details that can take long: the state of the quorum, the sizes of logs and reassignments.
- * A live view adds connections for metadata, leaders and log ends if a broker is slow.
+ * A live view looks up records on a connection of its own, because a quota stops a whole connection.
+ * It adds connections for metadata, leaders and log ends if a broker is slow.
  */
 export type Purpose =
   | 'general'
@@ -30,6 +31,7 @@ export type Purpose =
   | 'leader'
   | 'ends'
   | 'fetch'
+  | 'records'
   | 'coordinator'
   | 'quorum'
   | 'sizes'
@@ -312,9 +314,10 @@ export class Connections {
     return health.connections
       .filter((connection) => !this.#probes.has(connection))
       .filter((connection) => health.isHeld(connection) || connection.throttledUntil > now)
-      .map(({ firstAwaited }) => ({
+      .map(({ firstAwaited, throttledUntil }) => ({
         brokerName: this.#formatName(health.address),
         api: firstAwaited?.api.name,
+        isThrottled: throttledUntil > now,
       }))
   }
 

@@ -10,6 +10,7 @@ export interface Hold {
   readonly brokerName: string
   /** Absent if no request could be sent yet. */
   readonly api: string | undefined
+  readonly isThrottled: boolean
 }
 
 export const explainRetry = (cause: KafkaError): Unanswered =>
@@ -54,6 +55,7 @@ export class Delays {
     const brokers = [...new Set(this.#holds.map(({ brokerName }) => brokerName))]
     const apis = [...new Set(this.#holds.flatMap(({ api }) => api ?? []))].sort()
     const who = brokers.length > 1 ? `${brokers.length} brokers` : brokers[0]
-    return new Unanswered(`${who} didn't answer ${joinWords(apis) || 'a request'} in time`)
+    const quota = this.#holds.every(({ isThrottled }) => isThrottled) ? ', because of a quota' : ''
+    return new Unanswered(`${who} didn't answer ${joinWords(apis) || 'a request'} in time${quota}`)
   }
 }

@@ -13,7 +13,7 @@ import type { Connection } from '../wire/connection.ts'
 import type { PendingRequest } from '../wire/pending.ts'
 import { type BrokerHealth, checkIntervalMs, roundTripsAllowed } from './health.ts'
 import type { ClientSettings } from './settings.ts'
-import { Unanswered } from './unavailable.ts'
+import { Throttled, Unanswered } from './unavailable.ts'
 
 /** What is unknown without each API. */
 const detailSubjects = {
@@ -85,6 +85,8 @@ export class Details {
   readonly #held = new Set<Held>()
   /** The last time for each broker and detail. */
   readonly #givenUp = new Map<string, Held & { readonly at: number }>()
+  /** When each broker's throttle of the last search for records ends. */
+  readonly #throttles = new Map<number, number>()
   #optional: readonly string[] = []
   #waitMsMin = 0
   #isLocal: boolean | null = null
@@ -166,6 +168,12 @@ export class Details {
     return [...this.#givenUp.values()].filter(({ at }) => now - at < rememberedMs)
   }
 
+  /** Call this after each search for records, with 0 if the broker didn't throttle it. */
+  noteThrottle(brokerId: number, throttleMs: number): void {
+    if (throttleMs === 0) this.#throttles.delete(brokerId)
+    else this.#throttles.set(brokerId, this.#settings.host.clock.monotonic() + throttleMs)
+  }
+
   /** The error for a detail that this broker has just left unanswered. */
   refuse(health: BrokerHealth, api: AnyApi, body: unknown): Unanswered | undefined {
     if (this.#givenUp.size === 0) return undefined
@@ -175,13 +183,20 @@ export class Details {
   }
 
   /** The details that the client does without, or has since that time of the monotonic clock. */
-  listUnanswered(since?: number): MissingDetail[] {
+  listUnanswered(since = this.#settings.host.clock.monotonic()): MissingDetail[] {
     const all = [...this.#listRecent(since), ...this.#held]
-    return [...groupBy(all, ({ detail }) => detail)].map(([detail, alike]) => {
+    const errors = new Map<Detail, Unanswered>()
+    for (const [detail, alike] of groupBy(all, ({ detail }) => detail)) {
       const { size } = new Set(alike.map(({ brokerName }) => brokerName))
-      const error = explain(detail, size > 1 ? `${size} brokers` : alike[0]!.brokerName)
-      return { detail, subject: detailSubjects[detail], error }
-    })
+      errors.set(detail, explain(detail, size > 1 ? `${size} brokers` : alike[0]!.brokerName))
+    }
+    for (const [brokerId, endsAt] of this.#throttles)
+      if (since - endsAt < rememberedMs) errors.set('Fetch', new Throttled(brokerId))
+    return [...errors].map(([detail, error]) => ({
+      detail,
+      subject: detailSubjects[detail],
+      error,
+    }))
   }
 }
 

@@ -42,6 +42,13 @@ export class Unanswered extends KafkaError {
   }
 }
 
+/** A broker has answered a fetch without records, because the client has exceeded its quota. */
+export class Throttled extends Unanswered {
+  constructor(brokerId: number) {
+    super(`broker ${brokerId} throttles this client's fetches because of a quota`)
+  }
+}
+
 /** A broker has answered, but it's behind. An attempt throws this to be repeated. */
 export class NotYet extends KafkaError {
   constructor(message: string) {

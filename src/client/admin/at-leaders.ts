@@ -11,12 +11,13 @@ import { type OwnedCall, type Owners, requestAtOwners } from './at-owners.ts'
 /** Sends requests to all leaders at the same time. */
 export function requestAtLeaders<P extends TopicPartition, V>(
   cluster: Cluster,
-  call: OwnedCall<P, V>,
+  call: OwnedCall<P, V> & Pick<Owners<P>, 'purpose'>,
   partitions: readonly P[],
   request: (
     connection: Connection,
     partitions: readonly P[],
     attempt: Attempt,
+    brokerId: number,
   ) => Promise<Results<P, V>>,
 ): Promise<Results<P, V>> {
   const { cache, outages, settings } = cluster
@@ -31,7 +32,7 @@ export function requestAtLeaders<P extends TopicPartition, V>(
   }
   const owners: Owners<P> = {
     api: 'METADATA',
-    purpose: 'leader',
+    purpose: call.purpose ?? 'leader',
     retriable: ['leaderChange', 'replicaOffline', 'unknownTopic', 'noResponse'],
     async locate(some, attempt, isRetry) {
       // Only a working leader is taken from the cache. Bad news has to be current.

@@ -3,11 +3,8 @@
  * is remembered until the group moves.
  */
 import type { IsolationLevel } from '../../client/admin/offsets.ts'
-import {
-  type FirstRecord,
-  findFirstRecords,
-  type RecordPosition,
-} from '../../client/admin/record-times.ts'
+import type { FirstRecord, RecordPosition } from '../../client/admin/record-search.ts'
+import { findFirstRecords } from '../../client/admin/record-times.ts'
 import { done, type Results } from '../../client/result.ts'
 import type { Progress } from '../../client/retry.ts'
 import { keyOf } from '../../client/topic-partition.ts'
