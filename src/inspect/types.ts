@@ -159,6 +159,8 @@ export interface GroupView {
   readonly isUnmeasured?: true | undefined
   /** Set if the group may have offsets in topics that the user may not describe. */
   readonly mayHide?: true | undefined
+  /** Set if records were deleted before the group read them, so that it isn't caught up. */
+  readonly hasDeleted?: boolean
   /** Set if an open transaction holds back some of the lag. */
   readonly isHeld?: boolean
   /** A sentence about each gap in the figures, and about skipped records that they don't count. */

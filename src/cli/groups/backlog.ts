@@ -27,11 +27,12 @@ export function describeBacklog(
 ): string | null {
   const unlisted = tally.isComplete ? [] : ["Some groups couldn't be listed."]
   if (tally.isAll('idle')) return null
-  if (tally.isNone('behind', 'doubtful'))
+  if (tally.isNone('behind', 'overtaken', 'doubtful'))
     return namesTotal ? 'No group is behind.' : 'None is behind.'
-  const hasLag = tally.count('behind', 'doubtful') > 0
+  const hasLag = tally.count('behind', 'overtaken', 'doubtful') > 0
   const counts: [number, Predicate][] = [
     [tally.count('behind'), ['is behind', 'are behind']],
+    [tally.count('overtaken'), ['has lost unread records', 'have lost unread records']],
     [tally.count('doubtful'), ['may be behind', 'may be behind']],
     [hasLag ? 0 : tally.count('caughtUp'), ['is caught up', 'are caught up']],
     ...Object.entries(unknownPredicates).map(([reason, predicate]): [number, Predicate] => [

@@ -1,18 +1,22 @@
 /** Decides whether a group is behind, for the verdicts about groups. */
 import { capitalize } from '../../base/format.ts'
 import { Unknown } from '../tally.ts'
-import { hasGaps, isUpperBound } from './compute.ts'
+import { hasGaps, isUpperBound, sumDeleted } from './compute.ts'
 import type { LagRow, SampledGroup } from './sampler.ts'
 import { listPossibleGaps } from './topic-gaps.ts'
 
-/** A `doubtful` group's lag is only an upper bound, and an `idle` one has no partitions. */
-export type Backlog = 'behind' | 'doubtful' | 'caughtUp' | 'idle'
+/**
+ * An `overtaken` group's unread records were deleted. A `doubtful` group's lag is only an upper
+ * bound, and an `idle` one has no partitions.
+ */
+export type Backlog = 'behind' | 'overtaken' | 'doubtful' | 'caughtUp' | 'idle'
 
 export function classifyBacklog(
   { rows, error }: SampledGroup,
   { mayHide }: { readonly mayHide: boolean },
 ): Backlog | Unknown {
   if (rows.some(isSurelyBehind)) return 'behind'
+  if (sumDeleted(rows) > 0n) return 'overtaken'
   const failure = error ?? rows.find((row) => row.error !== null)?.error
   if (failure) return Unknown.from(failure)
   if (rows.length === 0) return mayHide ? new Unknown('hidden') : 'idle'

@@ -8,7 +8,7 @@ import { findFirstRecords } from '../../client/admin/record-times.ts'
 import { done, type Results } from '../../client/result.ts'
 import type { Progress } from '../../client/retry.ts'
 import { keyOf } from '../../client/topic-partition.ts'
-import { Unanswered } from '../../client/unavailable.ts'
+import { Throttled, Unanswered } from '../../client/unavailable.ts'
 import type { Denials } from '../denials.ts'
 import type { Answers } from './answers.ts'
 import type { Log } from './logs.ts'
@@ -36,6 +36,7 @@ export type Found = {
    * it's that of the group's previous position.
    */
   readonly timestamp: bigint | null
+  readonly isThrottled?: boolean
 }
 
 type Memory = {
@@ -49,13 +50,10 @@ type Memory = {
 type Searched = { readonly from: bigint; readonly version: string; readonly first: FirstRecord }
 
 export class FirstRecords {
-  /** While set, a partition whose last fetch has failed counts as late, without another wait. */
-  skipsFailed = false
   readonly #source: LagSource
   readonly #denials: Denials
   readonly #answers: Answers
   readonly #memories = new Map<string, Memory>()
-  readonly #failed = new Set<string>()
   #prunedAt = 0
 
   constructor(source: LagSource, denials: Denials, answers: Answers) {
@@ -110,6 +108,7 @@ export class FirstRecords {
       found.set(lookup, {
         first,
         timestamp: first.timestamp ?? open.get(lookup)?.timestamp ?? null,
+        ...(open.get(lookup)?.isThrottled && { isThrottled: true }),
       })
     }
     return found
@@ -126,25 +125,19 @@ export class FirstRecords {
           (level ?? lookup.isolationLevel) === isolationLevel &&
           this.#denials.find('fetch', lookup.topic) === null,
       )
-      const skipped = new Set(
-        lookups.filter((at) => this.skipsFailed && this.#failed.has(keyOf(at))),
-      )
-      for (const lookup of skipped) found.set(lookup, { first: null, timestamp: null })
-      const due = lookups.filter((lookup) => !skipped.has(lookup))
-      const results = await this.#answers.ask<L, Searched>(due, {
+      const results = await this.#answers.ask<L, Searched>(lookups, {
         name: `records ${level ?? 'own'}`,
         identify: (lookup) => `${keyOf(lookup)} ${lookup.group}`,
         send: (some, progress) => this.#fetch(some, offsets, isolationLevel, progress),
       })
       for (const [lookup, result] of results) {
         if (!result.ok) {
-          this.#failed.add(keyOf(lookup))
           this.#denials.note(result.error, 'fetch', lookup.topic)
+          const isThrottled = result.error instanceof Throttled
           if (result.error instanceof Unanswered)
-            found.set(lookup, { first: null, timestamp: null })
+            found.set(lookup, { first: null, timestamp: null, isThrottled })
           continue
         }
-        this.#failed.delete(keyOf(lookup))
         const { from, version, first } = result.value
         const isSameLog = version === lookup.version
         found.set(lookup, {
@@ -191,7 +184,6 @@ export class FirstRecords {
   #prune(now: number): void {
     if (now - this.#prunedAt < rememberedMs) return
     this.#prunedAt = now
-    this.#failed.clear()
     for (const [key, { at }] of this.#memories) {
       if (now - at >= rememberedMs) this.#memories.delete(key)
     }

@@ -84,19 +84,13 @@ export class GroupReader {
 
   /** Afterwards, the metadata cache has the groups' topics. */
   async read(ids: readonly string[], options: GroupSelection): Promise<Group[]> {
-    const { denials, answers, readCommitted: request = readCommitted } = this.#options
     const { topics } = options
     const isWanted = (partitions: readonly TopicPartition[]) =>
       topics === undefined || partitions.some(({ topic }) => topics.includes(topic))
     const requested: Results<string, void> = new Map()
     const types = options.types ?? this.#types
     const readOffsets = async (some: readonly string[]) => {
-      const offsets = await denials.ask('offsets', some, (allowed) =>
-        answers.ask<string, Committed[]>(allowed, {
-          name: 'offsets',
-          send: (due, progress) => request(this.#source, due, progress),
-        }),
-      )
+      const offsets = await this.readOffsets(some)
       const lists = [...offsets.values()].flatMap((found) => (found.ok ? [found.value] : []))
       await this.#readMetadata(lists.filter(isWanted).flat(), requested)
       return offsets
@@ -152,6 +146,17 @@ export class GroupReader {
       const failure = found.find((result) => result?.ok === false)
       return failure === undefined ? group : { ...group, error: failure.error }
     })
+  }
+
+  /** `name` tells a sample's readings apart. */
+  readOffsets(ids: readonly string[], name = 'offsets'): Promise<Results<string, Committed[]>> {
+    const { denials, answers, readCommitted: request = readCommitted } = this.#options
+    return denials.ask('offsets', ids, (allowed) =>
+      answers.ask<string, Committed[]>(allowed, {
+        name,
+        send: (due, progress) => request(this.#source, due, progress),
+      }),
+    )
   }
 
   async #readShares(

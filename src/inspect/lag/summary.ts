@@ -1,4 +1,5 @@
 import type { GroupSummary } from '../types.ts'
+import { sumDeleted } from './compute.ts'
 import { getKnown } from './figure.ts'
 import type { GroupLag } from './tracker.ts'
 
@@ -14,5 +15,6 @@ export function summarizeLag(measured: GroupLag | null): Figures {
     isTimeLagLowerBound: measured?.timeLagMs.isLowerBound ?? false,
     ...(measured?.lag.isUpperBound && { isLagUpperBound: true }),
     ...(measured?.timeLagMs.isUpperBound && { isTimeLagUpperBound: true }),
+    ...(!isEmpty && sumDeleted(measured.rows) > 0n && { hasDeleted: true }),
   }
 }

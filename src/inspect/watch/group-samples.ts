@@ -177,6 +177,7 @@ export class GroupSamples {
       ...whole,
       isLagUpperBound: false,
       isTimeLagUpperBound: false,
+      hasDeleted: false,
       ...summarizeLag(part),
       isHeld: rows.some((row) => countHeld(row) > 0n),
       notes: [...listGaps(part), ...listWarnings(rows)],

@@ -518,7 +518,7 @@ function summarize(
     ? " The lag that Kafka's tools show is only transaction markers or aborted records."
     : ''
   if (!shown.every((topic) => isWrittenTo(topic, facts, clients))) {
-    const isDone = groups.every(({ group }) => group.lag === 0n)
+    const isDone = groups.every(({ group }) => group.lag === 0n && !group.hasDeleted)
     return `No problems found: ${groupIds} ${groups.length === 1 ? 'is' : 'are'} ${isDone ? 'caught up on' : 'consuming'} ${topicNames}.${markers}`
   }
   const rate =

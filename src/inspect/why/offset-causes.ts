@@ -2,7 +2,7 @@
 
 import { groupBy } from '../../base/group-by.ts'
 import { pickFor, remedies } from '../../client/libraries.ts'
-import type { GroupView } from '../types.ts'
+import { resetToEarliest, toolFor, topicOptionFor } from '../groups/reset-command.ts'
 import { describeTopicConfigs, type Finding, recordsText, secondsText } from './cause.ts'
 import { describeClient, isOpen } from './clients.ts'
 import { describeEarlyDeletion } from './expiry-causes.ts'
@@ -47,7 +47,7 @@ export function findOutOfRange(group: GroupCase): Finding[] {
         ...describeReset(group, beyond[0]!),
         'This happens when a log is truncated or a wrong offset is committed. To start over, stop the members and run:',
       ],
-      command: resetToEarliest(group, beyond),
+      command: suggestReset(group, beyond),
     })
   }
   if (lost.length > 0) {
@@ -62,7 +62,7 @@ export function findOutOfRange(group: GroupCase): Finding[] {
         ...adviseOnDeletion(group, topic),
         'Those records are no longer in the log. To continue with the rest, stop the members and run:',
       ],
-      command: resetToEarliest(group, lost),
+      command: suggestReset(group, lost),
     })
   }
   return findings.length > 0 ? findings : findJumps(group)
@@ -316,31 +316,15 @@ export function findStartAtEnd(group: GroupCase): Finding[] {
           ? `Clients like this one were in ${earlier.length} other groups before, such as ${earlier.at(-1)}. If each run has a new group ID, use a fixed one, or start at the beginning. ${remedy}`
           : `A new group can start at the beginning instead. ${remedy} For this one to consume the earlier records, stop its members and ${hasRecords ? 'reset its offsets.' : 'run:'}`,
       ],
-      command: earlier.length > 0 ? ['consumer-groups', '--list'] : resetToEarliest(group, skips),
+      command: earlier.length > 0 ? ['consumer-groups', '--list'] : suggestReset(group, skips),
       isNote: hasRecords,
     },
   ]
 }
 
-const toolFor = ({ type }: GroupView): string =>
-  type === 'share' || type === 'streams' ? `${type}-groups` : 'consumer-groups'
-
-const topicOptionFor = ({ type }: GroupView): string =>
-  type === 'streams' ? '--input-topic' : '--topic'
-
-/** Covers only these partitions, because the group would read the others twice. */
-export function resetToEarliest(
-  { group, facts }: GroupCase,
-  affected: readonly PartitionCase[],
-): string[] {
-  const scopes = [...groupBy(affected, ({ topic }) => topic)].map(([topic, own]) => {
-    const count = facts.topics.find(({ name }) => name === topic)?.partitions.length
-    const numbers = own.map(({ partition }) => partition).sort((a, b) => a - b)
-    return numbers.length === count ? topic : `${topic}:${numbers.join(',')}`
-  })
-  return [
-    ...[toolFor(group), '--reset-offsets', '--group', group.id],
-    ...scopes.flatMap((scope) => [topicOptionFor(group), scope]),
-    ...['--to-earliest', '--execute'],
-  ]
-}
+const suggestReset = ({ group, facts }: GroupCase, affected: readonly PartitionCase[]): string[] =>
+  resetToEarliest(
+    group,
+    affected,
+    (topic) => facts.topics.find(({ name }) => name === topic)?.partitions.length,
+  )

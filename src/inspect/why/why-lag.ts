@@ -114,6 +114,11 @@ function paceReasons(group: GroupView, detail: GroupDetail, subject: string): La
     return only('nothing-read', explainNoPartitions(group) ?? "It hasn't consumed anything yet.")
   }
   if (lag === null) return only('unknown', "Its lag isn't known yet.")
+  const lost = detail.partitions.filter(
+    ({ committed, start }) => (start ?? 0n) > (committed ?? start ?? 0n),
+  )
+  const deletion = `Records were deleted from ${namesOf(lost)} before they were committed.`
+  if (lag === 0n && group.hasDeleted) return only('deleted', deletion)
   if (lag === 0n)
     return only(
       'no-lag',
@@ -125,7 +130,8 @@ function paceReasons(group: GroupView, detail: GroupDetail, subject: string): La
   const read = sumOf(partitions, (each) => each.read)
   const isReadKnown = partitions.some((each) => each.read !== null)
   if (churn !== null) add('churn', churnText(churn))
-  if (trend === 'steady' && read > 0 && Number(lag) <= written * commitIntervalSeconds) {
+  const isClose = read > 0 && Number(lag) <= written * commitIntervalSeconds
+  if (trend === 'steady' && isClose && !group.hasDeleted) {
     add(
       'keeps-up',
       `It is keeping up: records arrive at ${rateText(written)} and are consumed within seconds.`,
@@ -186,12 +192,7 @@ function paceReasons(group: GroupView, detail: GroupDetail, subject: string): La
       `${subject} is consuming at the produce rate (${rateText(read)}), so the lag isn't shrinking.`,
     )
   }
-  const lost = partitions.filter(
-    ({ committed, start }) => (start ?? 0n) > (committed ?? start ?? 0n),
-  )
-  if (lost.length > 0) {
-    add('deleted', `Records were deleted from ${namesOf(lost)} before they were committed.`)
-  }
+  if (lost.length > 0) add('deleted', deletion)
   if (isSkewed) {
     const share = Math.round((100 * Number(worst!.lag)) / Number(lag))
     // Lag alone proves no hot key: a consumer may work through one partition after the other.

@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs'
 import { expect, onTestFinished, test } from 'vitest'
 import { newSession } from '../session.ts'
 
@@ -18,4 +19,56 @@ test('a gate that may not start the stopped cluster exits with 2, or waits for i
   await until('cat said', (text) => text.includes('no broker is running'))
   await sh('jackdaw start')
   expect(await waiting.finished).toMatchObject({ code: 0 })
+})
+
+const noBroker = (home: string) => expect.stringContaining(`no broker is running in ${home}`)
+
+test('no lag report creates a cluster', async () => {
+  const { sh, end, start, until, home } = newSession()
+  onTestFinished(end)
+  for (const [line, code] of [
+    ['jackdaw lag --max-lag 1000', 2],
+    ['jackdaw lag --output prometheus', 2],
+    ['jackdaw lag --output prometheus --no-start', 2],
+    ['consumer-groups --describe --all-groups --max-time-lag 1m', 2],
+    ['jackdaw lag', 1],
+    ['jackdaw lag g --members', 1],
+    ['consumer-groups --describe --all-groups --since 5m', 1],
+    ['jackdaw lag --until-lag 0 --timeout 100ms', 1],
+  ] as const) {
+    expect.soft(await sh(line), line).toMatchObject({ code, stdout: '', stderr: noBroker(home) })
+    expect(existsSync(home), line).toBe(false)
+  }
+  const waiting = start('jackdaw lag --until-lag 0 --timeout 2m 2>said')
+  await until('cat said', (text) => text.includes('no broker is running'))
+  await sh('jackdaw produce t a && jackdaw consume t -g g --from-beginning -n 1')
+  expect(await waiting.finished).toMatchObject({ code: 0 })
+})
+
+test('a one-time check reports a cluster that was stopped or killed, and one without groups', async () => {
+  const { sh, end, home } = newSession()
+  onTestFinished(end)
+  await sh('jackdaw start')
+  expect(await sh('jackdaw lag --max-lag 1000')).toMatchObject({ code: 2 })
+  for (const outage of ['jackdaw kill 1 --hard', 'jackdaw start && jackdaw stop']) {
+    expect(await sh(outage)).toMatchObject({ code: 0 })
+    for (const check of ['--max-lag 1000', '--output prometheus'])
+      expect(await sh(`jackdaw lag ${check}`)).toMatchObject({ code: 2, stderr: noBroker(home) })
+  }
+})
+
+test('other commands still create and start the cluster, and a check waits for a start', async () => {
+  const { sh, end, start } = newSession()
+  onTestFinished(end)
+  const hasStarted = { code: 0, stderr: expect.stringContaining('starting a local broker') }
+  expect(await sh('consumer-groups --describe --all-groups')).toMatchObject(hasStarted)
+  expect(await sh('jackdaw lag --output prometheus')).toMatchObject({ code: 0 })
+  await sh('jackdaw produce t a && jackdaw consume t -g g --from-beginning -n 1')
+  for (const line of ['jackdaw lag', 'jackdaw lag g --until-lag 0'])
+    expect(await sh(`jackdaw stop && ${line}`), line).toMatchObject(hasStarted)
+  await sh('jackdaw stop')
+  const starting = start('jackdaw groups 2>said')
+  const check = 'until grep -qs starting said; do :; done; jackdaw lag g --max-lag 0'
+  expect(await sh(check)).toMatchObject({ code: 0 })
+  expect(await starting.finished).toMatchObject({ code: 0 })
 })

@@ -98,6 +98,7 @@ function findTruth({ cluster, logs, committed }: Model) {
     return {
       isLed,
       lag: oldest === undefined ? 0 : log.end - from,
+      deleted: log.start - offset > 1 ? log.start - offset : 0,
       age: timestamp < 0 || timestamp > now + 60_000 ? null : Math.max(0, now - timestamp),
       isExplained: isLed && (offset < log.start || offset > log.end),
     }
@@ -105,6 +106,7 @@ function findTruth({ cluster, logs, committed }: Model) {
   const led = partitions.filter(({ isLed }) => isLed)
   return {
     lag: led.reduce((sum, each) => sum + each.lag, 0),
+    deleted: led.reduce((sum, each) => sum + each.deleted, 0),
     isLagLowerBound: led.length < partitions.length,
     timeLagMs: Math.max(0, ...led.map(({ age }) => age ?? 0)),
     isTimeLagLowerBound: partitions.some(({ isLed, age }) => !isLed || age === null),
@@ -212,10 +214,10 @@ test.each(Array.from({ length: seeds }, (_, index) => index + 1))(
       check('lag', { ...group, lag: group.totalLag })
       expect(plain.code, about('lag')).toBe(truth.isLagLowerBound ? 1 : 0)
 
-      const maxLag = Math.max(0, truth.lag - random.below(2))
+      const maxLag = Math.max(0, truth.lag + truth.deleted - random.below(2))
       const gate = await runLag(model, `--max-lag ${maxLag}`)
       expect(gate.code, about('--max-lag')).toBe(
-        truth.lag > maxLag || truth.isLagLowerBound ? 1 : 0,
+        truth.lag + truth.deleted > maxLag || truth.isLagLowerBound ? 1 : 0,
       )
       expect(/were deleted|past the end/.test(gate.out), about('--max-lag')).toBe(truth.isExplained)
 
@@ -224,7 +226,9 @@ test.each(Array.from({ length: seeds }, (_, index) => index + 1))(
         `--max-time-lag ${truth.timeLagMs + clockSlackMs}ms --output json`,
       )
       check('--max-time-lag', JSON.parse(timed.out).groups[0])
-      expect(timed.code, about('--max-time-lag')).toBe(truth.isTimeLagLowerBound ? 1 : 0)
+      expect(timed.code, about('--max-time-lag')).toBe(
+        truth.isTimeLagLowerBound || truth.deleted > 0 ? 1 : 0,
+      )
 
       const metrics = await runLag(model, '--output prometheus')
       const read = (name: string) => new RegExp(`_${name}{group="g"} (.*)`).exec(metrics.out)?.[1]
@@ -233,7 +237,7 @@ test.each(Array.from({ length: seeds }, (_, index) => index + 1))(
         about('prometheus'),
       ).toEqual([
         0,
-        truth.isLagLowerBound ? undefined : `${truth.lag}`,
+        truth.isLagLowerBound ? undefined : `${truth.lag + truth.deleted}`,
         `${truth.unmeasured}`,
         truth.isTimeLagLowerBound,
       ])

@@ -179,7 +179,7 @@ const laggingMax = 6
 
 function Lagging() {
   const lagging = groups.value
-    .filter(({ lag }) => lag !== null && lag > 0n)
+    .filter(({ lag, hasDeleted }) => hasDeleted || (lag !== null && lag > 0n))
     .sort((a, b) => (a.lag! > b.lag! ? -1 : 1))
     .slice(0, laggingMax)
   const ids = lagging.map(({ id }) => id)
@@ -216,7 +216,9 @@ function Lagging() {
                 <bdi>{plain(group.id)}</bdi>
               </a>
             </td>
-            <td class="quiet">{formatGroupBehind(group)}</td>
+            <td class="quiet">
+              {group.hasDeleted ? 'lost unread records' : formatGroupBehind(group)}
+            </td>
             <td>{formatGroupLag(group)}</td>
           </tr>
         ))}

@@ -5,7 +5,7 @@ import { comparePartitions } from '../../../../client/topic-partition.ts'
 import { countsText } from '../../../../inspect/groups/deliveries.ts'
 import { describeNoOffsets } from '../../../../inspect/hidden.ts'
 import { classifyBacklog, describePossibleGaps } from '../../../../inspect/lag/backlog.ts'
-import { hasGaps, isCountBound, isUpperBound } from '../../../../inspect/lag/compute.ts'
+import { hasGaps, isCountBound, isUpperBound, sumDeleted } from '../../../../inspect/lag/compute.ts'
 import {
   type Figure,
   formatBehind,
@@ -151,16 +151,19 @@ export function judgeGroup(measured: GroupLag, view: { readonly mayHide: boolean
     if (backlog instanceof Unknown && backlog.reason === 'hidden')
       return `${group} ${describeNoOffsets(true)}.`
     if (getKnown(lag) === null) return `The lag of ${group} is unknown.`
+    if (lag.value === 0n) return `${group} has nothing left to read.`
     return `${group} has a lag of ${formatRecords(lag)}${behind === null ? '' : `, and is ${behind}`}.`
   }
+  const deleted = sumDeleted(measured.rows)
   const sentences = [
     describeLag(),
+    deleted > 0n && `${plural(deleted, 'record')} were deleted before it read them.`,
     deliveries?.isKnown && `It has ${countsText(deliveries)}.`,
     describeState(state) && `It ${describeState(state)}.`,
     lag.value > 0n && describeSlowest(measured),
   ]
   // Some lag is normal, and a whole sentence in yellow is hard to read on a light background.
-  const tone = backlog === 'caughtUp' ? 'good' : 'plain'
+  const tone = backlog === 'caughtUp' ? 'good' : deleted > 0n ? 'bad' : 'plain'
   return toned(sentences.filter(Boolean).join(' '), tone)
 }
 

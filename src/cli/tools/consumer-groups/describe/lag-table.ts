@@ -3,6 +3,7 @@
 import { describeGroups } from '../../../../client/admin/describe-groups.ts'
 import { refused } from '../../../../compat/tool-error.ts'
 import { mayHideNames } from '../../../../inspect/hidden.ts'
+import { getKnown } from '../../../../inspect/lag/figure.ts'
 import { formatRowNote, listHeld, listNotes } from '../../../../inspect/lag/notes.ts'
 import { failureOf } from '../../../../inspect/lag/offsets.ts'
 import { type LagRow, LagSampler, type SampledGroup } from '../../../../inspect/lag/sampler.ts'
@@ -119,7 +120,7 @@ function jsonOffsets(group: GroupLag, rows: readonly LagRow[]) {
   return {
     group: group.group,
     state: group.state,
-    totalLag: group.lag.value,
+    totalLag: getKnown(group.lag),
     ...buildTotals(group),
     partitions: rows.map((row) => ({
       topic: row.topic,

@@ -67,7 +67,7 @@ function describeVerdict(backlog: Tally<Backlog>, { isDenied, topics }: LagScope
   const sentence = describeBacklog(backlog, { namesTotal: true })
   if (!isDenied) return sentence ?? 'No group has committed offsets or assigned partitions.'
   const denial = `You may not describe a group named ${topics[0]}, so these are the other groups of that topic.`
-  const isClear = sentence === null || backlog.isNone('behind', 'doubtful')
+  const isClear = sentence === null || backlog.isNone('behind', 'overtaken', 'doubtful')
   return `${denial} ${isClear ? `None of them is behind, but ${topics[0]} may be.` : sentence}`
 }
 

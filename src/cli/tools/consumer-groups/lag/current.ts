@@ -1,50 +1,36 @@
-/** Keeps a gate from passing on figures that the cluster has outdated while it was measured. */
+/** Keeps a gate from passing on offsets that the cluster has outdated while it was measured. */
 
 import type { Cluster } from '../../../../client/cluster.ts'
-import { Unanswered } from '../../../../client/unavailable.ts'
-import { type Measurement, type Meter, withoutFigures } from './measure.ts'
-
-/**
- * How old each measurement may be if the client has waited for a request, besides round trips. The
- * first is measured from its beginning. Later ones only need recent log ends, and get more time, so
- * that a broker which is always slow doesn't fail every gate.
- */
-const ageLimitsMs = [1000, 2000, 5000]
+import type { Measurement, Meter } from './measure.ts'
 
 interface Gate {
   readonly cluster: Cluster
   readonly meter: Meter
-  /** Takes the first measurement. The others stand alone, because they are too close for rates. */
+  /** Takes the first measurement. */
   readonly begin: () => Promise<Measurement>
   readonly passes: (measurement: Measurement) => boolean
-  /** On the monotonic clock. The first measurement is repeated even afterwards. */
-  readonly deadline?: number
 }
 
-/** Repeats a passing measurement that is outdated. If the last one is too, the lag is unknown. */
+/**
+ * If a measurement passes on old log ends, or a topic has changed meanwhile, this reads the offsets
+ * once more, without fetches. That reading decides, however long it takes.
+ */
 export async function measureCurrent({
   cluster,
-  meter: { sampler, measure },
+  meter,
   begin,
   passes,
-  deadline = Number.POSITIVE_INFINITY,
 }: Gate): Promise<Measurement> {
-  const { delays, settings } = cluster
-  const { clock } = settings.host
-  for (let index = 0; ; index++) {
-    const beganAt = clock.monotonic()
-    sampler.isRepeating = index > 0
-    const measurement = await (index === 0 ? begin() : measure({ mustConfirm: true }))
-    if (!passes(measurement)) return measurement
-    const hasChanged = await sampler.hasChangedTopics(Math.max(beganAt, delays.lastAt))
-    const readAt = index === 0 ? beganAt : sampler.endsReadAt
-    const limitMs = ageLimitsMs[index]! + 10 * cluster.longestRoundTripMs
-    const hasWaited = delays.lastAt >= readAt && clock.monotonic() - readAt > limitMs
-    if (!hasChanged && !hasWaited) return measurement
-    if (index === 0 || (index < ageLimitsMs.length - 1 && clock.monotonic() < deadline)) continue
-    const reason = hasWaited
-      ? delays.explain(readAt)
-      : new Unanswered('the partitions keep changing')
-    return withoutFigures(measurement, reason, clock.now())
-  }
+  const { clock } = cluster.settings.host
+  const beganAt = clock.monotonic()
+  const measurement = await begin()
+  // No later request may queue behind a fetch that was given up, or behind its throttle.
+  cluster.dropPendingRequests()
+  if (!passes(measurement)) return measurement
+  const findRecentAt = () => clock.monotonic() - 1000 - 5 * cluster.longestRoundTripMs
+  const isOld = () => meter.sampler.endsAskedAt < findRecentAt()
+  const hasChanged =
+    !isOld() && (await meter.sampler.hasChangedTopics(Math.max(beganAt, findRecentAt())))
+  if (!hasChanged && !isOld()) return measurement
+  return meter.measure({ mustConfirm: true, previous: measurement.sample })
 }

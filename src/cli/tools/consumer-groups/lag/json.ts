@@ -33,7 +33,7 @@ export function lagJson({ at, groups }: LagReport, unlisted: readonly Missing[] 
       group: group.group,
       type: group.type,
       state: group.state,
-      lag: group.lag.value,
+      lag: getKnown(group.lag),
       ...buildTotals(group),
       trend: group.trend,
       drainedInMs: group.drainedInMs,

@@ -3,7 +3,6 @@
  * `--output prometheus`. See docs/concepts/lag.md.
  */
 
-import { groupDigits } from '../../../../base/format.ts'
 import { terminalText } from '../../../../base/terminal-text.ts'
 import { describeMissingDetail } from '../../../../client/details.ts'
 import type { QuorumOutage } from '../../../../client/quorum-outage.ts'
@@ -15,9 +14,9 @@ import { checkQuorum } from '../../../../inspect/check-quorum.ts'
 import { Denials } from '../../../../inspect/denials.ts'
 import { formatOutage } from '../../../../inspect/judgment.ts'
 import { findOverdueMs } from '../../../../inspect/lag/answers.ts'
-import { type Limits, listExcesses } from '../../../../inspect/lag/limits.ts'
+import type { Limits } from '../../../../inspect/lag/limits.ts'
 import { failureOf } from '../../../../inspect/lag/offsets.ts'
-import { type GroupLag, GroupTracker, type LagReport } from '../../../../inspect/lag/tracker.ts'
+import { GroupTracker } from '../../../../inspect/lag/tracker.ts'
 import { isErrorIn, KafkaError } from '../../../../protocol/errors.ts'
 import { isGate } from '../../../groups/checks.ts'
 import type { Run } from '../../../groups/requests.ts'
@@ -25,7 +24,6 @@ import type { Options } from '../../../options/options.ts'
 import { warnAboutData } from '../../../output/data-warning.ts'
 import { shows } from '../../../output/display.ts'
 import { chosenForm } from '../../../output/form.ts'
-import { describeMissing } from '../../../output/gaps.ts'
 import { jsonLine } from '../../../output/json.ts'
 import { getWidth, wrapProse } from '../../../output/prose.ts'
 import { inTurn, redrawn } from '../../../output/screen.ts'
@@ -44,26 +42,40 @@ import {
   type Meter,
   withoutFigures,
 } from './measure.ts'
-import { listMissing } from './missing.ts'
+import {
+  awaitsFetch,
+  listGaps,
+  listStartingGroups,
+  listUnchecked,
+  listViolations,
+} from './obstacles.ts'
 import { prometheusText } from './prometheus.ts'
-import { confirmScope, formatNoGroups, formatNoPartitions, listUnmeasured } from './scope.ts'
+import { confirmScope } from './scope.ts'
 import { formatWarnings, lagText, lagTextWithin } from './text.ts'
 
 export async function lag(request: Run): Promise<number> {
-  const { options, machine } = request
+  const { options, admin, machine } = request
   const meter = createMeter(request)
   if (options.has('watch')) return watch(request, meter)
   if (options.has('until-lag')) return until(request, meter)
-  const limits = limitsOf(options)
-  const begin = () => meter.measure({ mustConfirm: isGate(request) })
+  const limits = { ...limitsOf(options), countsDeleted: true }
+  const listDoubts = (found: Measurement) =>
+    isGate(request) ? listUnchecked(found, request) : listGaps(found)
   const passes = (found: Measurement) =>
-    listViolations(found, limits, request).length + listGaps(found).length === 0
-  const measurement = await (isGate(request)
-    ? measureCurrent({ cluster: request.admin.cluster, meter, begin, passes })
-    : begin())
+    listViolations(found, limits, request).length + listDoubts(found).length === 0
+  const begin = () => meter.measure({ mustConfirm: isGate(request) })
+  const gate = { cluster: admin.cluster, meter, begin, passes }
+  const deadline = machine.clock.monotonic() + admin.timeoutMs
+  let measurement = await (isGate(request) ? measureCurrent(gate) : begin())
+  // A batch may never fit a quota, so the attempts end with the timeout.
+  while (awaitsFetch(measurement, limits, request)) {
+    if (machine.clock.monotonic() + intervalOf(options) > deadline) break
+    await pause(machine.clock, intervalOf(options))
+    measurement = await measureCurrent(gate)
+  }
   const { groups } = measurement.report
   const violations = listViolations(measurement, limits, request)
-  const gaps = listGaps(measurement)
+  const gaps = listDoubts(measurement)
   machine.stdout.write(formatOutcome(measurement, violations.length + gaps.length === 0, request))
   // Prometheus output can't include explanatory sentences.
   const isMetrics = options.text('output') === 'prometheus'
@@ -72,7 +84,7 @@ export async function lag(request: Run): Promise<number> {
   if (violations.length > 0) return 1
   if (!isGate(request)) return 0
   if (gaps.length > 0) return 2
-  warnIfUnchecked(measurement, machine)
+  warnIfUnconfirmed(measurement, machine)
   return 0
 }
 
@@ -85,62 +97,12 @@ export function warn(lines: readonly string[], machine: Machine): void {
   }
 }
 
-/** What couldn't be measured. */
-const listGaps = ({ report, scope }: Measurement): string[] =>
-  describeMissing([...scope.unlisted, ...report.groups.flatMap(listMissing)])
-
 const listMissingDetails = ({ cluster }: Run['admin']): string[] =>
   cluster.details.listUnanswered().map(describeMissingDetail)
 
-/** A named group or topic with nothing to measure fails every limit. */
-function listViolations({ report, scope }: Measurement, limits: Limits, request: Run): string[] {
-  const { groups } = report
-  const violations = groups
-    .filter(({ state }) => isGate(request) || state === 'Dead')
-    .flatMap((group) =>
-      listExcesses(group, limits, shows('remarks', request.machine) ? groupDigits : undefined),
-    )
-  if (scope.isTopicName && scope.topics.length === 0) {
-    return [
-      ...violations,
-      `to check the groups of the topic with that name, use --topic ${scope.groupIds[0]}`,
-    ]
-  }
-  const idle = groups.filter(isIdle).map(({ group }) => group)
-  if (scope.topics.length === 0) {
-    const named = isGate(request) && request.options.has('group') ? idle : []
-    const reason =
-      'it has no committed offsets or assigned partitions, or you may not describe them'
-    return [...violations, ...named.map((id) => `no lag was measured for group ${id}: ${reason}`)]
-  }
-  // The groups that couldn't be read may be the ones that consume the topic.
-  if (scope.unlisted.length > 0 || groups.some(({ error }) => error !== null)) return violations
-  if (scope.groupIds.length === 0) return [...violations, formatNoGroups(scope)]
-  const rows = groups.flatMap((group) => group.rows)
-  const idleTopics = rows.length === 0 ? [] : listUnmeasured(scope, rows)
-  return [
-    ...violations,
-    ...idle.map((group) => formatNoPartitions(group, scope)),
-    ...idleTopics.map((topic) => `no lag was measured for ${topic}`),
-  ]
-}
-
-const isIdle = ({ rows, error, state }: GroupLag): boolean =>
-  rows.length === 0 && error === null && state !== 'Dead'
-
-/** A broker silently leaves out the groups and topics that the user may not describe. */
-function warnIfUnchecked({ report: { groups }, scope }: Measurement, machine: Machine): void {
+function warnIfUnconfirmed({ scope }: Measurement, machine: Machine): void {
   if (scope.doubt) warn([`couldn't confirm that every group was listed: ${scope.doubt}`], machine)
-  if (groups.some(({ rows }) => rows.length > 0)) return
-  const reason = groups.length === 0 ? 'no groups' : 'no committed offsets or assigned partitions'
-  warn([`no lag was measured: there are ${reason}, or you may not describe them`], machine)
 }
-
-/** A new group has no partitions during its first rebalance, but it hasn't caught up. */
-const listStartingGroups = ({ groups }: LagReport): string[] =>
-  groups
-    .filter((group) => isIdle(group) && !['Stable', 'Empty'].includes(group.state))
-    .map(({ group }) => `group ${group} has no partitions assigned yet`)
 
 function limitsOf(options: Options<ConsumerGroupsOption>): Limits {
   const time = options.text('max-time-lag')
@@ -326,7 +288,7 @@ async function until(request: Run, meter: Meter): Promise<number> {
   const listObstacles = (measurement: Measurement) => [
     ...listViolations(measurement, limits, request),
     ...listStartingGroups(measurement.report),
-    ...listGaps(measurement),
+    ...listUnchecked(measurement, request),
   ]
   // Confirming costs a name for each partition of the offsets topic, so the polls do without.
   const poll = async (): Promise<Measurement> => {
@@ -336,7 +298,7 @@ async function until(request: Run, meter: Meter): Promise<number> {
     return scope === null ? measure({ mustConfirm: true }) : { ...measurement, scope }
   }
   const passes = (measurement: Measurement) => listObstacles(measurement).length === 0
-  const gate = { cluster: admin.cluster, meter, begin: poll, passes, deadline }
+  const gate = { cluster: admin.cluster, meter, begin: poll, passes }
   for (;;) {
     const look = await untilSignal(lookOnce(() => measureCurrent(gate)))
     if (typeof look === 'string') return exitCodeOf[look]
@@ -352,7 +314,7 @@ async function until(request: Run, meter: Meter): Promise<number> {
         stdout.write(found.length === 0 ? formatOutcome(look, true, request) : shown(look, request))
       warn(found, machine)
       if (found.length > 0) warn([formatTimeout(admin.timeoutMs)], machine)
-      else if (look.ok) warnIfUnchecked(look, machine)
+      else if (look.ok) warnIfUnconfirmed(look, machine)
       return found.length === 0 ? 0 : 1
     }
     const signal = await untilSignal(pause(clock, Math.min(intervalMs, left)))

@@ -1,6 +1,11 @@
 /** Takes the measurements of a lag report, one after the other. */
 import { failureOf } from '../../../../inspect/lag/offsets.ts'
-import { type LagSample, LagSampler, toUnmeasured } from '../../../../inspect/lag/sampler.ts'
+import {
+  type LagSample,
+  LagSampler,
+  type SampleOptions,
+  toUnmeasured,
+} from '../../../../inspect/lag/sampler.ts'
 import { type LagReport, LagTracker } from '../../../../inspect/lag/tracker.ts'
 import type { KafkaError } from '../../../../protocol/errors.ts'
 import type { Run } from '../../../groups/requests.ts'
@@ -17,7 +22,9 @@ export type Measurement = {
 export interface Meter {
   readonly sampler: LagSampler
   /** A confirmed measurement stands alone, so it has no rates. */
-  readonly measure: (options: { mustConfirm: boolean }) => Promise<Measurement>
+  readonly measure: (
+    options: { mustConfirm: boolean } & Pick<SampleOptions, 'previous'>,
+  ) => Promise<Measurement>
 }
 
 /** Selects the groups each time, because they can appear while the command waits. */
@@ -28,8 +35,12 @@ export function createMeter(request: Run): Meter {
   let tracker = new LagTracker()
   let hasReportedTopic = false
   const list = createLister(request, sampler.answers)
-  const measure: Meter['measure'] = async (options) => {
-    const { scope, sample } = await sampleScope(request, sampler, () => list(options))
+  const measure: Meter['measure'] = async ({ mustConfirm, ...mode }) => {
+    const take: LagSampler['sample'] = (ids, options) =>
+      sampler.sample(ids, { ...options, ...mode })
+    const { scope, sample } = await sampleScope(request, { sample: take }, () =>
+      list({ mustConfirm }),
+    )
     const { groupIds, isTopicName, topics } = scope
     const isFallback = isTopicName && topics.length > 0 && (groupIds.length > 0 || scope.isDenied)
     if (isFallback && !hasReportedTopic) {
@@ -44,8 +55,8 @@ export function createMeter(request: Run): Meter {
     }
     // The user may be waiting for a group that is named after its topic.
     const isAwaited = isTopicName && groupIds.length === 0
-    if (options.mustConfirm) tracker = new LagTracker()
-    const taken = isAwaited ? await sampler.sample(topics) : sample
+    if (mustConfirm) tracker = new LagTracker()
+    const taken = isAwaited ? await take(topics) : sample
     const isMarked = readsGaps && !request.options.has('watch')
     return { scope, sample: taken, report: tracker.add(isMarked ? omitGaps(taken) : taken) }
   }

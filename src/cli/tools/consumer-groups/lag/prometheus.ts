@@ -1,4 +1,5 @@
 /** Lag in the text format of OpenMetrics 1.0, for Prometheus. */
+import { countDeleted, sumDeleted } from '../../../../inspect/lag/compute.ts'
 import type { Figure } from '../../../../inspect/lag/figure.ts'
 import type { LagReport } from '../../../../inspect/lag/tracker.ts'
 
@@ -19,8 +20,19 @@ export function prometheusText(report: LagReport, unlistedCount = 0): string {
   const metrics: Metric[] = [
     {
       name: 'kafka_consumergroup_lag',
-      help: 'The number of records of a partition that the group has not read.',
-      samples: rows.map(({ row, exporterLabels: labels }) => ({ labels, value: row.unread })),
+      help: 'The number of records of a partition that the group has not read, including deleted ones.',
+      samples: rows.map(({ row, exporterLabels: labels }) => ({
+        labels,
+        value: row.unread === null ? null : row.unread + countDeleted(row),
+      })),
+    },
+    {
+      name: 'kafka_consumergroup_deleted_records',
+      help: 'The number of records of a partition that were deleted before the group read them.',
+      samples: rows.map(({ row, labels }) => ({
+        labels,
+        value: row.unread === null ? null : countDeleted(row),
+      })),
     },
     {
       name: 'kafka_consumergroup_time_lag_seconds',
@@ -44,9 +56,9 @@ export function prometheusText(report: LagReport, unlistedCount = 0): string {
     {
       name: 'kafka_consumergroup_total_lag',
       help: 'Lag of all partitions of a group.',
-      samples: groups.map(({ group, lag }) => ({
+      samples: groups.map(({ group, lag, rows }) => ({
         labels: formatLabels({ group }),
-        value: getExact(lag),
+        value: getExact({ ...lag, value: lag.value + sumDeleted(rows) }),
       })),
     },
     {

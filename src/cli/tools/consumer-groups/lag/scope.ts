@@ -40,7 +40,7 @@ export type Measurement = { readonly scope: LagScope; readonly sample: LagSample
  */
 export async function sampleScope(
   run: Run,
-  sampler: LagSampler,
+  sampler: Pick<LagSampler, 'sample'>,
   list: () => Promise<Listing> = () => listWanted(run, { mustConfirm: false }),
 ): Promise<Measurement> {
   const { options, admin } = run
@@ -135,7 +135,7 @@ async function listWanted({ options, admin }: Run, { mustConfirm }: ListOptions)
 }
 
 async function sampleAll(
-  sampler: LagSampler,
+  sampler: Pick<LagSampler, 'sample'>,
   { listed, unlisted, doubt, isConfirmed }: Listing,
   { topics, isTopicName }: Pick<LagScope, 'topics' | 'isTopicName'>,
 ): Promise<Measurement> {
