@@ -74,8 +74,12 @@ async function findOrStart(home: Home, options: LocalOptions): Promise<Address[]
   if (paused.length > 0) throw allPaused(paused, home, options)
   const starting = brokers.some(({ state }) => state === 'starting')
   const known = brokerIds(host, home)
-  const mayStart = autoStart && (requires === undefined || known.length > 0)
-  if (requires === 'running' || (!mayStart && !starting)) {
+  // Advice to start one would lead to an empty cluster, which may take the real one's port.
+  if (requires !== undefined && known.length === 0 && !starting) {
+    const other = 'it has no cluster, so specify one with --home or --bootstrap-server'
+    throw new ClusterError(`no broker is running in ${home.root}; ${other}`)
+  }
+  if (requires === 'running' || (!autoStart && !starting)) {
     const start = `"jackdaw start${formatHomeOption(home, options)}"`
     const usual = `start one with ${start}, or specify a cluster with --bootstrap-server`
     throw new ClusterError(`no broker is running in ${home.root}; ${advice ?? usual}`)

@@ -116,6 +116,8 @@ describe.each(servers)('with %s', (name, isThere, startServer) => {
       )
     /** The lag of all partitions, including three records of the open transaction. */
     const total = 30
+    /** The records that were deleted before the group read them. */
+    const deleted = 4
 
     test('counts from the committed offset, or the log start, to the end of the log', async () => {
       const { code, stdout, stderr } = await ask(`--group ${group} --max-lag 100 --output json`)
@@ -218,13 +220,18 @@ describe.each(servers)('with %s', (name, isThere, startServer) => {
     })
 
     test('exits with 0 within --max-lag, 1 beyond it, and 2 without an answer', async () => {
-      expect(await ask(`--group ${group} --max-lag ${total}`)).toMatchObject({ code: 0 })
-      expect(await ask(`--group ${group} --max-lag ${total - 1}`)).toMatchObject({
-        code: 1,
-        stderr: `group g has a lag of up to ${total}\n`,
-      })
-      expect(await ask(`--group ${group} --max-time-lag 1h`)).toMatchObject({ code: 0 })
-      const late = await ask(`--group ${group} --max-time-lag 0ms`)
+      expect(await ask(`--group ${group} --max-lag ${total + deleted}`)).toMatchObject({ code: 0 })
+      for (const limit of [`--max-lag ${total + deleted - 1}`, '--max-time-lag 1h']) {
+        expect(await ask(`--group ${group} ${limit}`)).toMatchObject({
+          code: 1,
+          stderr: expect.stringContaining(
+            `a lag of up to ${total}, and ${deleted} records were deleted`,
+          ),
+        })
+      }
+      const intact = `--group ${group} --topic t:${part.behind}`
+      expect(await ask(`${intact} --max-time-lag 1h`)).toMatchObject({ code: 0 })
+      const late = await ask(`${intact} --max-time-lag 0ms`)
       expect(late).toMatchObject({ code: 1 })
       expect(late.stderr).toMatch(/^group g is \d+ ms behind\n$/)
       expect(await ask(`--group ${group} --until-lag ${total - 1} --timeout 2000`)).toMatchObject({
@@ -276,7 +283,7 @@ describe.each(servers)('with %s', (name, isThere, startServer) => {
       const { code, stdout } = await ask(`--group ${group} --output prometheus`)
       expect(code).toBe(0)
       expect(openMetricsFaults(stdout)).toEqual([])
-      expect(stdout).toContain(`kafka_consumergroup_total_lag{group="g"} ${total}\n`)
+      expect(stdout).toContain(`kafka_consumergroup_total_lag{group="g"} ${total + deleted}\n`)
     })
 
     test('repeats with --watch until Ctrl-C', async () => {

@@ -55,6 +55,10 @@ test('produce works for a user who may write but not describe configs', async ()
   })
 })
 
-test.each(['--until-lag 0', '--max-lag 0'])('lag %s warns if it sees no group', async (gate) => {
-  expect((await session.sh(`jackdaw lag ${gate}`)).stderr).toContain('no lag was measured')
+test.each([
+  ['--until-lag 0 --timeout 3s', 1],
+  ['--max-lag 0', 2],
+])('lag %s fails if it sees no group', async (gate, code) => {
+  const stderr = expect.stringContaining('no lag was measured')
+  expect(await session.sh(`jackdaw lag ${gate}`)).toMatchObject({ code, stderr })
 })
