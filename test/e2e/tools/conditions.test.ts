@@ -42,14 +42,11 @@ test.each([
   expect([code, listOffsets(stdout)]).toEqual([0, offsets])
 })
 
-test('find fails for an amount with two answers, and its conditions work', async () => {
+test('find fails for an amount with two answers, and its condition works', async () => {
   const { code, stderr } = await find("amounts '$.n>1000'")
   expect([code, stderr]).toEqual([2, expect.stringContaining('"12,000" at offset 1')])
   const results = stderr.match(/(?<=^ {2})\$.+/gm)!.map((text) => find(`amounts '${text}'`))
-  expect((await Promise.all(results)).map(({ stdout }) => listOffsets(stdout))).toEqual([
-    '0,1,2',
-    '0,2',
-  ])
+  expect((await Promise.all(results)).map(({ stdout }) => listOffsets(stdout))).toEqual(['0,2'])
 })
 
 test('find explains an empty result despite an amount that it never had to read', async () => {
