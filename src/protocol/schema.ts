@@ -222,7 +222,9 @@ export interface ApiDeclaration<Req extends Shape, Res extends Shape> {
 export function api<Req extends Shape, Res extends Shape>(
   declaration: ApiDeclaration<Req, Res>,
 ): Api<Req, Res> {
-  const { name, versions, flexible, request, response } = declaration
+  const { name, versions, flexible } = declaration
+  // APIs share shapes, but a generated codec is cached under the `fields` of its one message.
+  const [request, response] = [{ ...declaration.request }, { ...declaration.response }]
   return {
     stable: versions[1],
     listeners: ['broker'],

@@ -62,3 +62,8 @@ describe.each(files)('%s', (file) => {
     }
   })
 })
+
+test('no two messages have the same fields object, under which their codecs are cached', () => {
+  const shapes = apis.flatMap(({ request, response }) => [request.fields, response.fields])
+  expect(new Set(shapes).size).toBe(shapes.length)
+})
