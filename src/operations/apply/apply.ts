@@ -1,6 +1,7 @@
 /** Creates and changes topics until the cluster matches a file. */
 
 import { dirname, resolve } from 'node:path'
+import { listSome } from '../../base/format.ts'
 import { terminalText } from '../../base/terminal-text.ts'
 import { UserError } from '../../base/user-error.ts'
 import { describeCluster } from '../../client/admin/cluster.ts'
@@ -311,8 +312,7 @@ const nameOf = ({ name }: { readonly name: string }): string => name
 const shownMax = 10
 
 export function keptText(names: readonly string[], path: string): string {
-  const more = names.length > shownMax ? ` and ${names.length - shownMax} more` : ''
-  return `not deleted, because "jackdaw apply ${path}" did not create them: ${names.slice(0, shownMax).join(', ')}${more}`
+  return `not deleted, because "jackdaw apply ${path}" did not create them: ${listSome(names, shownMax)}`
 }
 
 function lineOf(

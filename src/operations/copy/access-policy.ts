@@ -1,7 +1,7 @@
 /** Finds out how a cluster authorizes clients. Brokers hide the authorizer's own configs. */
 
 import { createAcls, deleteAcls } from '../../client/admin/acls.ts'
-import { describeConfigs } from '../../client/admin/configs.ts'
+import { describeResource } from '../../client/admin/configs.ts'
 import { awaitAcls } from '../../client/admin/propagation.ts'
 import { statusOf } from '../../cluster/brokers.ts'
 import type { LocalCluster } from '../../cluster/local-cluster.ts'
@@ -49,8 +49,7 @@ export async function readPolicy(
     return { acls, allowsWithoutAcl: false, isSuperUser: false }
   }
   // The values are hidden, but a config that isn't set isn't listed at all.
-  const resource = { type: 'broker', name: String(broker) } as const
-  const configs = (await describeConfigs(side.cluster, [resource])).get(resource)!
+  const configs = await describeResource(side.cluster, { type: 'broker', name: String(broker) })
   const maySet = (name: string) => !configs.ok || configs.value.some((entry) => entry.name === name)
   const isSuperUser = maySet('super.users') ? null : false
   if (!maySet('allow.everyone.if.no.acl.found'))

@@ -1,4 +1,6 @@
 /** The journal's entries for one pair of topics, in one direction, and what they add up to. */
+
+import { parseJsonOrNull } from '../../base/or-null.ts'
 import { Copied, decodeStep, encodeStep, type Step } from './offset-map.ts'
 
 /** Entries of earlier releases have neither a generation nor a sequence. */
@@ -26,11 +28,7 @@ export function decodeEntry(text: string): Entry | null {
 }
 
 function parseObject(text: string): { readonly [name: string]: unknown } {
-  try {
-    return JSON.parse(text) ?? {}
-  } catch {
-    return {}
-  }
+  return parseJsonOrNull<Record<string, unknown>>(text) ?? {}
 }
 
 export class LinkHistory {

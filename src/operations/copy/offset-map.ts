@@ -4,6 +4,7 @@
  * the map consists of runs of records that follow each other on both sides.
  */
 import { larger, smaller } from '../../base/bigint.ts'
+import { lastWhere } from '../../base/last-where.ts'
 import { addRange, type Range } from '../../client/offset-ranges.ts'
 
 /** Records at offsets that follow each other. */
@@ -159,13 +160,8 @@ export class Translation {
   /** The runs ascend on both sides, as those of one step do. */
   add(runs: readonly Run[]): void {
     // The first run that ends after the offset.
-    let [low, high] = [0, runs.length]
-    while (low < high) {
-      const middle = (low + high) >> 1
-      const { source, count } = runs[middle]!
-      if (source + BigInt(count) > this.offset) high = middle
-      else low = middle + 1
-    }
+    const endsBefore = ({ source, count }: Run) => source + BigInt(count) <= this.offset
+    const low = lastWhere(runs.length, (index) => endsBefore(runs[index]!)) + 1
     const [before, run] = [runs[low - 1], runs[low]]
     if (before !== undefined) this.#noteRead(before.target + BigInt(before.count))
     if (run === undefined) return

@@ -14,7 +14,7 @@ import { orThrow } from '../../client/result.ts'
 import { pollUntil } from '../../host/clock.ts'
 import type { Compression } from '../../protocol/batch/compression/codecs.ts'
 import type { Slices } from '../../protocol/batch/spans.ts'
-import { KafkaError } from '../../protocol/errors.ts'
+import { ignoreKafkaError, KafkaError } from '../../protocol/errors.ts'
 import { journalTopic } from '../journal-topic.ts'
 import { type Journal, type Link, linkKey, transactionTimeoutMs } from './journal.ts'
 import { type Entry, encodeEntry } from './link-history.ts'
@@ -105,14 +105,10 @@ export class StepWriter {
   /** Whether the last transaction of an earlier copy is aborted, or will be by `fence`. */
   async followsAbort(): Promise<boolean> {
     if (this.#transactionalId === null) return false
-    try {
-      const { state } = await describeTransaction(this.#producer.cluster, this.#transactionalId)
-      return state === 'Ongoing' || state.endsWith('Abort')
-    } catch (error) {
-      // There was no earlier copy, or the cluster does not tell.
-      if (error instanceof KafkaError) return false
-      throw error
-    }
+    // This fails if there was no earlier copy, or the cluster does not tell.
+    const asking = describeTransaction(this.#producer.cluster, this.#transactionalId)
+    const state = (await asking.catch(ignoreKafkaError))?.state ?? ''
+    return state === 'Ongoing' || state.endsWith('Abort')
   }
 
   /** Afterwards no earlier copy can commit records of the topic. */

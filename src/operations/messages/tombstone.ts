@@ -7,7 +7,7 @@ import { durationText } from '../../base/duration.ts'
 import { joinSome } from '../../base/format.ts'
 import { groupBy } from '../../base/group-by.ts'
 import { KeyIndex } from '../../base/key-index.ts'
-import { describeConfigs } from '../../client/admin/configs.ts'
+import { readCleanupPolicy } from '../../client/admin/configs.ts'
 import { Cluster } from '../../client/cluster.ts'
 import type { TopicIdentity } from '../../client/deleted-topic.ts'
 import { findKeyPartition } from '../../client/producer/key-partition.ts'
@@ -190,9 +190,5 @@ export class KeyLookup {
 }
 
 async function readPolicy(cluster: Cluster, name: string): Promise<string | undefined> {
-  const resource = { type: 'topic', name } as const
-  const names = ['cleanup.policy']
-  const configs = await describeConfigs(cluster, [resource], { names }).catch(ignoreKafkaError)
-  const result = configs?.get(resource)
-  return (result?.ok && result.value.find((entry) => entry.name === names[0])?.value) || undefined
+  return (await readCleanupPolicy(cluster, name).catch(ignoreKafkaError)) || undefined
 }

@@ -1,7 +1,9 @@
 /** The values of `--value`, `--no-value`, `--file` and `jackdaw produce TOPIC VALUE`. */
+
+import { orNull } from '../../../base/or-null.ts'
 import { plainWord } from '../../../base/shell-word.ts'
 import { refused, ToolError } from '../../../compat/tool-error.ts'
-import { isFile, isNamedPipe, readSmallFile, unlessUnreadable } from '../../../host/files.ts'
+import { isFile, isNamedPipe, readSmallFile } from '../../../host/files.ts'
 import { rejectLongInput } from '../../../record-input/limits.ts'
 import type { Options } from '../../options/options.ts'
 import { isForPerson } from '../../run/audience.ts'
@@ -84,7 +86,7 @@ export function listGivenValues(
 /** For `<(…)`, bash passes `/dev/fd/N`, and zsh may pass `/proc/self/fd/N`. */
 const isPipePath = (word: string): boolean =>
   /^\/(dev\/stdin|(dev|proc\/self)\/fd\/\d+)$/.test(word) ||
-  unlessUnreadable(() => isNamedPipe(word)) === true
+  orNull(() => isNamedPipe(word)) === true
 
 /** Node.js decodes arguments as UTF-8, so other bytes are lost by now. */
 export function checkArgumentText({

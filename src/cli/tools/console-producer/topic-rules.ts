@@ -1,5 +1,5 @@
 /** What a topic's configs require of each record. */
-import { describeConfigs } from '../../../client/admin/configs.ts'
+import { describeResource } from '../../../client/admin/configs.ts'
 import type { ReadConfig } from '../../../operations/expired-records.ts'
 import type { FirstWait } from './first-wait.ts'
 
@@ -54,9 +54,8 @@ export async function readTopicRules(wait: FirstWait): Promise<TopicRules> {
 
 async function readConfigs(wait: FirstWait): Promise<ReadonlyMap<string, string | null>> {
   const resource = { type: 'topic', name: wait.topic } as const
-  const results = await wait.tryCall((limit) =>
-    describeConfigs(wait.cluster, [resource], { names, ...limit }),
+  const result = await wait.tryCall((limit) =>
+    describeResource(wait.cluster, resource, { names, ...limit }),
   )
-  const result = results?.get(resource)
   return new Map(result?.ok ? result.value.map(({ name, value }) => [name, value]) : [])
 }
