@@ -64,6 +64,8 @@ async function consumeWithoutCommits(groupId: string, topic: string, fromBeginni
 type Situation = {
   readonly group: string
   readonly lag: number
+  /** The records that were deleted unread, which only limits and metrics count. */
+  readonly deleted?: number
   /** The LAG column of Kafka's report. */
   readonly kafkaLags: readonly string[]
   readonly note?: string
@@ -104,6 +106,7 @@ const situations: readonly Situation[] = [
   {
     group: 'deleted',
     lag: 4,
+    deleted: 4,
     kafkaLags: ['8'],
     note: 'deleted-topic 0: records were deleted before they were consumed',
     async setUp(group, topic) {
@@ -214,7 +217,7 @@ const readWatchedLag = async (group: string) =>
   watch.view.groups.find(({ id }) => id === group)?.lag
 
 test.each(situations)('$group has a lag of $lag everywhere', async (situation) => {
-  const { group, lag, kafkaLags, note } = situation
+  const { group, lag, deleted = 0, kafkaLags, note } = situation
   await retryUntil(
     () => readWatchedLag(group),
     (watched) => watched === BigInt(lag),
@@ -231,7 +234,7 @@ test.each(situations)('$group has a lag of $lag everywhere', async (situation) =
   const [json, table, within, until, kafkas] = await Promise.all([
     run(`lag ${group} --output json`),
     run(`consumer-groups --describe --group ${group} --output table`),
-    run(`lag ${group} --max-lag ${lag} --output json`),
+    run(`lag ${group} --max-lag ${lag + deleted} --output json`),
     run(`lag ${group} --until-lag 0 --timeout ${lag === 0 ? 60_000 : 2000}`),
     run(`consumer-groups --describe --group ${group}`),
   ])
@@ -255,9 +258,9 @@ test('--watch and the Prometheus metrics report the same lags', async () => {
   watching.child.kill('SIGINT')
   const [line] = String((await watching.finished).stdout).split('\n')
   const { stdout: metrics } = await run('lag --output prometheus')
-  for (const { group, lag } of situations) {
+  for (const { group, lag, deleted = 0 } of situations) {
     expect(JSON.parse(line!).groups).toContainEqual(expect.objectContaining({ group, lag }))
-    expect(metrics).toContain(`kafka_consumergroup_total_lag{group="${group}"} ${lag}\n`)
+    expect(metrics).toContain(`kafka_consumergroup_total_lag{group="${group}"} ${lag + deleted}\n`)
   }
 })
 
