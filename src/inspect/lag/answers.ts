@@ -72,24 +72,27 @@ const isRunning = ({ sentAt, answeredAt }: Entry): boolean => sentAt !== null &&
 const findRefusal = ({ cause }: Entry): KafkaError | null =>
   cause && isAnswer(cause) ? cause : null
 
+/**
+ * `all` waits for every call to end, as a single report must. `first` waits for an item without a
+ * recent answer until its call is overdue. With `moment`, such an item is `Pending`.
+ */
+export type Patience = 'all' | 'first' | 'moment'
+
 export class Answers {
-  /**
-   * `all` waits for every call to end, as a single report must. `first` waits for an item without a
-   * recent answer until its call is overdue. With `moment`, such an item is `Pending`.
-   */
-  patience: 'all' | 'first' | 'moment' = 'all'
+  readonly #findPatience: () => Patience
   readonly #cluster: Cluster
   readonly #entries = new Map<string, Entry>()
   #prunedAt = 0
 
-  constructor(cluster: Cluster) {
+  constructor(cluster: Cluster, findPatience = (): Patience => 'all') {
     this.#cluster = cluster
+    this.#findPatience = findPatience
   }
 
   /** Sends the items that have no call yet. */
   async ask<K, V>(items: readonly K[], question: Question<K, V>): Promise<Results<K, V>> {
     if (items.length === 0) return new Map()
-    if (this.patience === 'all') return question.send(items, {})
+    if (this.#findPatience() === 'all') return question.send(items, {})
     const { name, identify = String, findBroker } = question
     const [now, overdueMs] = [this.#now(), findOverdueMs(this.#cluster)]
     this.#prune(now - overdueMs)
@@ -121,6 +124,25 @@ export class Answers {
   /** The same for a call without items. */
   async askOnce<V>(name: string, send: () => Promise<V>): Promise<Result<V>> {
     return (await this.askTogether([''], { name, send })).get('')!
+  }
+
+  /** The same for calls that store what they find. Each item gets its own, without a pause. */
+  async run<K>(
+    name: string,
+    items: readonly K[],
+    call: (item: K) => Promise<unknown>,
+  ): Promise<void> {
+    const send: Question<K, unknown>['send'] = async (due, { onResult }) => {
+      await Promise.all(due.map((item) => call(item).then(() => onResult?.(item, done(null)))))
+      return new Map()
+    }
+    await this.ask(items, { name, send, findBroker: () => undefined })
+  }
+
+  /** When the item's oldest running call was sent, for any question. Infinite without one. */
+  findSentAt(item: string | number): number {
+    const own = [...this.#entries].filter(([key, at]) => isRunning(at) && key.endsWith(` ${item}`))
+    return Math.min(...own.map(([, { sentAt }]) => sentAt!))
   }
 
   /** The item's current call, or else a new one. */
@@ -208,7 +230,7 @@ export class Answers {
     await wait(momentMs, ({ isSlow }) => !isSlow)
     // A timer may fire a little early, and the call must be overdue afterwards.
     const leftMs = sentAt + overdueMs + 10 - this.#now()
-    if (this.patience === 'first') await wait(leftMs, ({ answer }) => answer === null)
+    if (this.#findPatience() === 'first') await wait(leftMs, ({ answer }) => answer === null)
   }
 
   #explain(entry: Entry): KafkaError {

@@ -2,35 +2,24 @@
 import type { Cluster } from '../../client/cluster.ts'
 import type { Purpose } from '../../client/connections.ts'
 import { toGap } from '../../client/unavailable.ts'
-import { within } from '../../client/within.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import type { Connection } from '../../wire/connection.ts'
-import { findOverdueMs } from '../lag/answers.ts'
+import { Answers, findOverdueMs, type Patience } from '../lag/answers.ts'
 import { type Contact, Unknown } from '../tally.ts'
-
-/** How long the screen waits for a response. A later one is still used. */
-const lateMs = 1500
 
 type Request = (connection: Connection, id: number) => Promise<void>
 
-/** Its time is that of the monotonic clock. */
-type Running = { readonly id: number; readonly askedAt: number }
-
 export class Brokers {
   readonly #cluster: Cluster
-  /** The requests without an answer so far, by subject and broker. */
-  readonly #running = new Map<string, Running>()
-  /** The subjects and brokers whose last answer was late. The screen doesn't wait for the next. */
-  readonly #slow = new Set<string>()
+  readonly #answers: Answers
   /** The brokers whose last request got no response. */
   readonly #failed = new Set<number>()
   /** The brokers that the local cluster reports as stopped or paused. */
   stopped: ReadonlySet<number> = new Set()
-  /** Whether to wait for every response, because the result is only shown once. */
-  isPatient = false
 
-  constructor(cluster: Cluster) {
+  constructor(cluster: Cluster, findPatience: () => Patience) {
     this.#cluster = cluster
+    this.#answers = new Answers(cluster, findPatience)
   }
 
   /** Why it's no use to ask the broker. Null if it may answer. */
@@ -43,20 +32,9 @@ export class Brokers {
   /** A request that times out or is dropped doesn't make its broker unreachable. */
   findContact(id: number): Contact {
     if (this.stopped.has(id) || !this.#cluster.outages.isResponsive(id)) return 'unreachable'
-    const isLate = this.#failed.has(id) || this.#hasKeptWaiting(id, findOverdueMs(this.#cluster))
+    const waitedMs = this.#cluster.settings.host.clock.monotonic() - this.#answers.findSentAt(id)
+    const isLate = this.#failed.has(id) || waitedMs >= findOverdueMs(this.#cluster)
     return isLate ? new Unknown('late') : 'answered'
-  }
-
-  #hasKeptWaiting(id: number, waitMs: number): boolean {
-    for (const running of this.#running.values()) {
-      if (running.id === id && this.#now() - running.askedAt >= waitMs) return true
-    }
-    return false
-  }
-
-  /** Resolves when the work is done, or when the screen should go on without it. */
-  async awaitBriefly(work: Promise<unknown>): Promise<void> {
-    await (this.isPatient ? work : within(this.#cluster.settings.host.clock, lateMs, work))
   }
 
   /** Asks one broker after the other until one answers. It never queues behind another request. */
@@ -98,24 +76,24 @@ export class Brokers {
     request: Request,
   ): Promise<Set<number>> {
     const ended = new Set<number>()
-    const asked = ids.map(async (id) => {
-      const key = `${subject} ${id}`
-      if (this.stopped.has(id) || this.#running.has(key)) return
-      const isSlow = !this.isPatient && (this.#slow.has(key) || this.#hasKeptWaiting(id, lateMs))
-      const isAwaited = this.findOutage(id) === null && !isSlow
-      const asking = this.#ask(key, id, request, subject === 'groups' ? 'general' : 'ends').then(
-        () => ended.add(id),
-      )
-      if (isAwaited) await asking
-    })
-    await this.awaitBriefly(Promise.all(asked))
+    const purpose = subject === 'groups' ? 'general' : 'ends'
+    const ask = (id: number) => this.#ask(id, request, purpose).then(() => ended.add(id))
+    const out = ids.filter((id) => this.findOutage(id) !== null)
+    void this.#answers.run(
+      subject,
+      out.filter((id) => !this.stopped.has(id)),
+      ask,
+    )
+    await this.#answers.run(
+      subject,
+      ids.filter((id) => !out.includes(id)),
+      ask,
+    )
     return ended
   }
 
-  async #ask(key: string, id: number, request: Request, purpose: Purpose): Promise<void> {
+  async #ask(id: number, request: Request, purpose: Purpose): Promise<void> {
     const connect = () => this.#cluster.broker(id, this.#cluster.choosePurpose(purpose))
-    const askedAt = this.#now()
-    this.#running.set(key, { id, askedAt })
     try {
       const connection = await connect()
       await request(connection, id).catch(async (error) => {
@@ -129,15 +107,7 @@ export class Brokers {
       // A broker that refuses a request is reachable.
       if (isUnreachable(error)) this.#failed.add(id)
       else this.#failed.delete(id)
-    } finally {
-      this.#running.delete(key)
-      if (this.#now() - askedAt > lateMs) this.#slow.add(key)
-      else this.#slow.delete(key)
     }
-  }
-
-  #now(): number {
-    return this.#cluster.settings.host.clock.monotonic()
   }
 }
 

@@ -3,6 +3,7 @@ import type { Cluster } from '../../client/cluster.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import type { Denials } from '../denials.ts'
 import { type DiskEvidence, listUnusableDisks } from '../findings/evidence.ts'
+import type { Answers } from '../lag/answers.ts'
 import type { Brokers } from './brokers.ts'
 import { type ReplicaSizes, readSizesOn } from './read-sizes.ts'
 import type { TopicSamples } from './topic-samples.ts'
@@ -13,8 +14,8 @@ export class Sizes {
   readonly byBroker = new Map<number, ReplicaSizes>()
   /** The unusable log directories of each broker. */
   readonly #disks = new Map<number, readonly DiskEvidence[]>()
-  /** When each running request was sent, on the monotonic clock. */
-  readonly #askedAt = new Map<number, number>()
+  /** Sizes can take long on a large cluster, so their calls say nothing about a broker's health. */
+  readonly #answers: Answers
   readonly #cluster: Cluster
   readonly #brokers: Brokers
   readonly #denials: Denials
@@ -23,12 +24,13 @@ export class Sizes {
 
   constructor(
     cluster: Cluster,
-    { brokers, denials }: { brokers: Brokers; denials: Denials },
+    { brokers, denials, answers }: { brokers: Brokers; denials: Denials; answers: Answers },
     topics: ReadonlyMap<string, TopicSamples>,
   ) {
     this.#cluster = cluster
     this.#brokers = brokers
     this.#denials = denials
+    this.#answers = answers
     this.#topics = topics
   }
 
@@ -40,23 +42,20 @@ export class Sizes {
   async read(ids: readonly number[]): Promise<void> {
     const { clock } = this.#cluster.settings.host
     if (clock.monotonic() < this.#dueAt || this.#denials.find('sizes') !== null) return
-    const due = ids.filter((id) => !this.#askedAt.has(id))
-    await this.#brokers.awaitBriefly(Promise.all(due.map((id) => this.#readFrom(id))))
+    await this.#answers.run('sizes', ids, (id) => this.#readFrom(id))
     // A broker that was slow for the whole interval isn't asked again at once.
     this.#dueAt = clock.monotonic() + intervalMs
   }
 
   /** Forgets the sizes that were due before this time, and haven't come. */
   expire(dueBefore: number): void {
-    const isLost = (id: number) => (this.#askedAt.get(id) ?? this.#dueAt) <= dueBefore
+    const isLost = (id: number) => Math.min(this.#answers.findSentAt(id), this.#dueAt) <= dueBefore
     for (const id of [...this.byBroker.keys()].filter(isLost)) this.#set(id, null)
   }
 
-  /** Sizes can take long on a large cluster, which says nothing about the broker's health. */
   async #readFrom(id: number): Promise<void> {
     // The files of a broker that is down don't change.
     if (this.#brokers.findContact(id) === 'unreachable') return
-    this.#askedAt.set(id, this.#cluster.settings.host.clock.monotonic())
     try {
       const found = await readSizesOn(await this.#cluster.broker(id, 'sizes'))
       if (found === null) this.#denials.noteClusterDenial('sizes')
@@ -65,8 +64,6 @@ export class Sizes {
     } catch (error) {
       if (!(error instanceof KafkaError)) throw error
       this.#set(id, null)
-    } finally {
-      this.#askedAt.delete(id)
     }
   }
 

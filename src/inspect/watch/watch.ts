@@ -20,7 +20,7 @@ import { describeHalt } from '../findings/list-findings.ts'
 import { noReplication, readReplication } from '../findings/read-replication.ts'
 import { mayHideNames } from '../hidden.ts'
 import type { Judgment } from '../judgment.ts'
-import { findOverdueMs } from '../lag/answers.ts'
+import { Answers, findOverdueMs } from '../lag/answers.ts'
 import { isPending, LagSampler } from '../lag/sampler.ts'
 import { isToolGroup } from '../tool-groups.ts'
 import type {
@@ -51,6 +51,8 @@ export interface WatchOptions {
 }
 
 const roundMs = 1000
+/** How long a round waits for the measurement of groups. A later result is still used. */
+const samplingMs = 1500
 const lateRoundMs = 4000
 const groupsPerRound = 50
 const minIsrsIntervalMs = 10_000
@@ -84,6 +86,7 @@ export class Watch {
   readonly #listingErrors = new Map<number, KafkaError | null>()
   readonly #listeners = new Set<() => void>()
   readonly #denials: Denials
+  readonly #answers: Answers
   readonly #sampler: LagSampler
   /** The measurement of groups that is still running. */
   #sampling: Promise<void> | null = null
@@ -94,11 +97,7 @@ export class Watch {
   #local: readonly LocalBroker[] = []
   /** Null until the first check of the quorum has ended. */
   #judgment: Judgment | null = null
-  /** The check that is still running. */
-  #checking: Promise<void> | null = null
   #replication = noReplication
-  /** The request for it that is still running. */
-  #replicating: Promise<void> | null = null
   /** When a round last got past the metadata, on the monotonic clock. */
   #measuredAt = 0
   #awaitsMetadata = true
@@ -125,12 +124,21 @@ export class Watch {
     this.#cluster.keepRequestsApart()
     this.#clock = cluster.settings.host.clock
     this.#answeredAt = this.#clock.now()
-    this.#brokers = new Brokers(this.#cluster)
+    const findPatience = () => (this.#focus.isEverything ? 'all' : 'moment')
+    const answers = new Answers(this.#cluster, findPatience)
+    this.#answers = answers
+    this.#brokers = new Brokers(this.#cluster, findPatience)
     const denials = new Denials(this.#clock)
     this.#denials = denials
-    this.#sampler = new LagSampler({ cluster: this.#cluster }, { hasMetadata: true, denials })
-    this.#sampler.answers.patience = 'moment'
-    this.#sizes = new Sizes(this.#cluster, { brokers: this.#brokers, denials }, this.#topics)
+    this.#sampler = new LagSampler(
+      { cluster: this.#cluster },
+      { hasMetadata: true, denials, findPatience },
+    )
+    this.#sizes = new Sizes(
+      this.#cluster,
+      { brokers: this.#brokers, denials, answers },
+      this.#topics,
+    )
     this.#offsets = new TopicOffsets({
       clock: this.#clock,
       brokers: this.#brokers,
@@ -179,9 +187,7 @@ export class Watch {
   focus(...screens: readonly Focus[]): void {
     const before = this.#focus
     this.#focus = mergeFocus(screens)
-    const { isEverything, detailedTopics, detailedGroups } = this.#focus
-    this.#brokers.isPatient = isEverything
-    this.#sampler.answers.patience = isEverything ? 'all' : 'moment'
+    const { detailedTopics, detailedGroups } = this.#focus
     this.#offsets.filterReplicaEnds((topic) => detailedTopics.has(topic))
     const hasNew = (now: ReadonlySet<string>, known: ReadonlySet<string>) =>
       [...now].some((name) => !known.has(name))
@@ -283,7 +289,7 @@ export class Watch {
     this.#measuredAt = this.#clock.monotonic()
     this.#failure = null
     const checking = this.#checkQuorum()
-    if (isUpdated) await this.#explainMissingReplicas()
+    if (isUpdated) await this.#answers.run('read', ['replication'], () => this.#readReplication())
     if (isFirst) this.#publish()
     const ids = [...this.#cluster.cache.brokers.keys()]
     const sizing = this.#sizes.read(ids)
@@ -294,7 +300,7 @@ export class Watch {
     })
     await Promise.all([
       checking,
-      this.#brokers.awaitBriefly(this.#sampling),
+      this.#focus.isEverything ? this.#sampling : within(this.#clock, samplingMs, this.#sampling),
       this.#offsets.read(ids, this.#focus),
       sizing,
     ])
@@ -355,15 +361,6 @@ export class Watch {
     return true
   }
 
-  /** A request can outlast several rounds, and only its first one waits for it. */
-  async #explainMissingReplicas(): Promise<void> {
-    if (this.#replicating !== null) return
-    this.#replicating = this.#readReplication().finally(() => {
-      this.#replicating = null
-    })
-    await this.#brokers.awaitBriefly(this.#replicating)
-  }
-
   async #readReplication(): Promise<void> {
     const now = this.#clock.monotonic()
     const isDue = now >= this.#due.minIsrs
@@ -379,17 +376,15 @@ export class Watch {
 
   /** A check can outlast several rounds, and only its first one waits for it. */
   async #checkQuorum(): Promise<void> {
-    if (this.#checking !== null) {
+    if (Number.isFinite(this.#answers.findSentAt('quorum'))) {
       const outage = await this.#cluster.outages.checkMajority()
       if (outage !== null) this.#judgment = { controllerId: null, outage }
       return
     }
     const check = { mustAsk: true, timeoutMs: quorumTimeoutsMs.diagnosis, denials: this.#denials }
-    this.#checking = checkQuorum(this.#cluster, check).then((judgment) => {
-      this.#judgment = judgment
-      this.#checking = null
+    await this.#answers.run('check', ['quorum'], async () => {
+      this.#judgment = await checkQuorum(this.#cluster, check)
     })
-    await this.#brokers.awaitBriefly(this.#checking)
   }
 
   async #listGroups(connection: Connection, id: number): Promise<void> {
@@ -468,7 +463,7 @@ export class Watch {
 
   /** Makes the overdue figures unknown. Those of a silent cluster stay, and the view has their age. */
   #expire(): void {
-    if (this.#brokers.isPatient) return
+    if (this.#focus.isEverything) return
     const at = this.#clock.now()
     const dueBefore = this.#clock.monotonic() - findOverdueMs(this.#cluster)
     const blockedAt = this.#measuredAt + roundMs

@@ -13,7 +13,7 @@ import { pause } from '../../../../host/clock.ts'
 import { checkQuorum } from '../../../../inspect/check-quorum.ts'
 import { Denials } from '../../../../inspect/denials.ts'
 import { formatOutage } from '../../../../inspect/judgment.ts'
-import { findOverdueMs } from '../../../../inspect/lag/answers.ts'
+import { findOverdueMs, type Patience } from '../../../../inspect/lag/answers.ts'
 import type { Limits } from '../../../../inspect/lag/limits.ts'
 import { failureOf } from '../../../../inspect/lag/offsets.ts'
 import { GroupTracker } from '../../../../inspect/lag/tracker.ts'
@@ -175,7 +175,7 @@ function positive(options: Options<ConsumerGroupsOption>, name: ConsumerGroupsOp
 }
 
 /** Figures that a measurement hasn't replaced in time are shown as unknown, whatever it waits for. */
-async function watch(request: Run, { sampler, measure }: Meter): Promise<number> {
+async function watch(request: Run, { measure }: Meter): Promise<number> {
   const { options, machine } = request
   const { clock } = machine
   const intervalMs = intervalOf(options)
@@ -184,8 +184,8 @@ async function watch(request: Run, { sampler, measure }: Meter): Promise<number>
   const { cluster } = request.admin
   cluster.keepRequestsApart()
   const denials = new Denials(clock)
-  const lookAround = async () => {
-    const look = await lookOnce(() => measure({ mustConfirm: false }))
+  const lookAround = async (patience: Patience) => {
+    const look = await lookOnce(() => measure({ mustConfirm: false, patience }))
     const { outage } = await checkQuorum(cluster, { denials })
     cluster.outages.warnOfQuorum(outage)
     return { look, outage }
@@ -194,8 +194,7 @@ async function watch(request: Run, { sampler, measure }: Meter): Promise<number>
     const [dueAt, overdueMs] = [clock.monotonic(), findOverdueMs(cluster)]
     // With a long interval, there is never a recent answer to go on with.
     const hasRecent = !isFirst && intervalMs < overdueMs
-    sampler.answers.patience = hasRecent ? 'moment' : 'first'
-    const looking = lookAround()
+    const looking = lookAround(hasRecent ? 'moment' : 'first')
     for (let waitMs = hasRecent ? overdueMs : overdueMs + lastStepsMs; ; waitMs = intervalMs) {
       const found = await untilSignal(within(clock, waitMs, looking))
       if (typeof found === 'string') return exitCodeOf[found]

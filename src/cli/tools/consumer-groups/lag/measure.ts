@@ -1,4 +1,5 @@
 /** Takes the measurements of a lag report, one after the other. */
+import type { Patience } from '../../../../inspect/lag/answers.ts'
 import { failureOf } from '../../../../inspect/lag/offsets.ts'
 import {
   type LagSample,
@@ -23,7 +24,7 @@ export interface Meter {
   readonly sampler: LagSampler
   /** A confirmed measurement stands alone, so it has no rates. */
   readonly measure: (
-    options: { mustConfirm: boolean } & Pick<SampleOptions, 'previous'>,
+    options: { mustConfirm: boolean; patience?: Patience } & Pick<SampleOptions, 'previous'>,
   ) => Promise<Measurement>
 }
 
@@ -31,15 +32,18 @@ export interface Meter {
 export function createMeter(request: Run): Meter {
   const { admin, machine } = request
   const readsGaps = isForScreen(request)
-  const sampler = new LagSampler(admin, { readsRetention: true, readsGaps })
+  let current: Patience = 'all'
+  const findPatience = () => current
+  const sampler = new LagSampler(admin, { readsRetention: true, readsGaps, findPatience })
   let tracker = new LagTracker()
   let hasReportedTopic = false
   const list = createLister(request, sampler.answers)
-  const measure: Meter['measure'] = async ({ mustConfirm, ...mode }) => {
+  const measure: Meter['measure'] = async ({ mustConfirm, patience = 'all', previous }) => {
+    current = patience
     const take: LagSampler['sample'] = (ids, options) =>
-      sampler.sample(ids, { ...options, ...mode })
+      sampler.sample(ids, { ...options, previous })
     const { scope, sample } = await sampleScope(request, { sample: take }, () =>
-      list({ mustConfirm }),
+      list({ mustConfirm, patience }),
     )
     const { groupIds, isTopicName, topics } = scope
     const isFallback = isTopicName && topics.length > 0 && (groupIds.length > 0 || scope.isDenied)

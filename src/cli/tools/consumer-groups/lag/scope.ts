@@ -6,7 +6,7 @@ import { type GroupListing, listGroups, readsTopics } from '../../../../client/a
 import { knowTopics } from '../../../../client/know-topics.ts'
 import { orThrow } from '../../../../client/result.ts'
 import type { TopicPartition } from '../../../../client/topic-partition.ts'
-import type { Answers } from '../../../../inspect/lag/answers.ts'
+import type { Answers, Patience } from '../../../../inspect/lag/answers.ts'
 import { type LagSample, LagSampler } from '../../../../inspect/lag/sampler.ts'
 import { isToolGroup } from '../../../../inspect/tool-groups.ts'
 import { topicNameFault } from '../../../../protocol/names.ts'
@@ -100,11 +100,11 @@ type ListOptions = { readonly mustConfirm: boolean }
 export function createLister(
   run: Run,
   answers: Answers,
-): (options: ListOptions) => Promise<Listing> {
+): (options: ListOptions & { readonly patience: Patience }) => Promise<Listing> {
   let last: Listing | null = null
   return async (options) => {
     const found = await answers.askOnce('groups', () => listWanted(run, options))
-    if (last === null || answers.patience === 'all') last = orThrow(found)
+    if (last === null || options.patience === 'all') last = orThrow(found)
     else if (found.ok || found.error.fate === 'final') last = addKnown(orThrow(found), last)
     else {
       const unlisted = [toMissing({ part: 'some groups' }, found.error)]
