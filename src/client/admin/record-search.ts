@@ -36,6 +36,8 @@ export type FirstRecord = {
 
 /** One batch of each partition is enough, and this is the Java producer's `batch.size`. */
 const partitionBytesMin = 16 * 1024
+/** A search's limit grows up to this. A larger batch comes as a fetch's first, or once it's predicted. */
+const partitionBytesMax = 1024 * 1024
 /** For one response, and for all fetches in flight once there are more than `windowMin`. */
 const bytesMax = 16 * 1024 * 1024
 /** A broker returns a fetch's first batch whatever its size, so only a few go out unpredicted. */
@@ -107,25 +109,31 @@ export async function searchRecords<P extends RecordPosition>(
       bytesInFlight += bytes
       inFlight.push({ parts, bytes, response: send(parts, inFlight.length, leader) })
     }
-    if (logs.every((log) => log.searches.length === 0)) break
-    const { parts, bytes, response: pending } = inFlight.shift()!
-    const response = await pending
-    bytesInFlight -= bytes
+    const next = inFlight.shift()
+    if (next === undefined) break
+    const response = await next.response
+    bytesInFlight -= next.bytes
     // A broker sends no partitions to a client that has exceeded its quota.
     if (response.responses.length === 0) throttleMs = response.throttleTimeMs
     if (throttleMs > 0) break
     const answers = responsesByPartition(leader.cluster, response)
-    const isEmpty = [...answers.values()].every(({ records }) => !records?.length)
-    for (const part of parts) {
-      const { position } = part.search
-      const answer = answers.get(keyOf(position))
-      const shape = takeAnswer(part, answer, { isEmpty, isolationLevel: leader.isolationLevel })
-      if (shape !== null) shapes.set(position.topic, shape)
+    let hasBatch = false
+    for (const part of next.parts) {
+      const shape = takeAnswer(part, answers.get(keyOf(part.search.position)), leader)
+      if (shape !== null) shapes.set(part.log.topic, shape)
+      hasBatch ||= shape !== null
+    }
+    for (const { log, search, fetchOffset } of next.parts) {
+      // A broker returns at least one batch, unless every offset is at the end of its log.
+      if (!hasBatch && search.offset === fetchOffset)
+        search.result ??= done({ offset: fetchOffset, timestamp: null })
+      log.searches = log.searches.filter(({ result }) => result === undefined)
     }
   }
-  const throttled = throttleMs > 0 ? new Throttled(leader.brokerId) : null
-  leader.cluster.details.noteThrottle(leader.brokerId, throttleMs)
-  return new Map(positions.map((at, index) => [at, searches[index]!.result ?? failed(throttled!)]))
+  const isComplete = searches.every(({ result }) => result !== undefined)
+  leader.cluster.details.noteThrottle(leader.brokerId, isComplete ? 0 : throttleMs)
+  const throttled = isComplete ? null : failed(new Throttled(leader.brokerId))
+  return new Map(positions.map((at, index) => [at, searches[index]!.result ?? throttled!]))
 }
 
 const compareOffsets = (a: Search, b: Search): number => Number(a.offset - b.offset)
@@ -174,35 +182,28 @@ function send(parts: readonly Part[], aheadCount: number, leader: Leader) {
   return response
 }
 
-/** Returns null if the partition had no batch. `isEmpty` is about the whole response. */
+/** Returns null if the partition had no batch. */
 function takeAnswer(
   { log, search, fetchOffset, bytesMax }: Part,
   answer: PartitionResponse | undefined,
-  { isEmpty, isolationLevel }: { isEmpty: boolean; isolationLevel: IsolationLevel },
+  { isolationLevel }: Leader,
 ): Shape | null {
   log.requested.delete(fetchOffset)
-  const bytes = answer?.records ?? new Uint8Array()
-  const end = findNextOffset(bytes)
-  let shape: Shape | null = null
+  search.bytesMin = Math.max(bytesMax, Math.min(4 * bytesMax, partitionBytesMax))
   if (answer?.errorCode) search.result ??= failed(errorOf(answer.errorCode))
-  else if (answer !== undefined && end !== null && end > fetchOffset) {
-    const start = smaller(fetchOffset, larger(baseOffsetOf(bytes), answer.logStartOffset))
-    shape = { batchBytes: sizeOf(bytes), span: end - start }
-    const covered = log.searches.filter(({ offset }) => offset >= start && offset < end)
-    const isCommitted = isolationLevel === 'read_committed'
-    const aborted = isCommitted ? new AbortedTransactions(answer.abortedTransactions ?? []) : null
-    const fetched = { ...search.position, bytes, startOffset: start, aborted, checkCrcs: false }
-    readRecords(new RecordRun(fetched, new RecordCursor()), covered, end)
-  } else if (search.offset === fetchOffset && (isEmpty || ++search.fetchCount > fetchesMax)) {
-    // A broker returns at least one batch, unless every offset is at the end of its log.
-    search.result ??= done({ offset: fetchOffset, timestamp: null })
-  }
-  search.bytesMin = Math.min(4 * bytesMax, Math.max(bytesMax, 1024 * 1024))
-  log.searches = log.searches.filter(({ result }) => result === undefined).sort(compareOffsets)
-  return shape
+  const bytes = answer?.records
+  const end = bytes ? findNextOffset(bytes) : null
+  if (!bytes || end === null || end <= fetchOffset) return null
+  const start = smaller(fetchOffset, larger(baseOffsetOf(bytes), answer.logStartOffset))
+  const covered = log.searches.filter(({ offset }) => offset >= start && offset < end)
+  const isCommitted = isolationLevel === 'read_committed'
+  const aborted = isCommitted ? new AbortedTransactions(answer.abortedTransactions ?? []) : null
+  const fetched = { ...search.position, bytes, startOffset: start, aborted, checkCrcs: false }
+  readRecords(new RecordRun(fetched, new RecordCursor()), covered, end)
+  return { batchBytes: sizeOf(bytes), span: end - start }
 }
 
-/** A search that finds nothing for a consumer goes on at `end`. */
+/** A search that finds nothing for a consumer goes on at `end`, which keeps the log's order. */
 function readRecords(run: RecordRun, searches: readonly Search[], end: bigint): void {
   let hasRecord = searches.length > 0 && run.next()
   for (const search of searches) {

@@ -160,3 +160,14 @@ test('the second reading of a gate does not wait for the end of a throttle', asy
   const { code, seconds } = await finish(stage, 'lag --max-lag 20')
   expect([code, seconds < 5]).toEqual([0, true])
 })
+
+test('a search finds every partition although each response only has room for one', async () => {
+  const partitions = [...Array(80).keys()]
+  const stage = await Stage.start('TCP', { 'fetch.max.bytes': '1024' })
+  await stage.sh(
+    `jackdaw topics --create --topic t --replica-assignment ${partitions.map(() => 1)}`,
+  )
+  await writeBatch(stage, 1, 2000, partitions)
+  await stage.commit('g', 't', 0, partitions)
+  expect(await finish(stage, 'lag --max-time-lag 1h')).toMatchObject({ code: 0, stderr: '' })
+})
