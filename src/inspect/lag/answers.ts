@@ -23,6 +23,9 @@ export const findOverdueMs = (cluster: Cluster): number => 5000 + findDistanceMs
 /** How long the other items wait for a slow one. */
 const findMomentMs = (cluster: Cluster): number => 1000 + findDistanceMs(cluster) / 2
 
+/** How long a screen waits for a step of its round. A later result is still used. */
+export const stepMs = 1500
+
 /** The usual time from an answer to the item's next call, at most. */
 const restMs = 2000
 
@@ -59,6 +62,7 @@ export interface Question<K, V> {
   readonly identify?: (item: K) => string
   /** An item isn't sent while its broker owes an answer, so that a slow one gets no backlog. */
   readonly findBroker?: (item: K) => number | undefined
+  readonly momentMs?: number
   readonly send: (items: readonly K[], progress: Progress<K, V>) => Promise<Results<K, V>>
 }
 
@@ -108,7 +112,7 @@ export class Answers {
     const due = entries.filter(
       ([item, { sentAt }]) => sentAt === null && !busy.has(findBroker?.(item) ?? -1),
     )
-    if (due.length > 0) await this.#send(new Map(due), question.send, overdueMs)
+    if (due.length > 0) await this.#send(new Map(due), question, overdueMs)
     return this.#collect(entries, this.#now() - overdueMs) as Results<K, V>
   }
 
@@ -136,7 +140,7 @@ export class Answers {
       await Promise.all(due.map((item) => call(item).then(() => onResult?.(item, done(null)))))
       return new Map()
     }
-    await this.ask(items, { name, send, findBroker: () => undefined })
+    await this.ask(items, { name, send, momentMs: stepMs, findBroker: () => undefined })
   }
 
   /** When the item's oldest running call was sent, for any question. Infinite without one. */
@@ -187,11 +191,10 @@ export class Answers {
 
   async #send<K, V>(
     due: Map<K, Entry>,
-    send: Question<K, V>['send'],
+    { send, momentMs = findMomentMs(this.#cluster) }: Question<K, V>,
     overdueMs: number,
   ): Promise<void> {
     const { clock } = this.#cluster.settings.host
-    const momentMs = findMomentMs(this.#cluster)
     const sentAt = this.#now()
     for (const entry of due.values()) entry.sentAt = sentAt
     let onAnswer = (_: Entry) => {}

@@ -4,7 +4,7 @@ import type { Purpose } from '../../client/connections.ts'
 import { toGap } from '../../client/unavailable.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import type { Connection } from '../../wire/connection.ts'
-import { Answers, findOverdueMs, type Patience } from '../lag/answers.ts'
+import { Answers, findOverdueMs, type Patience, stepMs } from '../lag/answers.ts'
 import { type Contact, Unknown } from '../tally.ts'
 
 type Request = (connection: Connection, id: number) => Promise<void>
@@ -32,9 +32,12 @@ export class Brokers {
   /** A request that times out or is dropped doesn't make its broker unreachable. */
   findContact(id: number): Contact {
     if (this.stopped.has(id) || !this.#cluster.outages.isResponsive(id)) return 'unreachable'
-    const waitedMs = this.#cluster.settings.host.clock.monotonic() - this.#answers.findSentAt(id)
-    const isLate = this.#failed.has(id) || waitedMs >= findOverdueMs(this.#cluster)
+    const isLate = this.#failed.has(id) || this.#hasKeptWaiting(id, findOverdueMs(this.#cluster))
     return isLate ? new Unknown('late') : 'answered'
+  }
+
+  #hasKeptWaiting(id: number, waitMs: number): boolean {
+    return this.#cluster.settings.host.clock.monotonic() - this.#answers.findSentAt(id) >= waitMs
   }
 
   /** Asks one broker after the other until one answers. It never queues behind another request. */
@@ -78,17 +81,12 @@ export class Brokers {
     const ended = new Set<number>()
     const purpose = subject === 'groups' ? 'general' : 'ends'
     const ask = (id: number) => this.#ask(id, request, purpose).then(() => ended.add(id))
-    const out = ids.filter((id) => this.findOutage(id) !== null)
-    void this.#answers.run(
-      subject,
-      out.filter((id) => !this.stopped.has(id)),
-      ask,
-    )
-    await this.#answers.run(
-      subject,
-      ids.filter((id) => !out.includes(id)),
-      ask,
-    )
+    const isAwaited = (id: number) =>
+      this.findOutage(id) === null && !this.#hasKeptWaiting(id, stepMs)
+    const awaited = ids.filter(isAwaited)
+    const others = ids.filter((id) => !awaited.includes(id) && !this.stopped.has(id))
+    void this.#answers.run(subject, others, ask)
+    await this.#answers.run(subject, awaited, ask)
     return ended
   }
 

@@ -20,7 +20,7 @@ import { describeHalt } from '../findings/list-findings.ts'
 import { noReplication, readReplication } from '../findings/read-replication.ts'
 import { mayHideNames } from '../hidden.ts'
 import type { Judgment } from '../judgment.ts'
-import { Answers, findOverdueMs } from '../lag/answers.ts'
+import { Answers, findOverdueMs, stepMs } from '../lag/answers.ts'
 import { isPending, LagSampler } from '../lag/sampler.ts'
 import { isToolGroup } from '../tool-groups.ts'
 import type {
@@ -51,8 +51,6 @@ export interface WatchOptions {
 }
 
 const roundMs = 1000
-/** How long a round waits for the measurement of groups. A later result is still used. */
-const samplingMs = 1500
 const lateRoundMs = 4000
 const groupsPerRound = 50
 const minIsrsIntervalMs = 10_000
@@ -300,7 +298,7 @@ export class Watch {
     })
     await Promise.all([
       checking,
-      this.#focus.isEverything ? this.#sampling : within(this.#clock, samplingMs, this.#sampling),
+      this.#focus.isEverything ? this.#sampling : within(this.#clock, stepMs, this.#sampling),
       this.#offsets.read(ids, this.#focus),
       sizing,
     ])

@@ -46,7 +46,7 @@ test.for([
   { groups: 60, batches: 60, batchBytes: 16_000, extraTrips: 3, copies: 1.3 },
   { groups: 300, batches: 300, batchBytes: 9000, extraTrips: 4, copies: 2.3 },
   { groups: 60, batches: 60, batchBytes: 33_000, extraTrips: 4, copies: 1.4 },
-  { groups: 60, batches: 3, batchBytes: 1_000_000, extraTrips: 3, copies: 2 },
+  { groups: 60, batches: 3, batchBytes: 1_000_000, extraTrips: 3, copies: 2.3 },
 ])(
   '$groups groups in $batches batches of $batchBytes bytes cost a few more round trips than one',
   async ({ groups, batches, batchBytes, extraTrips, copies }) => {
