@@ -44,6 +44,8 @@ type Memory = {
   readonly version: string
   readonly at: number
   first: FirstRecord | null
+  /** The reading of the log for which `first` was found. */
+  log?: Log
 }
 
 /** A live view may get the answer to a group's earlier search. */
@@ -74,14 +76,15 @@ export class FirstRecords {
       const before = this.#memories.get(key)
       const isValid =
         before?.offset === offset && before.version === version && now - before.at < rememberedMs
-      const memory = isValid ? before : { offset, version, at: now, first: null }
+      const memory: Memory = isValid ? before : { offset, version, at: now, first: null }
       this.#memories.set(key, memory)
       if (lookup.canWait && before !== undefined && before.offset !== offset) continue
       memories.set(lookup, memory)
       if (offset >= log.stable) memory.first = { offset, timestamp: null }
-      // A search that found no record continues where it ended.
+      // A search that found no record continues where it ended, once the log has been read again.
       const from = memory.first?.offset ?? offset
-      if (memory.first?.timestamp == null && from < log.stable) searches.set(lookup, from)
+      const isDue = memory.first?.timestamp == null && memory.log !== log
+      if (isDue && from < log.stable) searches.set(lookup, from)
     }
     const unstable = new Map<L, bigint>()
     const found = new Map<L, Found>()
@@ -93,6 +96,7 @@ export class FirstRecords {
       }
       const { stable } = lookup.log
       const isStable = lookup.isolationLevel === 'read_committed' || first.offset < stable
+      memories.get(lookup)!.log = lookup.log
       memories.get(lookup)!.first = isStable ? first : { offset: stable, timestamp: null }
     }
     for (const [lookup, { first }] of memories) {
