@@ -3,7 +3,7 @@ import { groupBy } from '../../base/group-by.ts'
 import { describeTimelines } from '../../client/admin/timeline.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { keyOf } from '../../client/topic-partition.ts'
-import { KafkaError } from '../../protocol/errors.ts'
+import { ignoreKafkaError } from '../../protocol/errors.ts'
 import { Clients } from '../why/clients.ts'
 import { judgeReach } from '../why/reach.ts'
 import type { OffsetRow } from './rows.ts'
@@ -51,10 +51,7 @@ export class MemberFetches {
 
   async #ask(members: readonly Row[][]): Promise<void> {
     const topics = [...new Set(members.flat().map(({ topic }) => topic))]
-    const found = await describeTimelines(this.#cluster, { topics }).catch((error: unknown) => {
-      if (error instanceof KafkaError) return null
-      throw error
-    })
+    const found = await describeTimelines(this.#cluster, { topics }).catch(ignoreKafkaError)
     const clients = new Clients(found?.timelines ?? [])
     if (found === null || !clients.isComplete) return
     this.#answeredAt = this.#cluster.settings.host.clock.now()

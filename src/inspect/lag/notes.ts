@@ -1,5 +1,5 @@
 /** The sentences that explain a group's figures, which every view shows. */
-import { plural } from '../../base/format.ts'
+import { listSome, plural } from '../../base/format.ts'
 import { groupBy } from '../../base/group-by.ts'
 import { toGap } from '../../client/unavailable.ts'
 import type { KafkaError } from '../../protocol/errors.ts'
@@ -78,9 +78,8 @@ export function formatGroupNotes(
   notesMax = 10,
 ): string[] {
   const lines = [...groupBy(notes, ({ text }) => text)].map(([text, groups]) => {
-    const names = groups.slice(0, groupNamesMax).map(({ id }) => id)
-    const more = groups.length > names.length ? ` and ${groups.length - names.length} more` : ''
-    return `group${groups.length === 1 ? '' : 's'} ${names.join(', ')}${more}: ${text}`
+    const names = groups.map(({ id }) => id)
+    return `group${groups.length === 1 ? '' : 's'} ${listSome(names, groupNamesMax)}: ${text}`
   })
   if (lines.length <= notesMax) return lines
   return [...lines.slice(0, notesMax), `and ${plural(lines.length - notesMax, 'more note')}`]

@@ -1,4 +1,6 @@
 /** Turns the measurements of a Watch into the view that `top` and the web UI display. */
+
+import { getOrCreate } from '../../base/get-or-create.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import type { LocalEvidence } from '../../client/local-evidence.ts'
 import type { KafkaError } from '../../protocol/errors.ts'
@@ -121,14 +123,8 @@ function toEvidence(measured: Measurements, brokers: readonly BrokerView[]): Evi
 
 function buildBrokerViews(measured: Measurements, controllerId: number | null): BrokerView[] {
   const counts = new Map<number, { leads: number; replicas: number; behind: number }>()
-  const countOf = (id: number) => {
-    let count = counts.get(id)
-    if (count === undefined) {
-      count = { leads: 0, replicas: 0, behind: 0 }
-      counts.set(id, count)
-    }
-    return count
-  }
+  const countOf = (id: number) =>
+    getOrCreate(counts, id, () => ({ leads: 0, replicas: 0, behind: 0 }))
   const { brokers } = measured.cache
   for (const id of [...brokers.keys(), ...measured.local.map((each) => each.id)]) countOf(id)
   for (const { evidence } of measured.topics.values()) {

@@ -299,13 +299,19 @@ export const brokerColumns: readonly Column<BrokerView>[] = [
   }),
 ]
 
-export const partitionColumns: readonly Column<PartitionView>[] = [
-  number('PARTITION', ({ partition }) => partition, {
+const partitionColumn = number<{ readonly partition: number }>(
+  'PARTITION',
+  ({ partition }) => partition,
+  {
     help: 'The partition number.',
     text: ({ partition }) => String(partition),
     isId: true,
     rank: 0,
-  }),
+  },
+)
+
+export const partitionColumns: readonly Column<PartitionView>[] = [
+  partitionColumn,
   number('LEADER', ({ leader }) => leader, {
     help: 'The broker that handles produce and fetch requests for the partition.',
     text: ({ leader }) => (leader === null ? 'none' : String(leader)),
@@ -363,12 +369,7 @@ function behindText(row: PartitionView): string {
 
 export const groupPartitionColumns: readonly Column<GroupPartitionView>[] = [
   text('TOPIC', ({ topic }) => topic, { help: "The topic's name.", rank: 0 }),
-  number('PARTITION', ({ partition }) => partition, {
-    help: 'The partition number.',
-    text: ({ partition }) => String(partition),
-    isId: true,
-    rank: 0,
-  }),
+  partitionColumn,
   number<GroupPartitionView>('LAG', ({ lag }) => lag, {
     help: 'The number of offsets that the group has yet to consume. With ≤, its start is unknown.',
     text: ({ lag, isUpperBound }) =>
@@ -440,12 +441,7 @@ export const sharePartitionColumns: readonly Column<GroupPartitionView>[] = [
 
 const deliveredColumns: readonly Column<InFlight | GivenUp>[] = [
   text('TOPIC', ({ topic }) => topic, { help: "The topic's name.", rank: 0 }),
-  number('PARTITION', ({ partition }) => partition, {
-    help: 'The partition number.',
-    text: ({ partition }) => String(partition),
-    isId: true,
-    rank: 0,
-  }),
+  partitionColumn,
   number('OFFSET', ({ offset }) => offset, {
     help: "The record's offset, or a range of consecutive offsets.",
     text: offsetsText,

@@ -6,6 +6,7 @@
  * shows the overdue figures as unknown, whatever their requests are waiting for.
  */
 
+import { getOrCreate } from '../../base/get-or-create.ts'
 import { isShareGroup, sendListGroups } from '../../client/admin/list-groups.ts'
 import { Cluster } from '../../client/cluster.ts'
 import { rememberCoordinator } from '../../client/coordinators.ts'
@@ -447,11 +448,7 @@ export class Watch {
     this.#groupPasses++
     const readers = new Map<string, string[]>()
     for (const [groupId, { topics }] of this.#groups) {
-      for (const topic of topics) {
-        const list = readers.get(topic)
-        if (list === undefined) readers.set(topic, [groupId])
-        else list.push(groupId)
-      }
+      for (const topic of topics) getOrCreate(readers, topic, () => []).push(groupId)
     }
     for (const [name, topic] of this.#topics) {
       const groups = (readers.get(name) ?? none).sort()
