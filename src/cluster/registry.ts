@@ -1,5 +1,6 @@
 /** Where the schema registry of a local cluster answers. */
 import { resolve } from 'node:path'
+import { orNull } from '../base/or-null.ts'
 import { plainWord } from '../base/shell-word.ts'
 import {
   createOwnerToken,
@@ -8,7 +9,7 @@ import {
   registryHost,
 } from '../broker/registry-holder.ts'
 import { pollUntil } from '../host/clock.ts'
-import { fileExists, unlessUnreadable } from '../host/files.ts'
+import { fileExists } from '../host/files.ts'
 import { isEverywhere } from '../host/http-hosts.ts'
 import { isFree } from '../host/ports.ts'
 import { checkProcess } from '../host/processes.ts'
@@ -149,7 +150,7 @@ export async function noteLostRegistry(
 ): Promise<string | null> {
   if (runningRegistry(host, home) !== null || answeringBrokers(host, home).length === 0) return null
   // A note is no reason to fail on a file that was broken after its broker started.
-  const planned = unlessUnreadable(() => findPlannedRegistry(host, home))
+  const planned = orNull(() => findPlannedRegistry(host, home))
   // A broker takes a free port within a second, and may have done so during this check.
   if (planned === null || (await canBind(planned)) || runningRegistry(host, home)) return null
   return describeLostRegistry(host, home, wording)

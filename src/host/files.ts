@@ -60,15 +60,6 @@ export function isListingDenied(directory: string): boolean {
   }
 }
 
-/** Null if `read` throws. */
-export function unlessUnreadable<T>(read: () => T): T | null {
-  try {
-    return read()
-  } catch {
-    return null
-  }
-}
-
 /** What has this path, without following a symbolic link at its end. Null if nothing has. */
 export function findKind(path: string): 'file' | 'directory' | 'link' | 'other' | null {
   try {

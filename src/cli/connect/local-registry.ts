@@ -3,6 +3,8 @@
  * something in one registry, so another Jackdaw cluster's never replaces a cluster's own schemas, and
  * is never used in silence.
  */
+
+import { orNull } from '../../base/or-null.ts'
 import { terminalText } from '../../base/terminal-text.ts'
 import { parseBootstrap } from '../../client/bootstrap.ts'
 import { answeringBrokers } from '../../cluster/brokers.ts'
@@ -19,7 +21,6 @@ import {
 } from '../../cluster/registry.ts'
 import { clusterHost as host } from '../../cluster/system-host.ts'
 import { findListeningBroker, searchHomes, splitAddress } from '../../cluster/user-homes.ts'
-import { unlessUnreadable } from '../../host/files.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import { schemaTopicName } from '../../protocol/names.ts'
 import { type LostPort, LostRegistry } from '../../registry/client/lost-registry.ts'
@@ -95,7 +96,7 @@ export function storesSchemas(target: TargetOptions, machine: Machine): boolean 
   const home = findAddressed(target, machine)?.home
   if (home === undefined) return false
   // A read is no reason to fail on a file that was broken after its broker started.
-  return unlessUnreadable(() => hasStoredTopic(host, home, schemaTopicName)) ?? false
+  return orNull(() => hasStoredTopic(host, home, schemaTopicName)) ?? false
 }
 
 /** For brokers on this machine. */

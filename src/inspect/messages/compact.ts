@@ -1,4 +1,5 @@
 import { copyInto } from '../../base/bytes.ts'
+import { groupBy } from '../../base/group-by.ts'
 import type { Match } from './scan.ts'
 
 /** Bytes are copied if they are at most this part of the buffer that contains them. */
@@ -9,12 +10,7 @@ const shareMax = 1 / 4
  * few matches, copies them, so that its memory can be freed.
  */
 export function compact(matches: readonly Match[]): Match[] {
-  const byBytes = new Map<Uint8Array, Match[]>()
-  for (const match of matches) {
-    const some = byBytes.get(match.bytes)
-    if (some === undefined) byBytes.set(match.bytes, [match])
-    else some.push(match)
-  }
+  const byBytes = groupBy(matches, ({ bytes }) => bytes)
   return [...byBytes].flatMap(([bytes, some]) => {
     const size = some.reduce((sum, match) => sum + sizeOf(match), 0)
     return size <= shareMax * bytes.length ? copied(some, size) : some

@@ -1,12 +1,11 @@
-import { exactText, plural } from '../../base/format.ts'
+import { exactText, listSome, plural } from '../../base/format.ts'
 import { groupBy } from '../../base/group-by.ts'
 import type { SearchOutage, SearchProgress, TopicChange, UnsearchedCounts } from './types.ts'
 
 const partitionsMax = 5
 
 function namePartitions(numbers: readonly number[]): string {
-  const more = numbers.length > partitionsMax ? ` and ${numbers.length - partitionsMax} more` : ''
-  return `partition${numbers.length === 1 ? '' : 's'} ${numbers.slice(0, partitionsMax).join(', ')}${more}`
+  return `partition${numbers.length === 1 ? '' : 's'} ${listSome(numbers.map(String), partitionsMax)}`
 }
 
 /** A sentence for each reason why a filter had no answer for some records. */

@@ -1,5 +1,5 @@
 /** What `jackdaw why` couldn't check, why, and which broker has it. */
-import { nameBrokers } from '../../base/format.ts'
+import { listSome, nameBrokers } from '../../base/format.ts'
 import { groupBy } from '../../base/group-by.ts'
 import type { Detail, MissingDetail } from '../../client/details.ts'
 import { toGap } from '../../client/unavailable.ts'
@@ -9,10 +9,7 @@ import type { Facts, Gap } from './facts.ts'
 const namesMax = 3
 
 /** Such as `a, b, c and 107 more`. */
-export function listNames(names: readonly string[]): string {
-  const more = names.length - namesMax
-  return `${names.slice(0, namesMax).join(', ')}${more > 0 ? ` and ${more} more` : ''}`
-}
+export const listNames = (names: readonly string[]): string => listSome(names, namesMax)
 
 type Wanted = Pick<Gap, 'subject'> & Partial<Pick<Gap, 'name' | 'isDetail'>>
 

@@ -7,7 +7,7 @@ import { recordTimes } from '../../client/admin/record-times.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import type { Result } from '../../client/result.ts'
 import { keyOf, type TopicPartition } from '../../client/topic-partition.ts'
-import { KafkaError } from '../../protocol/errors.ts'
+import { ignoreKafkaError } from '../../protocol/errors.ts'
 import { findDeadLetter } from '../groups/dead-letters.ts'
 import { type OffsetRange, reasonText, workerText } from '../groups/deliveries.ts'
 import { offsetOfPosition, readShareProgress, type ShareProgress } from '../groups/positions.ts'
@@ -97,10 +97,7 @@ async function findTransaction(
   const outcome = await new AbortedRecords(cluster).findOutcome(place, place.offset)
   if (outcome !== 'unknown') return outcome === 'aborted' ? outcome : null
   // The outcome is also unknown for a record that can't be read at all.
-  const message = await readMessage(cluster, place).catch((error) => {
-    if (error instanceof KafkaError) return null
-    throw error
-  })
+  const message = await readMessage(cluster, place).catch(ignoreKafkaError)
   return message === null ? null : 'open'
 }
 
@@ -175,13 +172,9 @@ async function readHistories(
   ids: readonly string[],
   timeoutMs: number,
 ): Promise<Map<string, Result<GroupHistory>>> {
-  try {
-    return await groupHistories(cluster, ids, { since: 0, timeoutMs })
-  } catch (error) {
-    // Other brokers keep no history.
-    if (error instanceof KafkaError) return new Map()
-    throw error
-  }
+  // Other brokers keep no history.
+  const asking = groupHistories(cluster, ids, { since: 0, timeoutMs })
+  return (await asking.catch(ignoreKafkaError)) ?? new Map()
 }
 
 /** Exported for tests. */

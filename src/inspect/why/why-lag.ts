@@ -1,5 +1,5 @@
 /** Explains in plain sentences why a group lags, for people who do not know Kafka. */
-import { joinWords, plural, rateText, timeText } from '../../base/format.ts'
+import { joinWords, listSome, plural, rateText, timeText } from '../../base/format.ts'
 import type { Churn } from '../groups/churn.ts'
 import { type Deliveries, type InFlight, offsetsText, workerText } from '../groups/deliveries.ts'
 import { explainNoPartitions } from '../hidden.ts'
@@ -226,10 +226,8 @@ export function churnText(
 ): string {
   const paused = Math.round(100 * pausedShare)
   const pause = paused > 0 ? `, and was paused for ${paused}% of that time` : ''
-  const names = left.slice(0, namesMax).join(', ')
-  const more = left.length > namesMax ? ` and ${left.length - namesMax} more` : ''
   const times = rebalances === 1 ? 'once' : `${rebalances} times`
-  return `${subject} rebalanced ${times} in the last ${timeText(Math.round(overMs / 1000) * 1000)}${pause}: members keep joining and leaving (${names}${more}).`
+  return `${subject} rebalanced ${times} in the last ${timeText(Math.round(overMs / 1000) * 1000)}${pause}: members keep joining and leaving (${listSome(left, namesMax)}).`
 }
 
 function sumOf(

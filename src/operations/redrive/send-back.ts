@@ -6,7 +6,7 @@ import { findShownTopics } from '../../inspect/messages/existing-topic.ts'
 import { readRecords } from '../../inspect/messages/records-at.ts'
 import type { Match } from '../../inspect/messages/scan.ts'
 import type { Positions, ResendRequest, ResendResult } from '../../inspect/messages/types.ts'
-import { KafkaError } from '../../protocol/errors.ts'
+import { ignoreKafkaError } from '../../protocol/errors.ts'
 import { UncommittedRecords } from '../messages/uncommitted.ts'
 import { formatPlace, type Letter } from './letters.ts'
 import { defaultMaxAttempts as maxAttempts, redrive } from './redrive.ts'
@@ -64,12 +64,8 @@ async function explainUnseen(cluster: Cluster, { topic, topicId, records }: Chos
     for (const { partition, offset } of hidden) uncommitted.open.push({ partition, offset })
     return true
   }
-  try {
-    await readRecords(cluster, topic, records, note, topicId)
-  } catch (error) {
-    if (error instanceof KafkaError) return null
-    throw error
-  }
+  const reading = readRecords(cluster, topic, records, note, topicId)
+  if ((await reading.catch(ignoreKafkaError)) === null) return null
   const openPlaces = new Set(uncommitted.open.map(formatPlace))
   const open = records.filter((place) => openPlaces.has(formatPlace(place)))
   const { aborted, problems } = uncommitted

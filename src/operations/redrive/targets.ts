@@ -1,7 +1,7 @@
 /** What a redrive has to know about the topics that it writes to. */
 
 import { UserError } from '../../base/user-error.ts'
-import { describeConfigs } from '../../client/admin/configs.ts'
+import { describeResource } from '../../client/admin/configs.ts'
 import { describeTopics } from '../../client/admin/describe-topics.ts'
 import { groupOffsets } from '../../client/admin/group-offsets.ts'
 import { listGroups } from '../../client/admin/list-groups.ts'
@@ -36,8 +36,7 @@ export async function readTopicRules(
   name: string,
   { isNew = false } = {},
 ): Promise<TopicRules> {
-  const resource = { type: 'topic', name } as const
-  const entries = orThrow((await describeConfigs(cluster, [resource], { isNew })).get(resource)!)
+  const entries = orThrow(await describeResource(cluster, { type: 'topic', name }, { isNew }))
   const get = (config: string) => entries.find((entry) => entry.name === config)?.value
   const policy = get('cleanup.policy') ?? 'delete'
   return {

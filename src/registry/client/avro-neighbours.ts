@@ -2,6 +2,7 @@
 
 import { basename, dirname, extname, join, resolve } from 'node:path'
 import { joinWords } from '../../base/format.ts'
+import { orNull } from '../../base/or-null.ts'
 import { decodeText } from '../../base/text.ts'
 import { UserError } from '../../base/user-error.ts'
 import { isFile, isSameFile, listFiles, readSmallFile } from '../../host/files.ts'
@@ -117,12 +118,8 @@ function readNeighbours(own: string): AvroFile[] {
 }
 
 function tryRead(path: string): string | null {
-  try {
-    const bytes = readSmallFile(path, fileBytesMax)
-    return bytes && decodeText(bytes, path)
-  } catch {
-    return null
-  }
+  const bytes = orNull(() => readSmallFile(path, fileBytesMax))
+  return bytes && orNull(() => decodeText(bytes, path))
 }
 
 const listNames = (files: readonly AvroFile[]): string =>

@@ -4,6 +4,7 @@
  */
 
 import { isUtf8 } from 'node:buffer'
+import { succeeds } from '../../base/or-null.ts'
 import type { Header } from '../../protocol/batch/headers.ts'
 import { membersOf } from '../../record-json/json-text.ts'
 import {
@@ -371,15 +372,6 @@ function frame(
   const start = schema.parsed.type === 'PROTOBUF' ? measureIndexes(data) : 0
   headers[at] = { key, value: Buffer.concat([head, data.subarray(0, start)]) }
   return data.subarray(start)
-}
-
-function succeeds(attempt: () => unknown): boolean {
-  try {
-    attempt()
-    return true
-  } catch {
-    return false
-  }
 }
 
 /** Whether the line starts with a member that no record has. */

@@ -1,6 +1,6 @@
 /** Decodes keys and values with a local schema file, without a registry. */
 import { UserError } from '../../base/user-error.ts'
-import { withoutBlanks } from '../../record-json/json-text.ts'
+import { isJson, withoutBlanks } from '../../record-json/json-text.ts'
 import type { PartFormat } from '../../record-json/part-formats.ts'
 import { DataError, SchemaError } from '../../schemas/format.ts'
 import { resolveMessage } from './encode-value.ts'
@@ -44,12 +44,7 @@ export function readFileFormat(
       return framed && decodeAll(framed.data)
     },
     normalize(text) {
-      try {
-        JSON.parse(text)
-        return /^\s*[[{]/.test(text) ? withoutBlanks(text) : text
-      } catch {
-        return text
-      }
+      return isJson(text) && /^\s*[[{]/.test(text) ? withoutBlanks(text) : text
     },
   }
 }

@@ -1,5 +1,5 @@
 /** Brokers, topics, their configurations, and what deletes something. */
-import { describeConfigs, incrementalAlterConfigs } from '../../client/admin/configs.ts'
+import { describeResource, incrementalAlterConfigs } from '../../client/admin/configs.ts'
 import { createTopics } from '../../client/admin/topics.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { orThrow } from '../../client/result.ts'
@@ -101,18 +101,16 @@ export function clusterCalls(options: ClusterCallsOptions) {
             : 'group' in input
               ? ({ type: 'group', name: input.group } as const)
               : ({ type: 'broker', name: String(input.broker) } as const)
-        const found = await describeConfigs(cluster, [asked], { includeDocumentation: true })
-        return orThrow(found.get(asked)!).map(
-          ({ name, value, source, readOnly, documentation }) => ({
-            name,
-            value,
-            isOwn:
-              source === `DYNAMIC_${asked.type.toUpperCase()}_CONFIG` ||
-              (asked.type === 'broker' && source === 'STATIC_BROKER_CONFIG'),
-            isReadOnly: readOnly,
-            documentation,
-          }),
-        )
+        const found = await describeResource(cluster, asked, { includeDocumentation: true })
+        return orThrow(found).map(({ name, value, source, readOnly, documentation }) => ({
+          name,
+          value,
+          isOwn:
+            source === `DYNAMIC_${asked.type.toUpperCase()}_CONFIG` ||
+            (asked.type === 'broker' && source === 'STATIC_BROKER_CONFIG'),
+          isReadOnly: readOnly,
+          documentation,
+        }))
       },
     },
     changeSetting: {

@@ -1,3 +1,5 @@
+import { orNull } from '../../base/or-null.ts'
+
 /**
  * The paths of the page. `/topics/orders` is a view of the cluster that `jackdaw ui` was started
  * for, and `/clusters/staging/topics/orders` the same view of another cluster.
@@ -21,11 +23,7 @@ export function parsePath(text: string): PagePath {
 }
 
 function decoded(part: string): string {
-  try {
-    return decodeURIComponent(part)
-  } catch {
-    return part
-  }
+  return orNull(() => decodeURIComponent(part)) ?? part
 }
 
 export function pathText({ clusterId, parts }: PagePath): string {

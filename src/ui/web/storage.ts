@@ -1,3 +1,5 @@
+import { orNull } from '../../base/or-null.ts'
+
 /** Local storage, which a browser may block. A value then lasts until the tab is reloaded. */
 const fallback = new Map<string, string>()
 
@@ -11,9 +13,5 @@ export function saveItem(name: string, value: string): void {
 }
 
 export function loadItem(name: string): string | null {
-  try {
-    return localStorage.getItem(name) ?? fallback.get(name) ?? null
-  } catch {
-    return fallback.get(name) ?? null
-  }
+  return orNull(() => localStorage.getItem(name)) ?? fallback.get(name) ?? null
 }

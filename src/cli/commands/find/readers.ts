@@ -5,7 +5,7 @@ import { keyOf } from '../../../client/topic-partition.ts'
 import { type ConnectOptions, formatCommand } from '../../../inspect/connect-options.ts'
 import { passageText } from '../../../inspect/why/passage-text.ts'
 import { passagesOf, type RecordPlace } from '../../../inspect/why/passages.ts'
-import { KafkaError } from '../../../protocol/errors.ts'
+import { ignoreKafkaError } from '../../../protocol/errors.ts'
 import { formatTable } from '../../output/table.ts'
 import { formatTime } from '../../output/times.ts'
 import type { Machine } from '../../run/machine.ts'
@@ -19,10 +19,7 @@ export async function describeReaders(
   found: number,
   { options, machine }: { options: ConnectOptions; machine: Machine },
 ): Promise<string> {
-  const passages = await passagesOf(cluster, place).catch((error) => {
-    if (error instanceof KafkaError) return []
-    throw error
-  })
+  const passages = (await passagesOf(cluster, place).catch(ignoreKafkaError)) ?? []
   if (passages.length === 0) return ''
   const rows = passages
     .toSorted((a, b) => compareNames(a.group, b.group))

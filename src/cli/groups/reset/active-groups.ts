@@ -4,6 +4,7 @@
  */
 
 import { compareNames } from '../../../base/compare-names.ts'
+import { listSome } from '../../../base/format.ts'
 import { trimHost } from '../../../base/host-name.ts'
 import { terminalText } from '../../../base/terminal-text.ts'
 import { describeAnyGroups, isMissing } from '../../../client/admin/any-groups.ts'
@@ -88,8 +89,5 @@ function nameMembers({ members }: GroupView): string {
     const instance = instanceId === null ? '' : ` (instance ${instanceId})`
     return `${clientId}${instance} on ${trimHost(host)}`
   })
-  const more = names.length > namesMax ? ` and ${names.length - namesMax} more` : ''
-  return names.length === 0
-    ? 'its members'
-    : names.sort(compareNames).slice(0, namesMax).join(', ') + more
+  return names.length === 0 ? 'its members' : listSome(names.sort(compareNames), namesMax)
 }

@@ -21,7 +21,7 @@ import {
   readShareStates,
   type UnfinishedRecords,
 } from '../../../operations/groups/share-reset.ts'
-import { KafkaError } from '../../../protocol/errors.ts'
+import { ignoreKafkaError } from '../../../protocol/errors.ts'
 import { type Sheet, sheetOf, toned } from '../../output/sheet.ts'
 import { formatNotes, formatTable } from '../../output/table.ts'
 import type { Run } from '../requests.ts'
@@ -66,10 +66,7 @@ export async function measurePlan(
     readOffsets(source, partitions, 'latest').then((ends) => Object.assign(findings, { ends })),
     readLogGaps(cluster, partitions).then((findGaps) => Object.assign(findings, { findGaps })),
   ]
-  const ignoreRefusal = (error: unknown) => {
-    if (!(error instanceof KafkaError)) throw error
-  }
-  const all = Promise.all(requests.map((request) => request.catch(ignoreRefusal)))
+  const all = Promise.all(requests.map((request) => request.catch(ignoreKafkaError)))
   await within(cluster.settings.host.clock, timeoutMs, all)
   return plan.map((target) => measureTarget(target, findings))
 }

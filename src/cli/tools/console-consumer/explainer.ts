@@ -9,7 +9,7 @@ import { orThrow } from '../../../client/result.ts'
 import { byTopic } from '../../../client/topic-partition.ts'
 import type { Cancel } from '../../../host/clock.ts'
 import { describeUnsearched } from '../../../inspect/messages/not-searched.ts'
-import { KafkaError } from '../../../protocol/errors.ts'
+import { ignoreKafkaError, KafkaError } from '../../../protocol/errors.ts'
 import { formatAdvice } from '../../formatters/advice.ts'
 import { shows } from '../../output/display.ts'
 import { isOwnCommand } from '../../run/audience.ts'
@@ -138,13 +138,9 @@ export class Explainer {
     const { findUnseen } = await import('./empty-read-lookup.ts')
     const newTopics = (await this.#newTopics) ?? new Set<string>()
     const hasRecords = (filtering?.tally.tested ?? 0) > 0
-    try {
-      return await findUnseen(consumer, { plan: this.#plan, ledger, newTopics, hasRecords })
-    } catch (error) {
-      // The consumer itself reports what it can't reach.
-      if (error instanceof KafkaError) return { kind: 'none known' }
-      throw error
-    }
+    // The consumer itself reports what it can't reach.
+    const finding = findUnseen(consumer, { plan: this.#plan, ledger, newTopics, hasRecords })
+    return (await finding.catch(ignoreKafkaError)) ?? { kind: 'none known' }
   }
 
   async #report(unseen: Unseen): Promise<void> {

@@ -1,5 +1,6 @@
 /** A group's client timeline: one lane for each member, over time. */
 import { useSignal } from '@preact/signals'
+import { groupBy } from '../../../base/group-by.ts'
 import type { Lane, LaneEvent, Lanes } from '../../../inspect/why/lanes.ts'
 import { useRepeatedAnswer } from '../answer.ts'
 import { clockTime } from '../format.ts'
@@ -177,13 +178,7 @@ function Chart({ lanes, rebalances, missing, axis }: Lanes & { axis: TimeAxis })
 }
 
 function mergeMarks(events: readonly LaneEvent[], toShare: (at: number) => number): LaneEvent[][] {
-  const marks = new Map<string, LaneEvent[]>()
-  for (const event of events) {
-    const key = `${event.kind} ${Math.round(columns * toShare(event.at))}`
-    const mark = marks.get(key)
-    if (mark === undefined) marks.set(key, [event])
-    else mark.push(event)
-  }
+  const marks = groupBy(events, ({ kind, at }) => `${kind} ${Math.round(columns * toShare(at))}`)
   return [...marks.values()]
 }
 
