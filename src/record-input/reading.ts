@@ -30,6 +30,8 @@ export type Reading = Framing & {
   readonly key: KeySource
   /** Whether an option or the content has chosen the reading. */
   readonly reason: 'option' | 'content'
+  /** Set if the input begins with an array of records. */
+  readonly isArray?: boolean
   /** Set if the first line looks like a JSON key and a JSON value. */
   readonly keyAdvice?: string | undefined
 }
@@ -75,15 +77,15 @@ function chooseTextReading(
 ): Reading | null {
   const { format, key, hasSchema, valueOption, isStated } = options
   if (format === 'jsonl' || format === 'kcat')
-    return readRecords(format === 'kcat' ? 'kcat' : 'record', 'option')
+    return readRecords(format === 'kcat' ? 'kcat' : 'record', 'option', sample)
   if (key.kind === 'separator' && !(isStated && format === 'auto'))
     return readKeyedLines(key, sample, onDoubt)
   if (key.kind === 'field') refuseTable(sample, '--key-field takes JSON')
   if (format === 'auto' && hasSchema && valueOption === undefined) {
     refuseTable(sample, 'a schema takes JSON')
     // A schema may describe an array.
-    const isArray = /^\s*\[/.test(sample.bytes.toString('latin1', 0, 4096))
-    return { ...readRecords('record', 'option'), lineArrays: isArray ? 'all' : 'none' }
+    const reading = readRecords('record', 'option', sample)
+    return { ...reading, lineArrays: reading.isArray ? 'all' : 'none' }
   }
   const values = { framing: 'json', meaning: 'value', key } as const
   if (format === 'values') {
@@ -101,7 +103,7 @@ function chooseTextReading(
   if ((items === 'record' || items === 'kcat') && sample.bytes.length > 0) {
     refuseValueOption(options)
     if (isPair(firstObject)) onDoubt(pairDoubt)
-    return readRecords(items, 'content')
+    return readRecords(items, 'content', sample)
   }
   if (key.kind === 'separator') return readKeyedLines(key, sample, onDoubt)
   if (items !== 'text') {
@@ -116,8 +118,17 @@ function chooseTextReading(
   }
 }
 
-const readRecords = (meaning: 'record' | 'kcat', reason: Reading['reason']) =>
-  ({ framing: 'json', lineArrays: 'all', meaning, key: { kind: 'record' }, reason }) as const
+const readRecords = (meaning: 'record' | 'kcat', reason: Reading['reason'], { bytes }: Sample) => {
+  const isArray = /^\s*\[/.test(bytes.toString('latin1', 0, 4096))
+  return {
+    framing: 'json',
+    lineArrays: 'all',
+    meaning,
+    key: { kind: 'record' },
+    reason,
+    isArray,
+  } as const
+}
 
 /** `--input values` takes any line, even where the input wouldn't be taken without that option. */
 function doubtStart({ bytes, isComplete }: Sample, lineArrays: LineArrays, onDoubt: OnDoubt): void {

@@ -131,8 +131,8 @@ function adviseRetry(job: Job, { timestamp }: Expiry, command: string[]): string
 
 /** This needs no permission to change the topic. */
 const adviseCurrentTime = ({ reading }: Job): string[] => [
-  'To give them the current time instead, pipe the input through:',
-  `  jq -c 'del(.${reading.meaning === 'kcat' ? 'ts' : 'timestamp'})'`,
+  'To give them the current time instead, pipe the input through jq 1.7 or later, which keeps long numbers exact:',
+  `  jq -c '${reading.isArray ? '.[] | ' : ''}del(.${reading.meaning === 'kcat' ? 'ts' : 'timestamp'})'`,
 ]
 
 const adviseOwnJson = ({ doubts }: Job): string[] => [doubts.find('own JSON')?.advice ?? []].flat()
