@@ -233,5 +233,7 @@ test('a search goes on after an amount with two readings, and shows its advice l
   view.search.apply('value>100')
   await pass(1000)
   expect(lines().join('\n')).toMatch(/345\n.*21 found.*the search is incomplete/)
-  expect(lines().join('\n')).toMatch(/value is "12,000" at offset 0.*\n {2}value>100 or value~/s)
+  expect(lines().join('\n')).toMatch(
+    /value is "12,000" at offset 0.*\n {2}value!~.* and value>100/s,
+  )
 })
