@@ -240,6 +240,18 @@ describe.skipIf(!hasBrowser)(`pages of the web UI${missingBrowser}`, () => {
     })
   })
 
+  test('a group whose unread records were deleted is not caught up', async () => {
+    const cut = { version: 1, partitions: [{ topic: 'cut', partition: 0, offset: 9 }] }
+    writeFileSync(join(session.folder, 'cut.json'), JSON.stringify(cut))
+    await run(`seq 9 | jackdaw produce cut && jackdaw consume cut -g late --from-beginning -n 1 &&
+      jackdaw delete-records --offset-json-file cut.json`)
+    await ui.open('/')
+    await shows('lost unread records')
+    await ui.open('/groups/late')
+    await shows('Records were deleted from cut 0')
+    expect(await page.getByRole('main').innerText()).not.toContain('caught up')
+  })
+
   test('a bookmark of another stopped cluster advises to start that one', async () => {
     const home = join(session.folder, 'other')
     await run(`jackdaw start --no-registry --home ${home} && jackdaw stop --home ${home}`)
