@@ -54,7 +54,14 @@ export function mayHaveSchema(record: CurrentRecord): boolean {
 /** Whether the value names a schema, in its first five bytes or in a header, and is still bytes. */
 export function hasUndecodedValue({ cursor, schema, valueFormat }: RecordView): boolean {
   const { bytes, valueStart, valueEnd, headersStart, headersEnd } = cursor
-  if (valueStart < 0 || schema !== undefined || valueFormat !== undefined) return false
+  if (valueStart < 0 || schema !== undefined) return false
+  // Hex only spells the same bytes.
+  if (valueFormat === 'hex') {
+    const start = String.fromCharCode(
+      ...bytes.subarray(valueStart, Math.min(valueStart + 10, valueEnd)),
+    )
+    if (/^00(?!0{8})[0-7].{7}/.test(start)) return true
+  } else if (valueFormat !== undefined) return false
   const hasPrefix = valueEnd - valueStart >= 5 && bytes[valueStart] === 0
   if (hasPrefix && int32At(bytes, valueStart + 1) > 0) return true
   const size = headersEnd - headersStart

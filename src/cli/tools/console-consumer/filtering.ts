@@ -24,7 +24,8 @@ export interface Filtering {
   readonly accepts: (decoded: RecordView) => boolean
 }
 
-const plainOutput = "Plain output doesn't use the schema registry. To decode it, use --output jsonl"
+const plainOutput =
+  "Plain output doesn't use the schema registry. To filter on its fields, use --output jsonl"
 
 export function createFiltering(
   { filters, group, isReadOnly }: ConsumePlan,
