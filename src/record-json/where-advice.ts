@@ -126,7 +126,10 @@ function adviseQuotes({ value, text }: Incomparable, orders: readonly CompiledOr
 
 /** Short enough to check by eye, and therefore narrower than what can be compared. */
 const plainForms = {
-  number: { what: 'plain numbers such as 12 or -0.5', pattern: /^-?[0-9]+(\.[0-9]+)?$/ },
+  number: {
+    what: 'plain numbers such as 12 or -0.5',
+    pattern: /^-?[0-9]+(\.[0-9]+)?(e[-+]?[0-9]+)?$/,
+  },
   time: {
     what: 'dates and times such as 2027-01-04 or 2027-01-04T09:00:00Z',
     pattern: /^\d{4}-\d\d-\d\d([T ][\d:.]+(Z|[+-][\d:]+)?)?$/,
