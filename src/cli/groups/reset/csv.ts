@@ -218,6 +218,9 @@ const nameColumns = ({ cells }: Row, columns: readonly number[]): string =>
 function refuseOtherTarget([header, ...rows]: readonly Row[], columns: readonly number[]): void {
   const other = header!.cells.findIndex((name, column) => {
     const words = name.replace(/(?<=[a-z])(?=[A-Z])|[^A-Za-z]+/g, ' ')
+    // Such a column is the target even with words like `earliest`.
+    const isNamed = /^(target|new|desired|to)offsets?$/i.test(name.replace(/[^a-z]/gi, ''))
+    if (isNamed && !columns.includes(column)) return rows.some(({ cells }) => cells[column]?.trim())
     const isTarget = /\b(offset)?(target|new|reset|desired)(to|offset)?\b/i.test(words)
     if (!isTarget || /\blag\b/i.test(words) || columns.includes(column)) return false
     return rows.some(({ cells }) => isNumber(cells[column] ?? ''))
