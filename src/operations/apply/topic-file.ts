@@ -287,8 +287,11 @@ class Reader {
       const place = keys.at(-1) === 'spec' ? 'beside "metadata"' : 'under "spec"'
       this.#fault([...path, ...keys], `"${keys.at(-1)}" belongs ${place}; check its indentation`)
     }
-    for (const key of Object.keys(isObject(metadata) ? metadata : {})) {
+    for (const [key, value] of Object.entries(isObject(metadata) ? metadata : {})) {
       if (key === 'spec' || specKeys.includes(key)) refuse('metadata', key)
+      // The value of a label or an annotation is never a mapping.
+      else if (isObject(value) && isObject(value.spec) && !isTypedNumber(value.spec))
+        refuse('metadata', key, 'spec')
     }
     for (const key of Object.keys(own)) {
       if (specKeys.includes(key)) refuse(key)

@@ -290,6 +290,7 @@ test.each([
   ],
   [`${head}spec:\npartitions: 3`, ':6: "partitions" belongs under "spec"'],
   [`${head}  spec:\n    partitions: 3`, ':5: "spec" belongs beside "metadata"'],
+  [`${head}  labels:\n    spec:\n      partitions: 3`, ':6: "spec" belongs beside "metadata"'],
   [`${head}  topicName: b`, ':5: "topicName" belongs under "spec"'],
   [`${head}sepc: {partitions: 3}`, ':5: unknown key "sepc"; did you mean "spec"?'],
   [`${head}acls: []`, ':5: unknown key "acls"'],
