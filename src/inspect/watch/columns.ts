@@ -193,7 +193,8 @@ export const groupSummaryColumns: Readonly<
   }),
   behind: number('BEHIND', ({ timeLagMs }) => timeLagMs, {
     help: 'Time lag: the age of the oldest unconsumed record.',
-    text: (group) => (group.lag === 0n ? noValue : formatGroupBehind(group)),
+    text: (group) =>
+      group.lag !== 0n ? formatGroupBehind(group) : group.hasDeleted ? 'lost' : noValue,
     isUnknown: ({ isTimeLagLowerBound = false }) => isTimeLagLowerBound,
     rank: 1,
   }),
