@@ -27,6 +27,9 @@ const reports = {
   gate: ['--max-lag', '1000000'],
 }
 
+/** Kafka's tool takes several round trips for each group and reads no batches, so it runs once. */
+const apacheSeconds = new Map<number, number>()
+
 for (const groupCount of groupCounts) {
   await compare(groupCount, { name: '16 kB', count: groupCount, records: 75 })
   await compare(groupCount, { name: '1 MB', count: 4, records: 4700 })
@@ -55,14 +58,15 @@ async function compare(groupCount: number, batches: Batches): Promise<void> {
     const runs = await sideBySide<string, Measured>(names, rounds, (name) =>
       measure(commands[name as keyof typeof commands]),
     )
-    // Kafka's tool takes several round trips for each group, so it runs once.
-    const apache = kinds.includes('apache')
-      ? { apache: (await measure(theirs('kafka-consumer-groups', address, describeAll))).seconds }
-      : {}
+    if (kinds.includes('apache') && !apacheSeconds.has(groupCount)) {
+      const { seconds } = await measure(theirs('kafka-consumer-groups', address, describeAll))
+      apacheSeconds.set(groupCount, seconds)
+    }
+    const apache = apacheSeconds.get(groupCount) ?? []
     const listSeconds = (name: string) => runs[name]!.map(({ seconds }) => seconds)
     const job = `${groupCount} groups, batches of ${batches.name}`
     for (const name of names) {
-      row(`${job}: ${name}, s`, { jackdaw: listSeconds(name), ...apache }, 2)
+      row(`${job}: ${name}, s`, { jackdaw: listSeconds(name), apache }, 2)
       const ratio = median(listSeconds(name)) / median(listSeconds('offsets'))
       if (name !== 'offsets') row(`${job}: ${name} ÷ offsets`, { jackdaw: ratio }, 2)
     }
