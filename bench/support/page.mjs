@@ -14,7 +14,7 @@ export const onThePage = {
   jvm: { ROUNDS: '1' },
   growth: { ALONE: '1', PARTITIONS: '10000' },
   distant: {},
-  lag: {},
+  lag: { GROUP_COUNTS: '60,600' },
   'share-groups': { RECORDS: '3000000' },
   graduation: {},
   'copy-cluster': {},
