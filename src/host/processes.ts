@@ -1,4 +1,4 @@
-import { type ChildProcess, spawn, spawnSync } from 'node:child_process'
+import { type ChildProcess, type StdioOptions, spawn, spawnSync } from 'node:child_process'
 import { closeSync, existsSync, openSync, readFileSync, readlinkSync } from 'node:fs'
 import type { Socket } from 'node:net'
 import tty from 'node:tty'
@@ -57,6 +57,10 @@ export interface Foreground {
   readonly env: { readonly [name: string]: string | undefined }
   /** Whether this is a user's program, which may leave the terminal's modes changed. */
   readonly borrowsTerminal?: boolean
+  /** The descriptor of a file that replaces its standard input. */
+  readonly input?: number
+  /** Called when this process gets a signal that asks the command to stop. */
+  readonly onStopSignal?: (signal: string) => void
 }
 
 export interface DetachedProcess {
@@ -118,10 +122,12 @@ function startDetached({
   }
 }
 
+const toStdio = ({ input }: Foreground): StdioOptions => [input ?? 'inherit', 'inherit', 'inherit']
+
 const handedOn = ['SIGHUP', 'SIGINT', 'SIGQUIT', 'SIGTERM', 'SIGUSR1', 'SIGUSR2'] as const
 
 async function startForeground(command: Foreground): Promise<DetachedProcess> {
-  const { file, args, env, borrowsTerminal = false } = command
+  const { file, args, env, borrowsTerminal = false, onStopSignal } = command
   const takeTerminalBack = borrowsTerminal ? lendTerminal(isInForeground) : () => {}
   const isAtTerminal = tty.isatty(0)
   for (const name of handedOn) {
@@ -129,11 +135,12 @@ async function startForeground(command: Foreground): Promise<DetachedProcess> {
     // once.
     const isSentTwice = isAtTerminal && (name === 'SIGINT' || name === 'SIGQUIT')
     process.on(name, () => {
+      if (!name.startsWith('SIGUSR')) onStopSignal?.(name)
       if (!isSentTwice) child.kill(name)
     })
   }
   // Only now: a signal without a handler would end this process and leave the command running.
-  const child = spawn(file, args, { env, stdio: 'inherit' }).once('exit', takeTerminalBack)
+  const child = spawn(file, args, { env, stdio: toStdio(command) }).once('exit', takeTerminalBack)
   return whenSpawned(child)
 }
 
@@ -144,10 +151,11 @@ const interruptedExitCode = 0xc000013a
 async function startInConsole(command: Foreground): Promise<DetachedProcess> {
   const { resolveCommand } = await import('./windows/command-line.ts')
   const { file, args, windowsVerbatimArguments } = resolveCommand(command)
-  for (const name of ['SIGINT', 'SIGBREAK']) process.on(name, () => {})
+  for (const name of ['SIGINT', 'SIGBREAK'])
+    process.on(name, () => command.onStopSignal?.('SIGINT'))
   const { env } = command
   const child = await whenSpawned(
-    spawn(file, args, { env, stdio: 'inherit', windowsVerbatimArguments }),
+    spawn(file, args, { env, stdio: toStdio(command), windowsVerbatimArguments }),
   )
   const ended = child.ended.then((end) =>
     end.code === interruptedExitCode ? { code: null, signal: 'SIGINT' } : end,

@@ -1,4 +1,3 @@
-import { constants } from 'node:os'
 import { join } from 'node:path'
 import { orNull } from '../../../base/or-null.ts'
 import { answeringBrokers, type BrokerProcess } from '../../../cluster/brokers.ts'
@@ -18,7 +17,8 @@ import {
 } from '../../local/cluster-variables.ts'
 import { newBrokerIds } from '../../local/start.ts'
 import type { Context } from '../../run/context.ts'
-import { exitCodeOf, type Machine } from '../../run/machine.ts'
+import { exitCodeOf } from '../../run/machine.ts'
+import { runProgram } from '../../run/run-program.ts'
 
 export interface RunOptions extends PortOptions {
   readonly brokers?: string
@@ -35,11 +35,8 @@ export interface RunOptions extends PortOptions {
   readonly registry?: boolean
 }
 
-/**
- * The exit codes of `env`, `nohup` and `timeout` for their own errors. Otherwise the exit code is
- * that of the command.
- */
-const exitCodes = { noCluster: 125, notExecutable: 126, notFound: 127, signal: 128 }
+/** The exit code of `env`, `nohup` and `timeout` for their own errors. */
+const noClusterCode = 125
 
 /** Runs a command with a private cluster, and sets the address in the environment. */
 export async function run(
@@ -72,16 +69,17 @@ export async function run(
   } catch (error) {
     // Whatever the reason, exit code 1 would look like a failed test.
     stderr.write(`jackdaw run: ${describeError(error)}\n`)
-    return exitCodes.noCluster
+    return noClusterCode
   }
   const { cluster } = started
   const { root } = cluster.home
   try {
     const env = { ...machine.env, ...(await listClusterVariables(host, started, more)) }
     const since = host.clock.now()
-    const { code, hasRun } = await runCommand(command, env, { host, machine })
+    const { code, obstacle } = await runProgram(host.processes, command, { env })
+    if (obstacle !== null) stderr.write(`jackdaw run: ${obstacle}\n`)
     // Whoever presses Ctrl-C does not look for a failure.
-    if (!hasRun || code === exitCodeOf.SIGINT) return code
+    if (obstacle !== null || code === exitCodeOf.SIGINT) return code
     const hasFailed = code !== 0
     const local = findLocalBrokers({ host, home })
     if (hasFailed || local.length > 0) {
@@ -104,25 +102,6 @@ export async function run(
 function findLocalBrokers({ host, home }: Pick<Context, 'host' | 'home'>): BrokerProcess[] {
   // The command's result doesn't depend on a home that can't be read.
   return orNull(() => answeringBrokers(host, home)) ?? []
-}
-
-async function runCommand(
-  [file, ...args]: readonly string[],
-  env: Machine['env'],
-  { host, machine }: Pick<Context, 'host' | 'machine'>,
-): Promise<{ code: number; hasRun: boolean }> {
-  try {
-    const command = { file: file!, args, env, borrowsTerminal: true }
-    const child = await host.processes.startForeground(command)
-    const { code, signal } = await child.ended
-    const outcome = code ?? exitCodes.signal + constants.signals[signal as NodeJS.Signals]
-    return { code: outcome, hasRun: true }
-  } catch (error) {
-    const isMissing = (error as NodeJS.ErrnoException).code === 'ENOENT'
-    const why = isMissing ? 'command not found' : (error as Error).message
-    machine.stderr.write(`jackdaw run: ${file}: ${why}\n`)
-    return { code: isMissing ? exitCodes.notFound : exitCodes.notExecutable, hasRun: false }
-  }
 }
 
 /** Moves the logs out of the cluster's folder, which is deleted. */
