@@ -1,15 +1,14 @@
 /** Why a gate doesn't pass on a measurement, in sentences. */
 
 import { groupDigits } from '../../../../base/format.ts'
-import { resetToEarliest } from '../../../../inspect/groups/reset-command.ts'
 import { countDeleted } from '../../../../inspect/lag/compute.ts'
 import { failsOnDeleted, type Limits, listExcesses } from '../../../../inspect/lag/limits.ts'
 import type { GroupLag, LagReport } from '../../../../inspect/lag/tracker.ts'
+import { adviseReset } from '../../../groups/accept-loss.ts'
 import { isGate } from '../../../groups/checks.ts'
 import type { Run } from '../../../groups/requests.ts'
 import { shows } from '../../../output/display.ts'
 import { describeMissing } from '../../../output/gaps.ts'
-import { suggest } from '../../../run/invocation.ts'
 import type { Measurement } from './measure.ts'
 import { listMissing } from './missing.ts'
 import { formatNoGroups, formatNoPartitions, listUnmeasured } from './scope.ts'
@@ -23,16 +22,9 @@ export const awaitsFetch = (measurement: Measurement, limits: Limits, request: R
   listViolations(measurement, limits, request).length > 0 &&
   listViolations(measurement, { ...limits, awaitsFetches: true }, request).length === 0
 
-/** Some clients don't commit until they get a record, so only a reset may end the alarm. */
-function adviseReset({ group: id, type, rows }: GroupLag, request: Run): string {
-  const { topics } = request.admin.cluster.cache
+function adviseOnDeleted({ group: id, type, rows }: GroupLag, request: Run): string {
   const affected = rows.filter((row) => countDeleted(row) > 0n)
-  const words = resetToEarliest(
-    { id, type },
-    affected,
-    (name) => topics.get(name)?.partitions.length,
-  )
-  return `to accept that loss, stop the members of ${id} and run "${suggest(words, request)}"`
+  return adviseReset({ id, type }, affected, request.admin.cluster, request)
 }
 
 /** A named group or topic with nothing to measure fails every limit. */
@@ -46,7 +38,7 @@ export function listViolations(
     .filter(({ state }) => isGate(request) || state === 'Dead')
     .flatMap((group) => [
       ...listExcesses(group, limits, shows('remarks', request.machine) ? groupDigits : undefined),
-      ...(failsOnDeleted(group, limits) ? [adviseReset(group, request)] : []),
+      ...(failsOnDeleted(group, limits) ? [adviseOnDeleted(group, request)] : []),
     ])
   if (scope.isTopicName && scope.topics.length === 0) {
     return [
