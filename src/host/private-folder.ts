@@ -12,6 +12,9 @@ const others = 0o077
 /** What `mkdtemp` appends. */
 const random = 'XXXXXX'
 
+/** The environment variable that chooses the directory for temporary files. */
+export const temporaryVariable = isWindows ? 'TEMP' : 'TMPDIR'
+
 /** Whether only its owner may read this file, or open file. Windows has no such modes. */
 export function isPrivateFile(file: string | number): boolean {
   const stat = typeof file === 'number' ? fstatSync(file) : statSync(file)
@@ -61,7 +64,7 @@ export function makeTemporaryFolder(prefix: string, bytesMax = Number.POSITIVE_I
   } catch (cause) {
     const { code } = cause as NodeJS.ErrnoException
     throw new UserError(
-      `can't create a temporary directory in ${dirname(path)} (${code})\nSet ${isWindows ? 'TEMP' : 'TMPDIR'} to a directory that you can write to.`,
+      `can't create a temporary directory in ${dirname(path)} (${code})\nSet ${temporaryVariable} to a directory that you can write to.`,
       { cause },
     )
   }

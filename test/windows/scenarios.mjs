@@ -177,6 +177,23 @@ const scenarios = {
     assert.match(await jackdaw('stop --help'), /%LOCALAPPDATA%\\jackdaw\\data/)
   },
 
+  async 'consume --exec commits only after its program has succeeded'() {
+    await produce('orders', numbers(0, 1000))
+    const script = 'fs.writeSync(1, fs.readFileSync(0)), process.exit(process.argv[1])'
+    const load = (code) =>
+      attempt('consume orders -g loader --output plain --exec', {
+        args: [process.execPath, '-e', script, code],
+      })
+    for (const [given, code, stdout] of [
+      ['3', 3, numbers(0, 1000)],
+      ['0', 0, numbers(0, 1000)],
+      ['3', 0, ''],
+    ]) {
+      const result = await load(given)
+      assert.deepEqual([result.code, result.stdout], [code, stdout], result.stderr)
+    }
+  },
+
   async 'run passes arguments and the exit code of a batch file'() {
     const launcher = join(lib, '..', 'bin', 'jackdaw.cmd')
     const lines = [

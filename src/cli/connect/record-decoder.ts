@@ -1,6 +1,6 @@
 import { type Formats, withFormats } from '../../record-json/format-decoder.ts'
 import type { RecordDecoder } from '../../record-json/record-view.ts'
-import { SchemaDecoder } from '../../registry/client/record-schemas.ts'
+import { type DecoderOptions, SchemaDecoder } from '../../registry/client/record-schemas.ts'
 import type { Machine } from '../run/machine.ts'
 import type { TargetOptions } from './target.ts'
 
@@ -10,7 +10,7 @@ export async function openDecoder(
   machine: Machine,
   report: (reason: string) => void,
   formats: Formats | null = null,
-  { marksBorrowed = false }: { readonly marksBorrowed?: boolean } = {},
+  settings: Pick<DecoderOptions, 'marksBorrowed' | 'timeoutMs'> = {},
 ): Promise<RecordDecoder> {
   const loadFinder = () => import('./find-registry.ts')
   const decoder = new SchemaDecoder({
@@ -28,7 +28,7 @@ export async function openDecoder(
     storesSchemas: async () =>
       (await import('./local-registry.ts')).storesSchemas(options, machine),
     findLostPort: async () => (await import('./local-registry.ts')).findLostPort(options, machine),
-    marksBorrowed,
+    ...settings,
     clock: machine.clock,
     report,
   })

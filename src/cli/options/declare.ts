@@ -45,6 +45,8 @@ export type ArgumentDeclaration = {
   readonly optional?: true
   /** The argument has all words up to the next option. */
   readonly many?: true
+  /** The argument is a program, and all later words are its own. Only a shorthand splits them off. */
+  readonly takesRest?: true
   /** Only for tools with commands: the option may be repeated, and each value counts. */
   readonly collects?: true
   /** The value is a comma-separated list. */

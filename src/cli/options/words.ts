@@ -58,6 +58,19 @@ export function findHelpOption(
   return undefined
 }
 
+/** Where the arguments of the program in `--exec PROGRAM` begin. Undefined without such an option. */
+export function findProgramArguments(
+  words: readonly string[],
+  aliases: { readonly [alias: string]: string },
+  declarations: Declarations,
+): number | undefined {
+  const option = declarations.find(({ argument }) => argument?.takesRest)
+  const expanded = expandAliases(words, aliases, declarations).words
+  for (const { index, name } of listValues(expanded, declarations))
+    if (name === option?.name) return index + 1
+  return undefined
+}
+
 /** As in kcat, a value may follow a single letter directly: `-K:`, `-p0`, `-o-5`. */
 export function splitAlias(word: string): (string | undefined)[] {
   const [, alias, value] =

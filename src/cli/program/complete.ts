@@ -15,8 +15,14 @@ import { connect } from '../connect/cluster.ts'
 import { registryServers } from '../connect/find-registry.ts'
 import { clusterNamed, readClusters } from '../connect/settings/named-clusters.ts'
 import { loadDeclaration } from '../declarations.ts'
-import { type Command, type Completion, isShorthand, optionName } from '../options/command.ts'
-import { beginsWithName } from '../options/words.ts'
+import {
+  type Command,
+  type Completion,
+  isShorthand,
+  optionName,
+  type Shorthand,
+} from '../options/command.ts'
+import { beginsWithName, findProgramArguments } from '../options/words.ts'
 import { context } from '../run/context.ts'
 import { type Machine, silent } from '../run/machine.ts'
 import { toolNames } from '../tools.ts'
@@ -55,6 +61,8 @@ export async function complete(machine: Machine, words: readonly string[]): Prom
 type Line = {
   readonly tool: string | null
   readonly words: readonly string[]
+  /** Set if it runs the tool, with which it may not share all options. */
+  readonly shorthand?: Shorthand
   /** The short forms and nested commands that may come next. */
   readonly actions?: readonly Candidate[]
 }
@@ -71,6 +79,7 @@ function named(command: string, rest: readonly string[]): Line {
       const isNamed = others.length === 1 ? !others[0]!.startsWith('-') : beginsWithName(others)
       return {
         tool: shorthand.tool,
+        shorthand,
         words: isNamed ? [`--${shorthand.subject}`, ...others] : others,
       }
     }
@@ -88,9 +97,14 @@ function named(command: string, rest: readonly string[]): Line {
   return { tool: toolNames.includes(tool) ? tool : null, words: rest }
 }
 
-async function candidates(machine: Machine, { tool, words, actions = [] }: Line): Promise<Found> {
+async function candidates(
+  machine: Machine,
+  { tool, words, shorthand, actions = [] }: Line,
+): Promise<Found> {
   if (tool === null) return completeOwn(machine, words)
-  const wanted = candidatesOf(await loadDeclaration(tool), words)
+  const declaration = (await shorthand?.load())?.declaration ?? (await loadDeclaration(tool))
+  if (findProgramArguments(words, {}, declaration.options) !== undefined) return 'file'
+  const wanted = candidatesOf(declaration, words)
   switch (wanted.kind) {
     case 'words':
       return [...actions, ...wanted.words]

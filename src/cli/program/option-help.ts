@@ -133,7 +133,7 @@ export function describeToolOption(option: OptionDeclaration, aliases: readonly 
 
 function formatToolFlags({ name, argument }: OptionDeclaration): string {
   if (argument === undefined) return `--${name}`
-  const value = `${nameValue(name, argument)}${argument.many ? '...' : ''}`
+  const value = `${nameValue(name, argument)}${argument.many || argument.takesRest ? '...' : ''}`
   return argument.optional ? `--${name} [${value}]` : `--${name} <${value}>`
 }
 

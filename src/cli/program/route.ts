@@ -1,6 +1,6 @@
 /** Decides what a command line of `jackdaw` runs, without running it. */
 import { commandNames } from '../../compat/command-names.ts'
-import { findHelpOption } from '../options/words.ts'
+import { findHelpOption, findProgramArguments } from '../options/words.ts'
 import { isForPerson, mayBeKafkaScript } from '../run/audience.ts'
 import type { Machine } from '../run/machine.ts'
 import type { Preparation } from '../run/run-tool.ts'
@@ -65,11 +65,17 @@ export async function findRoute(machine: Machine): Promise<Route> {
     const given = { ...machine, argv: form.words, commands }
     const own = { ...given, verb: name }
     if (shorthand !== undefined) {
-      const help = findHelpOption(form.words, listAliases(shorthand), declaration.options)
+      const aliases = listAliases(shorthand)
+      const end = findProgramArguments(form.words, aliases, declaration.options)
+      const argv = form.words.slice(0, end)
+      const help = findHelpOption(argv, aliases, declaration.options)
       if (help !== undefined)
         return command === name ? { kind: 'program', argv: [name, help] } : toHelp(form.action)
-      const translate = () => translateShorthand(shorthand, declaration, given)
-      return { kind: 'tool', tool, machine: own, translate, ...guess }
+      const translate = () => translateShorthand(shorthand, declaration, { ...given, argv })
+      if (end === undefined) return { kind: 'tool', tool, machine: own, translate, ...guess }
+      // There is no guess, because a corrected line might rewrite or drop the program's words.
+      const programArguments = form.words.slice(end)
+      return { kind: 'tool', tool, machine: { ...own, argv, programArguments }, translate }
     }
     const translate = () => translateWords(declaration, form)
     if (form.flag !== undefined) {

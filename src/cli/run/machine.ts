@@ -7,6 +7,8 @@ import type { Spellings } from '../options/words.ts'
 /** The environment of a tool. Tests replace it. */
 export interface Machine {
   readonly argv: readonly string[]
+  /** The words after `--exec PROGRAM`. They aren't in `argv`, so nothing takes them for options. */
+  readonly programArguments?: readonly string[]
   readonly env: { readonly [name: string]: string | undefined }
   readonly stdin: Input
   readonly stdout: Output

@@ -32,6 +32,11 @@ export const ownCommandRules = {
   readLag:
     '`consume` starts at the oldest record where its group’s commit was deleted, or is missing in a topic with other commits',
   keepFailedRecord: "`consume` doesn't commit a record that it couldn't print",
+  refuseDeleted:
+    '`consume` with a group and an end refuses to go past records that were deleted unread, unless you set `auto.offset.reset`',
+  requireDecoding:
+    '`consume` fails at a record that stays undecoded despite `--registry` or a key or value format',
+  reportCommits: '`consume` says so if it fails after it has committed printed records',
   abandonCommit: "`consume` doesn't wait for an unreachable broker to commit after a signal",
   limitFirstContact:
     '`consume --timeout-ms` waits that long for the first broker, but at least five seconds',

@@ -14,7 +14,7 @@ export interface UnsearchedRecord {
   readonly obstacle: string | Unanswered
 }
 
-const describePlace = ({ topic, partition, offset }: UnsearchedRecord): string =>
+export const describePlace = ({ topic, partition, offset }: UnsearchedRecord): string =>
   `offset ${offset} of partition ${partition} of ${topic}`
 
 const explain = (record: UnsearchedRecord): string =>

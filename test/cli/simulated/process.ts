@@ -1,6 +1,8 @@
 /** Runs a command line as `cli/main.ts` does, but in the test's process and on simulated time. */
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { vi } from 'vitest'
+import { readDuration } from '../../../src/base/duration.ts'
 import { wrapLines } from '../../../src/cli/output/prose.ts'
 import { findRoute } from '../../../src/cli/program/route.ts'
 import { exitCodeOf, type Machine, type Signal } from '../../../src/cli/run/machine.ts'
@@ -8,6 +10,7 @@ import { runTool } from '../../../src/cli/run/run-tool.ts'
 import { findTool } from '../../../src/cli/tools.ts'
 import { commandNames } from '../../../src/compat/command-names.ts'
 import { pause } from '../../../src/host/clock.ts'
+import { type Foreground, systemProcesses } from '../../../src/host/processes.ts'
 import type { Input, Output } from '../../../src/host/stdio.ts'
 import { Machine as SimMachine } from '../../sim/world/machine.ts'
 import type { SimulatedCluster } from './cluster.ts'
@@ -42,12 +45,18 @@ export class Process extends SimMachine {
   readonly #cluster: SimulatedCluster
   #takeSignal: ((signal: Signal) => void) | null = null
   #onReaderGone = () => {}
+  #onExit = () => {}
+  /** The program of `--exec`, once it has started. */
+  child: Process | null = null
 
   constructor(cluster: SimulatedCluster, launch?: Launch) {
     super('client', cluster.time)
     this.#cluster = cluster
     if (launch === undefined) return
     serveRegistry(cluster)
+    vi.spyOn(systemProcesses, 'startForeground').mockImplementation(async (command) =>
+      (cluster.client as Process).#startChild(command),
+    )
     vi.spyOn(process, 'exit').mockImplementation((code) => {
       throw new Exit(String(code))
     })
@@ -75,6 +84,7 @@ export class Process extends SimMachine {
 
   signal(signal: Signal | 'SIGKILL'): void {
     this.after(0, () => {
+      if (signal !== 'SIGKILL') this.child?.signal(signal)
       const take = this.#takeSignal
       this.#takeSignal = null
       if (signal === 'SIGKILL') this.exit(137)
@@ -87,10 +97,40 @@ export class Process extends SimMachine {
     this.code ??= code
     this.end()
     this.#cluster.net.ended(this)
+    this.#onExit()
+  }
+
+  /** The child's output appears when it ends. */
+  #startChild({ file, args, env, input }: Foreground) {
+    if (file !== 'load' && file !== 'jackdaw')
+      throw Object.assign(new Error(`spawn ${file} ENOENT`), { code: 'ENOENT' })
+    const child = new Process(this.#cluster, {
+      words: [file, ...args],
+      env: env as Record<string, string>,
+      input: { kind: 'file', pieces: [readFileSync(input!)] },
+    })
+    this.child = child
+    const ended = new Promise<{ code: number | null; signal: null }>((resolve) => {
+      child.#onExit = () =>
+        this.after(0, () => {
+          this.written.push(...child.written)
+          resolve({ code: child.code, signal: null })
+        })
+    })
+    return { pid: 0, ended, send() {} }
+  }
+
+  /** `load [DURATION [CODE]]` prints its input after that time. It answers a signal with 0. */
+  async #load([duration = '1ms', code = '0']: readonly string[], launch: Launch): Promise<never> {
+    this.#takeSignal = () => this.exit(0)
+    await pause(this, readDuration(duration)!)
+    this.#write('stdout', launch.input!.pieces[0] as Buffer)
+    throw new Exit(code)
   }
 
   async #run(launch: Launch): Promise<never> {
     const [name = '', ...argv] = launch.words
+    if (name === 'load') return this.#load(argv, launch)
     const { folder } = this.#cluster
     const stdin = this.#createInput(launch.input ?? { kind: 'pipe', pieces: [] })
     const machine: Machine = {

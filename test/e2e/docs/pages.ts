@@ -128,6 +128,7 @@ export const pages: readonly Page[] = [
     },
     notes: {
       'old:9092': otherCluster,
+      duckdb: { skip: 'It needs DuckDB.' },
       'orders-old': { given: 'jackdaw produce orders-old < old.jsonl' },
       '--follow': { typed: pressCtrlC('key'), code: 130 },
       'find orders order-17': { given: 'jackdaw produce orders < wanted.jsonl' },

@@ -7,25 +7,40 @@ import { systemRandom } from '../../../host/random.ts'
 import { filterNames, filterTraits } from '../../../inspect/messages/filter-options.ts'
 import type { PatternGuard } from '../../../inspect/messages/pattern-guard.ts'
 import type { ToolDeclaration } from '../../options/declare.ts'
+import { isOwnCommand } from '../../run/audience.ts'
 import { defineTool, joptSimple } from '../../run/define-tool.ts'
 import type { Invocation, LazyInvocation } from '../../run/invocation.ts'
 import { exitCodeOf, type Signal } from '../../run/machine.ts'
+import { reportError } from '../../run/report-error.ts'
 import { uncaught, withHelp } from '../../run/reports.ts'
 import type { Tool } from '../../run/tool.ts'
-import { type ConsoleConsumerOption, consoleConsumerDeclaration } from './declaration.ts'
+import {
+  type ConsoleConsumerOption,
+  consoleConsumerDeclaration,
+  consumeDeclaration,
+} from './declaration.ts'
+import type { Load, LoadFailure } from './load.ts'
 import { type ConsumePlan, planConsume } from './plan.ts'
 import { loadPrinting, open, prepare, reports } from './prepare.ts'
 import { Verdict } from './verdict.ts'
 
 export const tool = consumerWith(consoleConsumerDeclaration)
+export const consumeTool = consumerWith(consumeDeclaration)
 
 /** The console consumer with another name and other defaults, and with some of its options. */
 export function consumerWith(declaration: ToolDeclaration): Tool {
-  return defineTool(declaration as typeof consoleConsumerDeclaration, {
+  return defineTool(declaration as typeof consumeDeclaration, {
     parser: joptSimple(withHelp),
     plan: (invocation) => asUncaught(() => makePlan(invocation)),
     joinsGroup: ({ plan }) => plan.group !== undefined && !plan.isReadOnly,
-    run: (_, { plan, guard, invocation }) => consume(plan, guard, invocation),
+    async run(_, { plan, guard, invocation }) {
+      if (plan.program === null) return consume(plan, { guard, load: null }, invocation)
+      const load = new (await import('./load.ts')).Load(plan.program, invocation)
+      const machine = { ...invocation.machine, stdout: load.file }
+      return consume(plan, { guard, load }, { ...invocation, machine }).finally(() =>
+        load.file.close(),
+      )
+    },
     failure: reports.failure,
     endsWithReader: true,
   })
@@ -56,15 +71,16 @@ async function makePlan({ options, machine, resolve }: LazyInvocation<ConsoleCon
 /** Returns 0 only if every requested record was printed and, for a group, committed. */
 async function consume(
   plan: ConsumePlan,
-  guard: PatternGuard | null,
+  { guard, load }: { guard: PatternGuard | null; load: Load | null },
   invocation: Invocation<ConsoleConsumerOption>,
 ): Promise<number> {
   const printing = await asUncaught(() => loadPrinting(plan, invocation))
   const opened = await open(plan, invocation)
-  const { clock } = invocation.machine
+  const { machine, presentation } = invocation
+  const { clock } = machine
   const { deadlineMs } = plan
   const beganAt = clock.monotonic()
-  const preparing = prepare(plan, { ...printing, ...opened, guard }, invocation)
+  const preparing = prepare(plan, { ...printing, ...opened, guard, load }, invocation)
   if (deadlineMs !== undefined && !(await within(clock, deadlineMs, preparing)).ended) {
     const text = `timed out after ${durationText(deadlineMs)}, before the read could begin`
     const [cause] = listLeaderless(opened.consumer.cluster.cache)
@@ -79,20 +95,36 @@ async function consume(
         )
   const verdict = new Verdict(read, plan, invocation)
   let signal = null as Signal | null
-  invocation.machine.onSignal((received) => {
-    signal = received
-    read.stop('stopped')
-  })
+  machine.onSignal(
+    (received) => {
+      signal = received
+      read.stop('stopped')
+      load?.stop(received)
+    },
+    () => verdict.reportCommitted(),
+  )
+  let thrown: unknown
+  let failure: LoadFailure | null = null
   try {
     // Always wait for the read to end: until then, the position may be past what stdout has
     // accepted.
     await verdict.judgeEnding(await read.run().finally(cancelDeadline))
+  } catch (error) {
+    if (!isOwnCommand(machine)) throw error
+    thrown = error
   } finally {
+    failure = (await load?.finish(read.consumer, read.consumption.writtenCount)) ?? null
     await read.close()
-    verdict.judgeCommits()
+    if (failure === null) verdict.judgeCommits()
     read.summarize()
   }
-  return signal === null ? verdict.exitCode : exitCodeOf[signal]
+  // The runner would report it after the closing line, which has to come last.
+  const readCode =
+    thrown === undefined ? verdict.exitCode : reportError(thrown, { tool: consumeTool, machine })
+  const code = signal === null ? (failure?.code ?? readCode) : exitCodeOf[signal]
+  if (failure !== null) presentation.warn(failure.text)
+  else if (code !== 0) verdict.reportCommitted()
+  return code
 }
 
 /** Kafka's tool doesn't catch errors before its consumer exists, so Java prints the exception. */

@@ -284,4 +284,19 @@ export const consoleConsumerDeclaration = {
   ],
 } as const satisfies ToolDeclaration
 
-export type ConsoleConsumerOption = OptionName<typeof consoleConsumerDeclaration>
+/** What `jackdaw consume` parses. */
+export const consumeDeclaration = {
+  ...consoleConsumerDeclaration,
+  options: [
+    ...consoleConsumerDeclaration.options,
+    {
+      name: 'exec',
+      description:
+        'Read to the end, run this program with the records as its standard input, and commit only if it exits with 0. It requires --group, and takes all remaining words.',
+      argument: { type: 'String', name: 'program', takesRest: true },
+      ours: true,
+    },
+  ],
+} as const satisfies ToolDeclaration
+
+export type ConsoleConsumerOption = OptionName<typeof consumeDeclaration>

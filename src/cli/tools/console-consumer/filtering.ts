@@ -20,6 +20,8 @@ import { matchKeys } from './select/conditions.ts'
 export interface Filtering {
   readonly tally: FilterTally
   readonly unsearched: UnsearchedRecords
+  /** Whether a record that a registry's failure leaves undecoded counts as unsearched. */
+  readonly needsDecoding: boolean
   /** For a group, it throws at a record without an answer, which the group would otherwise commit. */
   readonly accepts: (decoded: RecordView) => boolean
 }
@@ -64,6 +66,7 @@ export function createFiltering(
   return {
     tally,
     unsearched,
+    needsDecoding,
     accepts(record) {
       const answer = tally.accepts(record)
       const obstacle =

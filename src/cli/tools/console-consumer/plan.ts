@@ -12,6 +12,7 @@ import { requireExactlyOne, requireOptions } from '../../options/checks.ts'
 import type { Options } from '../../options/options.ts'
 import { isForPerson, standsInForKafka } from '../../run/audience.ts'
 import type { Invocation } from '../../run/invocation.ts'
+import type { Machine } from '../../run/machine.ts'
 import { follows } from '../../run/own-command-rules.ts'
 import { applies } from '../../run/terminal-rules.ts'
 import { parseRate } from '../../time/pace.ts'
@@ -55,6 +56,10 @@ export interface ConsumePlan {
   readonly explainsItself: boolean
   /** What happens to the group's offsets, if the user may not expect it. */
   readonly groupNote: string | null
+  /** Whether the read fails if the group's unread records were deleted. */
+  readonly refusesDeleted: boolean
+  /** The words of `--exec`. The group then commits only after that program has succeeded. */
+  readonly program: readonly string[] | null
 }
 
 /** Reports mistakes in the same order as Kafka's tool. */
@@ -68,6 +73,7 @@ export function planConsume(
     applies('acceptMoreForms', machine) && !(standsInForKafka(machine) && hasKafkaPosition(options))
   requireExactlyOne(options, ['topic', 'include'])
   if (follows('refuseIllegalNames', machine)) refuseIllegalNames(listTopicNames(options, true))
+  const program = parseProgram(options, machine)
   const isSelected = hasSelection(options, acceptsMoreForms)
   if (!isSelected) checkPartitionOptions(options)
   if (target.server.kind === 'none') requireOptions(options, 'bootstrap-server')
@@ -111,7 +117,18 @@ export function planConsume(
     merged.set('isolation.level', 'read_committed')
   }
   if (options.has('latest-per-key')) merged.set('isolation.level', 'read_committed')
-  const commits = merged.get('enable.auto.commit')?.trim().toLowerCase() !== 'false'
+  if (program !== null) {
+    if (isReadOnly) throw rejectLoad(ownStart)
+    for (const [name, value] of loadProperties) merged.set(name, value)
+  }
+  const commits =
+    program !== null || merged.get('enable.auto.commit')?.trim().toLowerCase() !== 'false'
+  const hasResetPolicy = properties.merged.has('auto.offset.reset')
+  const hasEnd =
+    (['to', 'timeout'] as const).some((name) => options.has(name)) ||
+    (['max-messages', 'timeout-ms'] as const).some((name) =>
+      /^[^-]/.test(options.all(name)[0] ?? ''),
+    )
   return {
     // Kafka's tool only reports a repeated --topic after it has created its consumer.
     get topics() {
@@ -123,7 +140,7 @@ export function planConsume(
     startsAtGroup,
     partition,
     offset: selection === null ? startOffset(options) : 'latest',
-    hasResetPolicy: properties.merged.has('auto.offset.reset'),
+    hasResetPolicy,
     timeoutMs: options.long('timeout-ms') ?? -1n,
     deadlineMs: parseDeadline(options.text('timeout')),
     rate: parseRate(options.text('rate')),
@@ -133,8 +150,37 @@ export function planConsume(
     explainsItself:
       isForPerson(machine) || isSelected || filter !== undefined || options.has('timeout'),
     groupNote: describeGroupUse(options, { group, filter, isReadOnly, commits }),
+    refusesDeleted: follows('refuseDeleted', machine) && !isReadOnly && hasEnd && !hasResetPolicy,
+    program,
   }
 }
+
+/** The consumer doesn't poll while the program runs. Three weeks fit into Kafka's 32-bit timeouts. */
+const loadProperties = [
+  ['enable.auto.commit', 'false'],
+  ['max.poll.interval.ms', String(21 * 24 * 3_600_000)],
+] as const
+
+function parseProgram(options: Options<ConsoleConsumerOption>, machine: Machine): string[] | null {
+  const name = options.text('exec')
+  if (name === undefined) return null
+  if (!/^[^-]/.test(name)) {
+    throw refused('--exec must be followed by a program and its arguments, after all other options')
+  }
+  if (options.has('follow')) {
+    throw refused(
+      "--follow can't be used with --exec, whose program starts when the read has ended",
+    )
+  }
+  return [name, ...(machine.programArguments ?? [])]
+}
+
+const rejectLoad = (ownStart: string | undefined): ToolError =>
+  refused(
+    ownStart === undefined
+      ? '--exec needs a group that commits; put --group NAME before it'
+      : `--${ownStart} can't be used with --exec, which starts at a group's committed offsets`,
+  )
 
 function checkLatestPerKey(
   options: Options<ConsoleConsumerOption>,

@@ -17,11 +17,15 @@ import { printProblem } from '../../output/messages.ts'
 import { Progress } from '../../output/progress.ts'
 import { isForPerson } from '../../run/audience.ts'
 import { commandName, type Machine } from '../../run/machine.ts'
+import { follows } from '../../run/own-command-rules.ts'
 import type { RecordSchemas } from './consume.ts'
 import { defaultFormatter } from './declaration.ts'
 
 /** How long a person at a terminal waits for the last commit. Kafka's consumer waits up to 30 s. */
 export const lastCommitTimeoutMs = 5000
+
+/** How long a read waits for a registry without which it fails. */
+const requiredRegistryTimeoutMs = 10_000
 
 /** The errors of a tool. Scripts get them as events of this logger. */
 export function reportsOf(logger: string) {
@@ -88,8 +92,13 @@ export async function schemasFor(
   }
   const { openDecoder } = await import('../../connect/record-decoder.ts')
   const from = { ...readTargetOptions(options), ...(properties && { properties }) }
-  const decoder = await openDecoder(from, machine, report, formats)
-  return { decoder, arePrinted, use: { awaitsRetry: areFiltered } }
+  const areRequired =
+    follows('requireDecoding', machine) &&
+    arePrinted &&
+    (registry !== undefined || form !== 'pretty')
+  const patience = areRequired ? { timeoutMs: requiredRegistryTimeoutMs } : {}
+  const decoder = await openDecoder(from, machine, report, formats, patience)
+  return { decoder, arePrinted, areRequired, use: { awaitsRetry: areFiltered || areRequired } }
 }
 
 /**

@@ -31,13 +31,15 @@ export type Lookup = {
   ) => Promise<Map<number, bigint | 'latest'>>
   /** Receives a sentence for each partition that can't be read as requested. */
   readonly warn: (text: string) => void
+  /** Receives it instead if the user has asked for a record that was deleted. */
+  readonly noteSkipped: (text: string) => void
 }
 
 /** A partition whose leader is out has an error instead of a range. */
 export async function findRanges(
   topic: string,
   { partitions: wanted, start, follows, until, isLatestPerKey }: Selection,
-  { cluster, isolationLevel, hasResetPolicy, findGroupStarts, warn }: Lookup,
+  { cluster, isolationLevel, hasResetPolicy, findGroupStarts, warn, noteSkipped }: Lookup,
 ): Promise<{ ranges: Range[]; outages: Map<number, Unavailable> }> {
   const all = await listPartitions(cluster, topic, wanted)
   const outages = new Map<number, Unavailable>()
@@ -108,7 +110,9 @@ export async function findRanges(
         starts.set(partition, hasResetPolicy ? offset : nearest)
         if (offset >= begin && offset <= end) continue
         const side = offset < begin ? 'before the start' : 'beyond the end'
-        warn(
+        // Offset 0 is how people ask for the oldest record.
+        const report = offset > 0n && offset < begin && !hasResetPolicy ? noteSkipped : warn
+        report(
           `offset ${offset} is ${side} of partition ${partition} of ${topic}, which starts at ` +
             `${begin} and ends at ${end}${hasResetPolicy ? '' : `; starting at ${nearest}`}`,
         )
