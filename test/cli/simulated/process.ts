@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { vi } from 'vitest'
 import { readDuration } from '../../../src/base/duration.ts'
 import { wrapLines } from '../../../src/cli/output/prose.ts'
+import { runProgram } from '../../../src/cli/program/program.ts'
 import { findRoute } from '../../../src/cli/program/route.ts'
 import { exitCodeOf, type Machine, type Signal } from '../../../src/cli/run/machine.ts'
 import { runTool } from '../../../src/cli/run/run-tool.ts'
@@ -34,6 +35,9 @@ const toChunks = (bytes: Buffer): Piece[] =>
   Array.from({ length: Math.ceil(bytes.length / chunkBytes) }, (_, index) =>
     bytes.subarray(index * chunkBytes, (index + 1) * chunkBytes),
   )
+
+/** Jackdaw's own commands that need no more than a connection to the brokers. */
+const clientCommands = ['apply', 'copy', 'export', 'find', 'redrive']
 
 class Exit extends Error {}
 
@@ -164,6 +168,8 @@ export class Process extends SimMachine {
       return runTool(await load(), machine)
     }
     const route = await findRoute(machine)
+    if (route.kind === 'program' && clientCommands.includes(argv[0]!))
+      process.exit(await runProgram(machine))
     if (route.kind !== 'tool') throw new Error(`jackdaw ${argv[0]} needs real processes`)
     return runTool(route.tool, route.machine, route)
   }
