@@ -25,9 +25,11 @@ export interface ExportedTopics {
   readonly names: readonly string[]
   /** False if no registry stores its schemas in this cluster. */
   readonly mayHaveOwnSchemas: boolean
+  /** Receives the topics that may have schemas which couldn't be read. */
+  readonly onUnread: (topics: readonly string[], gap: Gap) => void
 }
 
-type UnreadConfigs = Gap & { readonly topic: string; readonly part: 'configs' }
+type Unread = Gap & { readonly topic: string; readonly part: 'configs' | 'schemas' }
 
 interface ExportScope {
   /** Also export broker and group configs, quotas, ACLs and user names. */
@@ -39,25 +41,31 @@ interface ExportScope {
 export async function exportCluster(
   cluster: Cluster,
   { includesSettings, format, readSchemas }: ExportScope,
-): Promise<{ text: string; missing: UnreadConfigs[]; hidesTopics: boolean }> {
+): Promise<{ text: string; missing: Unread[]; hidesTopics: boolean }> {
   const listed = await listTopics(cluster)
   const names = listed
     .filter(({ name, isInternal }) => !isInternal && !name.startsWith('__'))
     .map(({ name }) => name)
     .filter((name) => name !== schemaTopicName && !isJournal(name))
     .sort()
-  const missing: UnreadConfigs[] = []
+  const missing: Unread[] = []
   const now = await readTopics(cluster, names, [], (topic, error) =>
     missing.push({ topic, part: 'configs', ...toGap(error) }),
   )
   const hasOwnSchemas = listed.some(({ name }) => name === schemaTopicName)
   const hidesTopics = !hasOwnSchemas && (await isHidden(cluster, schemaTopicName))
-  const schemas = await readSchemas({ names, mayHaveOwnSchemas: hasOwnSchemas || hidesTopics })
+  const schemas = await readSchemas({
+    names,
+    mayHaveOwnSchemas: hasOwnSchemas || hidesTopics,
+    onUnread(topics, gap) {
+      for (const topic of topics) missing.push({ topic, part: 'schemas', ...gap })
+    },
+  })
   const topics = Object.fromEntries(
     names.map((name) => [name, { ...entryOf(now.get(name)!), ...schemas.get(name) }]),
   )
   const settings = includesSettings ? settingsContent(await settingsOf(cluster)) : {}
-  // `apply` refuses this field, so an incomplete file can't reset the configs that it lacks.
+  // `apply` refuses this field, so an incomplete file can't pass for a complete one.
   const content = { topics, ...settings, ...(missing.length > 0 && { missing }) }
   const text = format === 'json' ? `${formatJson(content)}\n` : stringify(content, { lineWidth: 0 })
   return { text, missing, hidesTopics }

@@ -41,7 +41,7 @@ test('export does the same if the registry of SCHEMA_REGISTRY_URL answers 401', 
   const variable = `SCHEMA_REGISTRY_URL=http://127.0.0.1:${server.port}`
   expect(await user.sh(`${variable} jackdaw export --bootstrap-server ${address}`)).toEqual({
     code: 1,
-    stdout: expect.stringContaining('orders:'),
+    stdout: expect.stringMatching(/orders:.*missing:.*part: schemas\s+reason: denied/s),
     stderr: expect.stringMatching(/schemas of orders.*requires authentication/),
   })
 })

@@ -2,18 +2,18 @@
 
 import { UserError } from '../../../base/user-error.ts'
 import type { Cluster } from '../../../client/cluster.ts'
+import { type Gap, toGap } from '../../../client/unavailable.ts'
 import type { ConnectOptions } from '../../../inspect/connect-options.ts'
 import { type ExportedTopics, exportCluster } from '../../../operations/export/export.ts'
 import { readTopicSchemas, type TopicSchemas } from '../../../operations/export/export-schemas.ts'
-import { isErrorIn, KafkaError } from '../../../protocol/errors.ts'
+import { KafkaError } from '../../../protocol/errors.ts'
 import { RegistryError } from '../../../registry/client/registry-error.ts'
 import { withReadOnlyCluster } from '../../connect/cluster.ts'
 import { withRegistryOf } from '../../connect/cluster-registry.ts'
 import { isOfThisMachine, isRegistryNamed } from '../../connect/find-registry.ts'
 import type { TargetOptions } from '../../connect/target.ts'
 import { warnAboutData } from '../../output/data-warning.ts'
-import { type Missing, reportMissing, toMissing } from '../../output/gaps.ts'
-import { printWarning } from '../../output/messages.ts'
+import { reportMissing } from '../../output/gaps.ts'
 import type { Context } from '../../run/context.ts'
 
 export interface ExportOptions extends ConnectOptions {
@@ -26,42 +26,37 @@ export interface ExportOptions extends ConnectOptions {
 
 const command = 'jackdaw export'
 
-const hiddenByRegistry = new KafkaError(
-  'TOPIC_AUTHORIZATION_FAILED',
-  "the schema registry's user may neither read nor write the topic",
-)
+const hiddenByRegistry: Gap = {
+  reason: 'denied',
+  brokers: [],
+  message: "the schema registry's user may neither read nor write the topic",
+}
 
 export async function exportTopics(context: Context, options: ExportOptions): Promise<number> {
   const { machine } = context
   return withReadOnlyCluster(machine, options, async (cluster) => {
-    const unread: Missing[] = []
-    const onHidden = (topics: readonly string[], error: KafkaError) => {
-      for (const topic of topics) unread.push(toMissing({ topic, part: 'schemas' }, error))
-    }
     const { text, missing, hidesTopics } = await exportCluster(cluster, {
       includesSettings: options.all ?? false,
       format: options.json ? 'json' : 'yaml',
-      readSchemas: (topics) => readSchemas(cluster, { ...topics, options, context, onHidden }),
+      readSchemas: (topics) => readSchemas(cluster, { ...topics, options, context }),
     })
     machine.stdout.write(text)
     if (hidesTopics) {
       warnAboutData(machine, command, 'only the topics that this user may describe were exported')
     }
-    return reportMissing(machine, command, [...missing, ...unread])
+    return reportMissing(machine, command, missing)
   })
 }
 
 interface Exported extends ExportedTopics {
   readonly options: TargetOptions
   readonly context: Context
-  /** Receives the topics whose schemas the registry may have left out. */
-  readonly onHidden: (topics: readonly string[], error: KafkaError) => void
 }
 
 /** By topic. Topics without a schema are missing. */
 async function readSchemas(
   cluster: Cluster,
-  { names, mayHaveOwnSchemas, options, context, onHidden }: Exported,
+  { names, mayHaveOwnSchemas, options, context, onUnread }: Exported,
 ): Promise<ReadonlyMap<string, TopicSchemas>> {
   const { registry: address } = options
   const { machine } = context
@@ -72,21 +67,19 @@ async function readSchemas(
       if (registry === null) return new Map()
       const schemas = await readTopicSchemas(registry, names)
       const others = names.filter((name) => !schemas.has(name))
-      onHidden(await registry.listHiddenTopics(others), hiddenByRegistry)
+      onUnread(await registry.listHiddenTopics(others), hiddenByRegistry)
       return schemas
     })
   } catch (error) {
-    // Only who names a registry relies on it.
     const isForeseen = error instanceof UserError || error instanceof KafkaError
+    // With --registry, the schemas are what the user has asked for, so no file is written.
     if (address !== undefined || !isForeseen) throw error
-    if (isRefusal(error))
-      onHidden(names, new KafkaError('TOPIC_AUTHORIZATION_FAILED', error.message))
-    else printWarning(machine, `exported without schemas: ${error.message}`)
+    onUnread(names, error instanceof KafkaError ? toGap(error) : toRegistryGap(error))
     return new Map()
   }
 }
 
-const isRefusal = (error: Error): boolean =>
-  error instanceof KafkaError
-    ? isErrorIn(error.error, 'denied')
-    : error instanceof RegistryError && (error.status === 401 || error.status === 403)
+function toRegistryGap(error: UserError): Gap {
+  const isDenied = error instanceof RegistryError && (error.status === 401 || error.status === 403)
+  return { reason: isDenied ? 'denied' : 'failed', brokers: [], message: error.message }
+}
