@@ -70,6 +70,7 @@ export async function drawBalance(
       const log = sourceLogs.get(partition)!
       const found = findRemainders({
         selected,
+        newlyLost: topic.newlyLost.filter((range) => range.partition === partition),
         stableEnd: bounds.log.end,
         logStart: log.start,
         present: presentOffsets(journals, topic.link, partition),

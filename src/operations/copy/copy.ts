@@ -34,7 +34,7 @@ import { planSettings } from './settings.ts'
 import { isSameCluster, type Side, type Sides } from './sides.ts'
 import { refusalOfTransactions, transactionalIdPrefix } from './step-writer.ts'
 import { setTopicConfigs } from './topic-configs.ts'
-import { allTopics, hasRecords, oneTopic, planTopic, type TopicPlan } from './topics.ts'
+import { allTopics, hasSteps, oneTopic, planTopic, type TopicPlan } from './topics.ts'
 import { type Interruption, type ReadyTopic, transfer, waitingFor } from './transfer.ts'
 
 export type CopyOptions = {
@@ -180,7 +180,7 @@ async function plan(job: Job): Promise<Omit<Overview, 'schemas'>> {
 }
 
 const writesJournal = ({ options }: Job, topics: readonly TopicPlan[]): boolean =>
-  hasRecords(topics) ||
+  topics.some(hasSteps) ||
   (options.again === true && topics.some(({ target }) => target.existing !== null))
 
 /** The permissions that this run and the next one need in the target once the topics exist. */
@@ -272,7 +272,7 @@ async function executePlan(job: Job, overview: Overview): Promise<boolean> {
     if (!interruption.isRequested && !(await applyChange(change, job))) isComplete = false
   }
   // A copy into the same topic may have brought records that this one had planned.
-  await journals.target.catchUp(hasRecords(topics) ? waitingFor(sides.target, shared) : null)
+  await journals.target.catchUp(topics.some(hasSteps) ? waitingFor(sides.target, shared) : null)
   if (!interruption.isRequested) return reportBalance(job, overview, topics, isComplete)
   reporter.warn(`stopped; run the same command${again ? ' without --again' : ''} to resume`)
   return false
@@ -290,8 +290,9 @@ async function reportBalance(
   const { source, target } = sides
   const { remainders, notes } = await drawBalance(sides, journals, topics)
   if (notes.length > 0) reporter.info(...notes)
-  if (remainders.length > 0) {
-    reporter.warn(`the copy in ${target.name} is incomplete:`, ...remainders)
+  const lacking = [...remainders, ...overview.settings.refused]
+  if (lacking.length > 0) {
+    reporter.warn(`the copy in ${target.name} is incomplete:`, ...lacking)
     return false
   }
   if (!isComplete || isSample || notes.length > 0) return isComplete

@@ -119,7 +119,7 @@ export class Copied {
   readonly written: Range[] = []
   /** The offset after the last copied record, if a marker is still to follow. Else null. */
   markerFrom: bigint | null = null
-  /** Offsets that the source deleted during a run. */
+  /** Offsets that the source deleted before a run could read them. */
   readonly lost: Range[] = []
   /** The offset that each leader epoch must still reach, unless the log was rolled back. */
   readonly sourceEpochs = new Map<number, bigint>()

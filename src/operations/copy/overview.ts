@@ -76,7 +76,14 @@ function changeLines(
 const describeChanges = (topic: string, configs: Readonly<Record<string, string>>): string[] =>
   Object.keys(configs).length === 0 ? [] : [`set ${configsText(configs)} for ${topic}`]
 
-function topicLines({ origin, name, records, target, isContinued }: TopicPlan): string[] {
+function topicLines({
+  origin,
+  name,
+  records,
+  target,
+  isContinued,
+  newlyLost,
+}: TopicPlan): string[] {
   const { existing, partitions, replicationFactor, settings, changes, offsets } = target
   const lines: string[] = []
   if (existing === null) {
@@ -90,6 +97,7 @@ function topicLines({ origin, name, records, target, isContinued }: TopicPlan): 
     lines.push(`add ${plural(partitions - existing.partitions.length, 'partition')} to ${name}`)
   }
   lines.push(...describeChanges(name, changes))
+  if (newlyLost.length > 0) lines.push(`note in ${journalTopic} which records of ${name} are lost`)
   if (records.ranges.length === 0) return lines
   const text = planText(records, { partitions: origin.partitions.length, isContinued })
   const after = offsets > 0n && !isContinued ? '; they are appended after its existing records' : ''

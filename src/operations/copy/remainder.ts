@@ -11,6 +11,8 @@ export type Remainder = { readonly cause: Cause; readonly ranges: readonly Range
 export type Account = {
   /** Up to the high watermark at the start of the run. */
   readonly selected: Range
+  /** What the source deleted between the last run and this one. */
+  readonly newlyLost: readonly Range[]
   /** The last stable offset at the start of the run. */
   readonly stableEnd: bigint
   /** The log start offset after the run. */
@@ -22,8 +24,8 @@ export type Account = {
 }
 
 export function findRemainders(account: Account): Remainder[] {
-  const { selected, stableEnd, logStart, present, expired } = account
-  const missing = without(selected, present)
+  const { selected, newlyLost, stableEnd, logStart, present, expired } = account
+  const missing = [...newlyLost, selected].flatMap((range) => without(range, present))
   const remainders: Remainder[] = [
     { cause: 'deleted in source', ranges: intersect(missing, { start: 0n, end: logStart }) },
     { cause: 'not copied', ranges: intersect(missing, { start: logStart, end: stableEnd }) },

@@ -25,6 +25,8 @@ export type SettingsPlan = {
   readonly needs: readonly Need[]
   /** What cannot be copied, and why. Not yet safe for a terminal. */
   readonly leftOut: readonly string[]
+  /** The part of `leftOut` that the source has and the target refuses, which fails the copy. */
+  readonly refused: readonly string[]
 }
 
 export type SettingsOptions = {
@@ -50,6 +52,7 @@ class Planner implements SettingsPlan {
   readonly changes: SettingChange[] = []
   readonly needs: Need[] = []
   readonly leftOut: string[] = []
+  readonly refused: string[] = []
   readonly #source: Side
   readonly #target: Side
 
@@ -63,7 +66,7 @@ class Planner implements SettingsPlan {
     const { cluster } = this.#target
     const all = await this.#ask(what, this.#source, readGroupConfigs(this.#source.cluster, groups))
     if (!all?.size) return
-    const now = await this.#ask(what, this.#target, readGroupConfigs(cluster, [...all.keys()]))
+    const now = await this.#askTarget(what, readGroupConfigs(cluster, [...all.keys()]))
     if (now === undefined) return
     for (const [name, wanted] of all) {
       const change = configChange(
@@ -79,7 +82,7 @@ class Planner implements SettingsPlan {
     const { cluster } = this.#target
     const all = await this.#ask('the quotas', this.#source, readQuotas(this.#source.cluster))
     if (!all?.length) return
-    const present = await this.#ask('the quotas', this.#target, readQuotas(cluster))
+    const present = await this.#askTarget('the quotas', readQuotas(cluster))
     if (present === undefined) return
     for (const wanted of all)
       await this.#add(quotaText(wanted), quotaChange(cluster, { wanted, present }), {
@@ -116,10 +119,17 @@ class Planner implements SettingsPlan {
     planned: Promise<SettingChange | null>,
     resource: Omit<Need, 'operation'>,
   ): Promise<void> {
-    const change = await this.#ask(what, this.#target, planned)
+    const change = await this.#askTarget(what, planned)
     if (!change) return
     this.changes.push(change)
     this.needs.push({ ...resource, operation: 'ALTER_CONFIGS' })
+  }
+
+  /** Asks the target about something that can't be copied without its answer. */
+  async #askTarget<T>(what: string, answer: Promise<T>): Promise<T | undefined> {
+    const value = await this.#ask(what, this.#target, answer)
+    if (value === undefined) this.refused.push(this.leftOut.at(-1)!)
+    return value
   }
 
   /** Undefined if the cluster refuses. The rest is copied all the same. */

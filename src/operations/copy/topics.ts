@@ -43,6 +43,8 @@ export type TopicPlan = {
   readonly isContinued: boolean
   /** The source has deleted records that no copy brought. */
   readonly hasMissed: boolean
+  /** Those that no run has reported as lost. This one fails, and notes them in the journal. */
+  readonly newlyLost: readonly CopyRange[]
   /** A warning may have several lines. */
   readonly warnings: readonly string[]
 }
@@ -87,6 +89,10 @@ export async function oneTopic({ cluster, name }: Side, topic: string): Promise<
 export const hasRecords = (topics: readonly TopicPlan[]): boolean =>
   topics.some(({ records }) => records.ranges.length > 0)
 
+/** Whether the journal gets steps for the topic. */
+export const hasSteps = ({ records, newlyLost }: TopicPlan): boolean =>
+  records.ranges.length + newlyLost.length > 0
+
 export async function planTopic(
   sides: Sides,
   journals: Journals,
@@ -126,6 +132,7 @@ export async function planTopic(
     target,
     isContinued,
     hasMissed: false,
+    newlyLost: [],
     warnings: [],
   }
   const warnings = [...(await checkRetention(sides, plan, options)), ...target.warnings]
@@ -138,13 +145,13 @@ export async function planTopic(
     }
     return { ...plan, warnings }
   }
-  const missed = warnAboutDeleted(journals, link, plan, slice)
+  const { missed, newlyLost } = findDeleted(journals, link, plan, options)
   warnings.push(
     ...checkOrder(journals, link, plan),
-    ...missed,
+    ...warnAboutDeleted(origin, missed),
     ...warnAboutTombstones(journals, link, plan, toEffective(sourceConfigs?.[0] ?? []), now),
   )
-  return { ...plan, hasMissed: missed.length > 0, warnings }
+  return { ...plan, hasMissed: missed > 0n, newlyLost, warnings }
 }
 
 /** Whether the target has records of a deleted topic that had the name of the source. */
@@ -182,23 +189,29 @@ function checkOrder(
 }
 
 /** Finds records that no copy can bring any more. */
-function warnAboutDeleted(
+function findDeleted(
   journals: Journals,
   link: Link,
   { origin, bounds }: TopicPlan,
-  { from, last }: Slice,
-): string[] {
-  if (from !== undefined || last !== undefined) return []
-  const deleted = offsetsIn(
-    bounds.flatMap(({ partition, log }) => {
-      const { read, lost } = journals.target.copied(link, partition)
-      const gone = { start: read[0]?.start ?? log.start, end: log.start }
-      return union(lost, without(gone, presentOffsets(journals, link, partition)))
-    }),
-  )
-  if (deleted === 0n) return []
+  { slice: { from, to, last }, isSample }: TopicOptions,
+): { missed: bigint; newlyLost: CopyRange[] } {
+  if (from !== undefined || last !== undefined) return { missed: 0n, newlyLost: [] }
+  const noted = bounds.flatMap(({ partition }) => journals.target.copied(link, partition).lost)
+  const gaps = bounds.flatMap(({ topic, partition, log }) => {
+    const { read, lost } = journals.target.copied(link, partition)
+    const gone = { start: read[0]?.start ?? log.start, end: log.start }
+    const known = union(lost, presentOffsets(journals, link, partition))
+    return without(gone, known).map((range) => ({ topic, partition, ...range }))
+  })
+  // The gap may lie after --to, and Kafka Streams purges the records that it has processed.
+  const mayHaveGaps = isSample || to !== undefined || origin.name.endsWith('-repartition')
+  return { missed: offsetsIn([...noted, ...gaps]), newlyLost: mayHaveGaps ? [] : gaps }
+}
+
+function warnAboutDeleted({ name }: TopicDescription, missed: bigint): string[] {
+  if (missed === 0n) return []
   return [
-    `the source has deleted up to ${plural(deleted, 'record')} of ${origin.name} that were not copied`,
+    `the source has deleted up to ${plural(missed, 'record')} of ${name} that were not copied`,
   ]
 }
 

@@ -18,7 +18,7 @@ import type { CopyReporter } from './reporter.ts'
 import { toResult } from './reporter.ts'
 import type { Side, Sides } from './sides.ts'
 import { StepWriter } from './step-writer.ts'
-import type { TopicPlan } from './topics.ts'
+import { hasSteps, type TopicPlan } from './topics.ts'
 
 /** Lets the caller stop a copy: set `isRequested`, then call `wake` to end a wait for records. */
 export type Interruption = { isRequested: boolean; wake: () => void }
@@ -53,7 +53,7 @@ export async function transfer(
   if (again) {
     for (const topic of topics) if (topic.target.existing !== null) await forget(topic, options)
   }
-  const left = topics.filter(({ records }) => records.ranges.length > 0)
+  const left = topics.filter(hasSteps)
   if (left.length === 0) return true
   // The ends of the ranges are known by now, so this has every record in them that is a copy.
   await journals.source.catchUp(waitingFor(sides.source, options))
@@ -117,7 +117,7 @@ export function waitingFor(
 
 /** If the copy ends early, reports the remaining offsets. */
 async function copyTopic(
-  { origin, copy, link, bounds }: ReadyTopic,
+  { origin, copy, link, bounds, newlyLost }: ReadyTopic,
   writer: StepWriter,
   options: TransferOptions,
 ): Promise<void> {
@@ -125,6 +125,7 @@ async function copyTopic(
   const startedAt = clock.monotonic()
   // Another copy may have gone on since the plan.
   const ranges = findMissingRanges(bounds, (partition) => presentOffsets(journals, link, partition))
+  for (const { partition, start, end } of newlyLost) writer.noteLost(partition, { start, end })
   const ids = options.ids.get(origin.name) ?? null
   const consumer = openConsumer(sides.source.cluster, 'none')
   consumer.bind(origin.name, origin.topicId)

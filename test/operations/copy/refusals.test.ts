@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest'
 import { alterClientQuotas } from '../../../src/client/admin/quotas.ts'
 import { createPartitions } from '../../../src/client/admin/topics.ts'
-import { readQuotas } from '../../../src/operations/cluster-settings.ts'
+import { configChange, readQuotas } from '../../../src/operations/cluster-settings.ts'
 import { countOffsetsBefore } from '../../../src/operations/copy/plan.ts'
 import { journalTopic } from '../../../src/operations/journal-topic.ts'
 import { createPartitions as createPartitionsApi } from '../../../src/protocol/apis/create-partitions.ts'
@@ -345,7 +345,8 @@ test('--again forgets an earlier copy even if no record is selected', () =>
 
 test.each<['source' | 'target', string, skipped: number, isComplete: boolean, string]>([
   ['source', 'DescribeClientQuotas', 0, true, 'the quotas: old returned an error: refused'],
-  ['target', 'DescribeClientQuotas', 0, true, 'the quotas: new returned an error: refused'],
+  ['target', 'DescribeClientQuotas', 0, false, 'the quotas: new returned an error: refused'],
+  ['target', 'AlterClientQuotas', 0, false, 'ann: new returned an error: refused'],
   ['target', 'AlterClientQuotas', 1, false, 'warning: new rejected'],
 ])(
   'a copy brings everything but the quotas if the %s refuses %s',
@@ -360,6 +361,38 @@ test.each<['source' | 'target', string, skipped: number, isComplete: boolean, st
       expect(await target.readCommits('g')).toMatchObject([{ offset: 1n }])
     }),
 )
+
+test('each copy fails while the target refuses a group config, unless groups are left out', () =>
+  play(
+    async ({ source, target, copy, output }) => {
+      const wanted = new Map([['consumer.session.timeout.ms', '50000']])
+      const group = { type: 'group', name: 'g' } as const
+      await (await configChange(source.cluster, group, { wanted, present: undefined }))!.apply()
+      await source.wait()
+      for (const _run of ['first', 'second']) {
+        expect(await copy({ one: null })).toBe(false)
+        expect(output.at(-1)).toMatch(
+          /is incomplete:\nthe configs of group g: new returned an error/,
+        )
+      }
+      expect(await target.readValues('t')).toEqual(['a', 'b'])
+      expect(await copy({ one: null, groups: false })).toBe(true)
+    },
+    {
+      target: {
+        'group.consumer.session.timeout.ms': '45000',
+        'group.consumer.max.session.timeout.ms': '45000',
+      },
+    },
+  ))
+
+test('a copy without anything else to copy fails if the target refuses a quota', () =>
+  play(async ({ source, target, copy }) => {
+    expect(await copy({ one: null, groups: false })).toBe(true)
+    await addQuota(source)
+    fail(target, 'AlterClientQuotas', 'CLUSTER_AUTHORIZATION_FAILED')
+    expect(await copy({ one: null, groups: false, yes: false })).toBe(false)
+  }))
 
 test.each(['DescribeClientQuotas', 'DescribeAcls'])(
   "a timeout of %s stops the copy, because it isn't a refusal",

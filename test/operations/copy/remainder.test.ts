@@ -4,6 +4,7 @@ import { findExpired, findRemainders } from '../../../src/operations/copy/remain
 const range = (start: number, end: number) => ({ start: BigInt(start), end: BigInt(end) })
 const complete = {
   selected: range(0, 100),
+  newlyLost: [],
   stableEnd: 100n,
   logStart: 0n,
   present: [range(0, 100)],
@@ -17,6 +18,7 @@ test.each([
   ['records outside the slice', { selected: range(90, 100), present: [range(90, 100)] }, ''],
   ['an open transaction', { stableEnd: 10n, present: [range(0, 10)] }, 'open transaction 10-100'],
   ['a deletion during the run', { logStart: 60n, present: [range(60, 100)] }, 'deleted in source 0-60'],
+  ['a deletion between two runs', { selected: range(60, 100), logStart: 60n, newlyLost: [range(40, 60)], present: [range(0, 50), range(60, 100)] }, 'deleted in source 50-60'],
   ['a rejected record', { present: [range(0, 40)] }, 'not copied 40-100'],
   ['retention in the target', { logStart: 10n, expired: [range(0, 30)] }, 'deleted in target 10-30'],
   ['retention on both sides', { logStart: 30n, expired: [range(0, 30)] }, ''],
