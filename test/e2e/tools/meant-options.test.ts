@@ -242,7 +242,7 @@ test.skipIf(!hasTerminals).each([
   expect((await atTerminal(session, `jackdaw topics describe ${name}`)).text).toContain(line)
 })
 
-test("copying a group's offsets only warns if they can't be from this cluster", async () => {
+test("copying a group's offsets is refused if they can't be from this cluster", async () => {
   await succeed('jackdaw consume notes -e --group old && jackdaw produce extra x')
   await succeed('jackdaw groups reset old --to-current --dry-run --export > own.csv')
   const copy = (file: string) =>
@@ -253,7 +253,10 @@ test("copying a group's offsets only warns if they can't be from this cluster", 
     stderr: expect.stringContaining("notes-0, which you didn't name"),
   })
   writeFileSync(join(session.folder, 'far.csv'), 'notes,0,500\n')
-  expect((await copy('far.csv')).stderr).toContain('from another cluster')
+  expect(await copy('far.csv')).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining('from another cluster'),
+  })
 })
 
 test('doctor takes -b', async () => {

@@ -1,3 +1,5 @@
+import { getOrCreate } from '../../../base/get-or-create.ts'
+import { keyOf } from '../../../client/topic-partition.ts'
 import { illegalArgument, javaError, runtimeError } from '../../../compat/exceptions.ts'
 import { isJavaInteger, isJavaLong } from '../../../compat/java/numbers.ts'
 import type { Exception, ToolError } from '../../../compat/tool-error.ts'
@@ -55,7 +57,7 @@ export function readLong({ rows, fault }: Table): PlannedOffset[] {
  * Kafka's reader takes an empty number for 0, and reads a file whose first row is wrong as if it
  * had a group column, which hides the mistake.
  */
-export function ensureNumbers(table: ReturnType<typeof readTable>, group: string): void {
+export function ensureNumbers(table: Sheet, group: string): void {
   const { rows, form } = table
   if (rows.length === 0 && table.fault === null) throw illegalArgument('the file has no offsets')
   const problem = form === null ? explainFirstRow(rows) : null
@@ -75,6 +77,8 @@ export function ensureNumbers(table: ReturnType<typeof readTable>, group: string
 /** For a table without a usable header. Null if its first row is meant as an offset. */
 function explainFirstRow([first, ...others]: readonly Row[]): string | null {
   if (first === undefined) return null
+  if ([first, ...others].every(({ cells }) => cells.length < 2))
+    return `"${first.cells[0]}" has no columns; separate topic,partition,offset with commas`
   const filled = first.cells.filter((cell) => cell.trim() !== '')
   const numbers = filled.filter(isNumber).length
   if (numbers > 1) return null
@@ -150,22 +154,31 @@ export type Table = {
   /** Why the rows after these could not be read. */
   readonly fault: ToolError | null
 }
+export type Sheet = Table & {
+  /** Null without a header. */
+  readonly form: 'short' | 'long' | null
+  /** A script for Kafka's tool has given a file without a header, which is read as that tool does. */
+  readonly followsKafka: boolean
+}
 
 /**
  * Reads a CSV file of Kafka's tool or of a spreadsheet. Spreadsheets may separate cells with
  * semicolons or tabs, add empty cells at the end, and have a header row.
  */
-export function readTable(file: string): Table & { readonly form: 'short' | 'long' | null } {
+export function readTable(file: string, { isForKafka = false } = {}): Sheet {
   // Excel may begin a file with a line that names the separator. The first row shows it anyway.
   const text = file.replace(/^sep=[,;\t]/i, '')
-  const { rows, fault } = csvRows(text, separatorOf(text))
-  const columns = rows.length === 0 ? null : namedColumns(rows[0]!)
-  if (columns === null) return { rows: rows.map(withoutFilling), fault, form: null }
-  refuseOtherTarget(rows, columns)
+  const read = (trims: boolean) => csvRows(text, separatorOf(text), trims)
+  const table = read(true)
+  const columns = table.rows.length === 0 ? null : namedColumns(table.rows[0]!)
+  const followsKafka = isForKafka && columns === null
+  const { rows, fault } = followsKafka ? read(false) : table
+  if (columns === null) return { rows: rows.map(withoutFilling), fault, form: null, followsKafka }
+  refuseUnread(rows, columns)
   const chosen = rows.slice(1).map(({ cells, line }) => {
     return { cells: columns.map((column) => cells[column] ?? ''), line }
   })
-  return { rows: chosen, fault, form: columns.length === 3 ? 'short' : 'long' }
+  return { rows: chosen, fault, form: columns.length === 3 ? 'short' : 'long', followsKafka }
 }
 
 const separators = [',', ';', '\t'] as const
@@ -192,8 +205,10 @@ const names = {
 
 type Found = { readonly name: string; readonly columns: readonly number[] }
 
+const toWord = (name: string): string => name.toLowerCase().replace(/[^a-z]/g, '')
+
 function findColumns({ cells }: Row): Found[] {
-  const words = cells.map((cell) => cell.toLowerCase().replace(/[^a-z]/g, ''))
+  const words = cells.map(toWord)
   return Object.entries<readonly string[]>(names).map(([name, known]) => ({
     name,
     columns: words.flatMap((word, column) => (known.includes(word) ? [column] : [])),
@@ -214,22 +229,40 @@ const isNumber = (cell: string): boolean => /^\s*[+-]?\d[\d.,]*\s*$/.test(cell)
 const nameColumns = ({ cells }: Row, columns: readonly number[]): string =>
   columns.map((column) => `"${cells[column]!.trim()}"`).join(' and ')
 
-/** Beside a column such as `target_offset`, the one that would be read has the old offsets. */
-function refuseOtherTarget([header, ...rows]: readonly Row[], columns: readonly number[]): void {
-  const other = header!.cells.findIndex((name, column) => {
-    const words = name.replace(/(?<=[a-z])(?=[A-Z])|[^A-Za-z]+/g, ' ')
-    // Such a column is the target even with words like `earliest`.
-    const isNamed = /^(target|new|desired|to)offsets?$/i.test(name.replace(/[^a-z]/gi, ''))
-    if (isNamed && !columns.includes(column)) return rows.some(({ cells }) => cells[column]?.trim())
-    const isTarget = /\b(offset)?(target|new|reset|desired)(to|offset)?\b/i.test(words)
-    if (!isTarget || /\blag\b/i.test(words) || columns.includes(column)) return false
-    return rows.some(({ cells }) => isNumber(cells[column] ?? ''))
-  })
-  if (other < 0) return
-  const both = nameColumns(header!, [columns.at(-1)!, other])
-  throw illegalArgument(
-    `line ${header!.line}: both ${both} may have the new offsets; keep one of them, and name it "offset"`,
-  )
+/** The other columns of Kafka's and Jackdaw's reports. Any other may be the one that was meant. */
+const reportColumns =
+  /^(leaderepoch|log(start|end)offset|(offset)?lag|timelagms|(consumer|client)id|host|note|metadata)$/
+
+function refuseUnread([header, ...rows]: readonly Row[], columns: readonly number[]): void {
+  const isUnread = (cell: string, column: number) =>
+    cell.trim() !== '' &&
+    !columns.includes(column) &&
+    !reportColumns.test(toWord(header!.cells[column] ?? ''))
+  for (const { cells, line } of rows) {
+    const column = cells.findIndex(isUnread)
+    if (column < 0) continue
+    const name = header!.cells[column] ? nameColumns(header!, [column]) : column + 1
+    throw illegalArgument(
+      `line ${line}: "${cells[column]}" in column ${name} would be ignored; if it's a group or a new offset, make that the only "group" or "offset" column, or else remove it`,
+    )
+  }
+}
+
+/** `plan` has an entry for each row of the table. In Kafka's tool, the last one wins. */
+export function refuseConflicts(
+  { rows, followsKafka }: Sheet,
+  plan: readonly PlannedOffset[],
+  group: string,
+): void {
+  const firsts = new Map<string, number>()
+  for (const [index, row] of followsKafka ? [] : plan.entries()) {
+    if (row.group !== group) continue
+    const first = getOrCreate(firsts, keyOf(row), () => index)
+    if (plan[first]!.offset === row.offset) continue
+    throw illegalArgument(
+      `line ${rows[index]!.line}: ${keyOf(row)} has the offset ${row.offset} here, but ${plan[first]!.offset} in line ${rows[first]!.line}; keep one`,
+    )
+  }
 }
 
 function withoutFilling({ cells, line }: Row): Row {
@@ -241,9 +274,9 @@ function withoutFilling({ cells, line }: Row): Row {
 /**
  * Splits CSV into rows and cells. Quotes may enclose separators and line breaks, and two quotes
  * stand for one. Empty lines are skipped. If a row cannot be read, the result has the rows before
- * it and the fault.
+ * it and the fault. `trims` removes the blanks around a cell without quotes.
  */
-export function csvRows(text: string, separator: Separator = ','): Table {
+export function csvRows(text: string, separator: Separator = ',', trims = false): Table {
   const rows: Row[] = []
   const cell = new RegExp(
     `(?:"((?:[^"]|"")*)" *|((?!")[^${separator}\\r\\n]*))(${separator}|\\r\\n|\\n|\\r|$)`,
@@ -268,7 +301,7 @@ export function csvRows(text: string, separator: Separator = ','): Table {
     }
     const [all, protectedText, plain = '', ending] = match
     nextLine += all.match(/\r\n|\n|\r/g)?.length ?? 0
-    cells.push(protectedText?.replaceAll('""', '"') ?? plain)
+    cells.push(protectedText?.replaceAll('""', '"') ?? (trims ? plain.trim() : plain))
     if (ending !== separator) end()
     else if (cell.lastIndex === text.length) cells.push('')
   }

@@ -1,6 +1,7 @@
 import { repeated } from '../../../base/repeated.ts'
 import { keyOf, type TopicPartition } from '../../../client/topic-partition.ts'
 import { illegalArgument, javaError } from '../../../compat/exceptions.ts'
+import { ToolError } from '../../../compat/tool-error.ts'
 import type { Committed } from '../../../inspect/lag/rows.ts'
 import { javaHashMapOrder, topicPartitionHash } from '../../../protocol/java-hash-map.ts'
 import type { Options } from '../../options/options.ts'
@@ -100,9 +101,35 @@ function ensureOnce<T extends TopicPartition>(named: readonly T[], text: (at: T)
   )
 }
 
-/** Moves offsets outside the log to its nearer end, with a warning. */
-export async function moveWithinBounds(wanted: readonly Target[], scene: Scene): Promise<Target[]> {
+/**
+ * For a file. Retention explains an offset before the start of a log, but not one beyond its end,
+ * which would skip all its records.
+ */
+export function refuseBeyondEnd(
+  wanted: readonly Target[],
+  { starts, ends }: Record<'starts' | 'ends', ReadonlyMap<string, bigint>>,
+): void {
+  for (const target of wanted) {
+    const name = keyOf(target)
+    const end = ends.get(name)
+    if (end === undefined || target.offset <= end || starts.get(name) === end) continue
+    throw new ToolError(
+      `the file has the offset ${target.offset} for ${name}, which ends at ${end}, so nothing was changed`,
+      {
+        hint: `Offsets from another cluster don't match copied records. "jackdaw copy" translates them.`,
+      },
+    )
+  }
+}
+
+/** Moves offsets outside the log to its nearer end, with a warning, unless `check` throws. */
+export async function moveWithinBounds(
+  wanted: readonly Target[],
+  scene: Scene,
+  check?: typeof refuseBeyondEnd,
+): Promise<Target[]> {
   const [starts, ends] = [await scene.earliest(wanted), await scene.latest(wanted)]
+  check?.(wanted, { starts, ends })
   return wanted.map((target) => {
     const name = keyOf(target)
     const [start, end] = [starts.get(name), ends.get(name)]

@@ -6,12 +6,13 @@ import { ToolError } from '../../../compat/tool-error.ts'
 import { readOffsets } from '../../../inspect/lag/offsets.ts'
 import { parseNamedFile, unreadableFile } from '../../connect/settings/file.ts'
 import { type Run, readCommittedOffsets } from '../../groups/requests.ts'
-import { readShort, readTable } from '../../groups/reset/csv.ts'
+import { readShort, readTable, refuseConflicts } from '../../groups/reset/csv.ts'
 import { namedPartitions } from '../../groups/reset/partitions.ts'
 import { commit } from '../../groups/reset/reset.ts'
-import { inKafkasOrder, type Target } from '../../groups/reset/scenarios.ts'
+import { inKafkasOrder, refuseBeyondEnd, type Target } from '../../groups/reset/scenarios.ts'
 import { resetTime } from '../../groups/reset/time.ts'
 import type { Options } from '../../options/options.ts'
+import { isKafkaScript } from '../../run/audience.ts'
 import type { StreamsApplicationResetOption } from './declaration.ts'
 
 /** In the order in which Kafka's tool compares them. */
@@ -116,20 +117,29 @@ async function chooseTargets(
     })
   }
   if (options.has('from-file')) {
-    const plan = readPlan(options.text('from-file')!, partitions)
+    const isForKafka = isKafkaScript(machine)
+    const plan = readPlan(options.text('from-file')!, partitions, isForKafka)
+    const wanted = each((key) => plan.get(key)!)
+    if (!isForKafka) refuseBeyondEnd(wanted, { starts, ends })
     return each((key) => withinLog(key, plan.get(key)!))
   }
   return each((key) => starts.get(key)!)
 }
 
 /** The file must have an offset for each of these partitions, and for no other. */
-function readPlan(path: string, partitions: readonly TopicPartition[]): Map<string, bigint> {
+function readPlan(
+  path: string,
+  partitions: readonly TopicPartition[],
+  isForKafka: boolean,
+): Map<string, bigint> {
   const parse = (text: string) => {
-    const rows = readShort(readTable(text), '')
+    const table = readTable(text, { isForKafka })
+    const rows = readShort(table, '')
     if (rows instanceof ToolError || rows.length === 0) {
       const fault = 'Reset plan CSV file is not following the format `TOPIC,PARTITION,OFFSET`.'
       throw javaError('java.text.ParseException', fault)
     }
+    refuseConflicts(table, rows, '')
     const plan = new Map(rows.map((row) => [keyOf(row), row.offset]))
     const keys = new Set(partitions.map(keyOf))
     const missing = [...keys].find((key) => !plan.has(key))
