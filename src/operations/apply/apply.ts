@@ -26,7 +26,7 @@ import { withOwnRegistry } from '../../registry/server/own-registry.ts'
 import { quoteRemedies, readDataAbsences } from '../absences.ts'
 import { isJournal } from '../journal-topic.ts'
 import { execute } from './carry-out.ts'
-import { judge } from './check.ts'
+import { checkEmptyConfigs, judge } from './check.ts'
 import { encodeRecords, type PartSchemas } from './encode-records.ts'
 import { listExpiredSeeds } from './expired-seeds.ts'
 import { MadeTopics } from './made-topics.ts'
@@ -188,6 +188,10 @@ export async function planApply(
   })
   const { faults: refusals, created } = await judge(cluster, changes)
   if (refusals.length > 0) throw errorOf(refusals)
+  const unknown = topics.flatMap((topic) =>
+    checkEmptyConfigs(topic, (now.get(topic.name) ?? created.get(topic.name))?.configs),
+  )
+  if (unknown.length > 0) throw errorOf(unknown)
   const time = host.clock.now()
   const expired = await listExpiredSeeds(cluster, changes, { created, existing: now, now: time })
   // A test's cluster usually ends before its fixtures expire.

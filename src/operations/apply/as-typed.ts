@@ -31,6 +31,8 @@ export function keepAsTyped(document: Document): void {
       const records = keys[0] === 'topics' ? findRecordsKey(ancestors) : -1
       if (value === null) {
         if (records >= 0 && /^(Null|NULL)$/.test(source)) scalar.value = source
+        // Null stands for everybody there, which an unset variable of a template must not mean.
+        if (keys[0] === 'quotas' && keys.length > 1 && source === '') scalar.value = source
       } else if (records < 0) {
         if (String(value) !== source && !configName.test(keys.at(-1) ?? '')) scalar.value = source
       } else scalar.value = retypeInRecord(value, source, keys.slice(records + 1))

@@ -10,6 +10,7 @@ import {
   type NewTopic,
 } from '../../client/admin/topics.ts'
 import type { Cluster } from '../../client/cluster.ts'
+import { topicConfigs } from '../../protocol/configs/topic.ts'
 import type { KafkaError } from '../../protocol/errors.ts'
 import { type Change, recordFaults } from './plan.ts'
 import type { Fault, WantedTopic } from './topic-file.ts'
@@ -69,6 +70,22 @@ export async function judge(cluster: Cluster, changes: readonly Change[]): Promi
     if (!result.ok) refuse(byName.get(name)!, result.error)
   }
   return { faults, created }
+}
+
+/**
+ * No request carries an empty value unless the config is set, so the cluster never checks its name.
+ * `reported` has the configs that it lists for the topic.
+ */
+export function checkEmptyConfigs(
+  { name, configs }: WantedTopic,
+  reported: ReadonlyMap<string, unknown> | undefined,
+): Fault[] {
+  return [...configs].flatMap(([config, { value, path }]) => {
+    if (value !== null || Object.hasOwn(topicConfigs, config) || reported?.has(config)) return []
+    const meant = findMeantEntry(config, value)
+    const advice = meant === null ? "if it's a topic, indent it less" : `did you mean "${meant}"?`
+    return { path, message: `topic ${name}: Unknown topic config name: ${config}; ${advice}` }
+  })
 }
 
 export function newTopic({ name, partitions, replicas, configs }: WantedTopic): NewTopic {

@@ -111,6 +111,8 @@ function quotaOf(item: Content, path: Path, { fault }: Faults): EntityQuotas | n
     )
     return null
   }
+  for (const type of types.filter((name) => item[name] === ''))
+    fault([...path, type], `"${type}" is empty; give it a value, or write null for the default`)
   const quotas = Object.entries(item).filter(([name]) => !(types as string[]).includes(name))
   for (const [name, value] of quotas) {
     if (!['number', 'bigint'].includes(typeof value))

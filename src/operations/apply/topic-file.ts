@@ -16,17 +16,20 @@ import {
   LineCounter,
   parseAllDocuments,
   parseDocument,
+  type YAMLError,
 } from 'yaml'
 import { expandConfigDuration } from '../../base/duration.ts'
 import { nearest } from '../../base/nearest.ts'
 import { ClusterError } from '../../cluster/brokers.ts'
 import { readTextFile } from '../../host/files.ts'
 import { findMeantConfig } from '../../protocol/configs/meant-config.ts'
+import { topicConfigs } from '../../protocol/configs/topic.ts'
 import { topicNameFault } from '../../protocol/names.ts'
 import { readRecordJson, type WrittenRecord } from '../../record-json/record-json.ts'
 import type { SchemaType } from '../../schemas/format.ts'
 import { findAliasFault } from './aliases.ts'
 import { formatJson, isTypedNumber, keepAsTyped } from './as-typed.ts'
+import { findBareKeys } from './bare-keys.ts'
 import { findJsonComment } from './json-comments.ts'
 import {
   type ClusterSettings,
@@ -134,10 +137,10 @@ export function parseTopicFile(text: string, name: string): TopicFile {
   const read = isManifest || documents.length === 1 ? documents : [parseDocument(text, options)]
   const comment = findJsonComment(text, documents)
   if (comment !== null) throw errorAt([comment])
-  const errors = read.flatMap((document) => document.errors)
-  if (errors.length > 0) {
-    throw errorAt(errors.map(({ pos, message }) => ({ offset: pos[0], message })))
-  }
+  const errors = read.flatMap((document) => document.errors.map(describeSyntaxError))
+  if (errors.length > 0) throw errorAt(errors)
+  const bareKeys = read.flatMap((document) => findBareKeys(document, { isManifest }))
+  if (bareKeys.length > 0) throw errorAt(bareKeys)
   const aliasFault = findAliasFault(read)
   if (aliasFault !== null) throw errorAt([aliasFault])
   const locate = (path: Path) =>
@@ -155,6 +158,14 @@ export function parseTopicFile(text: string, name: string): TopicFile {
     throw errorOf([...reader.faults, ...topics.flatMap(misspeltConfigs)])
   return { topics, settings, errorOf }
 }
+
+const describeSyntaxError = ({ code, pos, message }: YAMLError) => ({
+  offset: pos[0],
+  message:
+    code === 'MULTIPLE_DOCS'
+      ? 'a second document begins here, but the file takes one document, with one "topics" key'
+      : message,
+})
 
 /** `findAliasFault` replaces the library's limit, which counts aliases instead of their size. */
 function contentOf(
@@ -206,6 +217,10 @@ const topicKeys: { readonly [name: string]: Key } = {
   valueSchema: 'schema',
   keySchema: 'keySchema',
 }
+
+/** Whether a line with this key and a number, or with nothing, may belong to the topic above it. */
+const isSettingName = (name: string): boolean =>
+  ['partitions', 'replicas'].includes(topicKeys[name] ?? '') || Object.hasOwn(topicConfigs, name)
 
 /** The keys under which a file has the text of a schema. */
 export const schemaKeys: { readonly [key: string]: SchemaType } = {
@@ -329,6 +344,10 @@ class Reader {
     const invalid = topicNameFault(name)
     if (invalid !== null) this.#fault(path, invalid)
     if (given === null || isNumber(given)) {
+      if (path[0] === 'topics' && isSettingName(name)) {
+        const advice = `indent it under its topic, or write "${name}: {}" for a topic of that name`
+        this.#fault(path, `"${name}" is a setting of a topic; ${advice}`)
+      }
       const partitions = given === null ? null : this.#count(given, path, 'partitions')
       const nothing = { replicas: null, configs: new Map(), records: [], schemas: {} }
       return { name, path, partitions, ...nothing }

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { checkEmptyConfigs } from '../../../src/operations/apply/check.ts'
 import { planOf, type TopicNow } from '../../../src/operations/apply/plan.ts'
 import { parseTopicFile } from '../../../src/operations/apply/topic-file.ts'
 import { planReplicationFactors } from '../../../src/operations/replicas.ts'
@@ -145,4 +146,10 @@ test('new replicas go to the brokers with the fewest, and the last replicas are 
     [2, 3],
   ])
   expect(replicasFor(1)).toEqual([[1]])
+})
+
+test('an empty value may have a name that only the cluster knows', () => {
+  const [topic] = parseTopicFile('topics: {t: {config: {vendor.tier: }}}', 'f').topics
+  expect(checkEmptyConfigs(topic!, new Map([['vendor.tier', 'false']]))).toEqual([])
+  expect(checkEmptyConfigs(topic!, new Map())).toHaveLength(1)
 })

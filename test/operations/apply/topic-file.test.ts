@@ -431,3 +431,45 @@ test.each([
   const [record] = parseTopicFile(text, 'f').topics[0]!.records
   expect(JSON.parse(record!.json).value).toEqual(value)
 })
+
+const bare = 'is a key without a value; write "name: value"'
+const manifest = (metadata: string, spec: string) =>
+  `kind: KafkaTopic\nmetadata: {name: t, ${metadata}}\nspec: ${spec}`
+
+// biome-ignore format: one row per line
+test.each([
+  ['topics:\n  t: {config: {cleanup.policy=compact}}', `f:2: "cleanup.policy=compact" ${bare}`],
+  ['topics:\n  t: {config: {retention.ms: 604,800,000}}', `f:2: "800" ${bare}`],
+  ['topics:\n  t:\n    records:\n    - value: {id:1}', `f:4: "id:1" ${bare}`],
+  ['topics: [{name: t, partitions}]', `f:1: "partitions" ${bare}`],
+  ['topics: {topics: {partitions}}', `f:1: "partitions" ${bare}`],
+  ['topics:\nquotas: [{user, producer_byte_rate: 1}]', `f:2: "user" ${bare}`],
+  [manifest('', '{config: {cleanup.policy=compact}}'), `f:3: "cleanup.policy=compact" ${bare}`],
+  ['topics:\n  t:\n  partitions: 3', 'f:3: "partitions" is a setting of a topic; indent it under its topic, or write "partitions: {}"'],
+  ['topics:\n  t:\n  replicationFactor:', 'f:3: "replicationFactor" is a setting of a topic'],
+  ['topics:\n  t:\n  min.insync.replicas: 2', 'f:3: "min.insync.replicas" is a setting of a topic'],
+  ['topics:\nquotas:\n- user:\n  producer_byte_rate: 1', 'f:3: "user" is empty; give it a value, or write null for the default'],
+  ['topics:\nquotas: [{user: ann, client-id: , producer_byte_rate: 1}]', 'f:2: "client-id" is empty'],
+  ['topics: [a]\n---\ntopics: [b]', 'f:2: a second document begins here, but the file takes one document, with one "topics" key'],
+])('%j would be misread, and is refused', (text, message) => {
+  expect(() => parseTopicFile(text, 'f')).toThrow(message)
+})
+
+test.each([
+  ['topics: {a, b}', 'a b'],
+  ['topics:\n  users: 3\n  groups:\n  config: 2\n  records: 2', 'users groups config records'],
+  ['topics: [partitions, {name: retention.ms}]', 'partitions retention.ms'],
+  ['topics:\n  partitions: {}\n  retention.ms: {partitions: 1}', 'partitions retention.ms'],
+  ['topics:\n  t: {config: {cleanup.policy: "compact,delete", retention.ms: }}\nquotas:', 't'],
+  [`${manifest('labels: {a=b}, annotations: {c}', '')}\nstatus: {d}`, 't'],
+  ['kind: KafkaTopic\nmetadata: {name: partitions}', 'partitions'],
+])('%j has the topics %s', (text, names) => {
+  expect(parse(text).map(({ name }) => name)).toEqual(names.split(' '))
+})
+
+test('an empty value in braces is a tombstone, and a written null is the default of a quota', () => {
+  const quotas = '[{user: null, request_percentage: 1}, {client-id: ~, request_percentage: 1}]'
+  const file = parseTopicFile(`topics: {t: {records: [{key: a, value: }]}}\nquotas: ${quotas}`, 'f')
+  expect(file.topics[0]!.records[0]!.json).toBe('{"key":"a","value":null}')
+  expect(file.settings.quotas.flatMap(({ entity }) => [...entity.values()])).toEqual([null, null])
+})
