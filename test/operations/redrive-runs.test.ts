@@ -360,6 +360,7 @@ redriveTest(
     const end = await kafka.begin(journal, { key: key!, value: '?' })
     await kafka.begin('dlt', { value: 'hidden' }, 'service')
     expect(await run({ isDryRun: true })).toEqual({
+      heldBack: 1,
       sentEarlier: 1,
       warnings: [containing('hides up to 1 dead letter'), containing('still open')],
     })

@@ -31,7 +31,14 @@ import {
 } from './letters.ts'
 import { attachOriginals } from './originals.ts'
 import { isDenied, isWriteDenied, refuseWrite, requiring } from './permission.ts'
-import { findTargetName, type Route, Router, type Routing, type Shipment } from './router.ts'
+import {
+  findTargetName,
+  type Refusal,
+  type Route,
+  Router,
+  type Routing,
+  type Shipment,
+} from './router.ts'
 import { Summary } from './summary.ts'
 import { checkTargets, TopicRecreated } from './targets.ts'
 import { type Receipt, RedriveWriter, transactionTimeoutMs } from './writer.ts'
@@ -48,7 +55,8 @@ export type Selection = {
   /** The dead letter's timestamp, in milliseconds. `to` is exclusive. */
   readonly from?: number | undefined
   readonly to?: number | undefined
-  readonly matches?: ((record: RecordView) => Promise<boolean>) | undefined
+  /** Returns a refusal for a record that it can't check. */
+  readonly matches?: ((record: RecordView) => Promise<boolean | Refusal>) | undefined
 }
 
 export type RedriveRequest = Routing &
@@ -204,10 +212,11 @@ class Redrive {
     const { topic } = this.#request
     const hidden = await requiring(`READ on ${topic}`, findHiddenRanges(this.#cluster, topic))
     if (hidden.length === 0) return
+    this.#summary.heldBack = Number(offsetsIn(hidden))
     const places = hidden.map(({ partition, start }) => `${partition}:${start}`).join(', ')
     this.#options.reporter?.warn(
       `an open transaction in ${topic} (at ${places}) hides up to ` +
-        `${plural(Number(offsetsIn(hidden)), 'dead letter')}, including any committed ones behind it`,
+        `${plural(this.#summary.heldBack, 'dead letter')}, including any committed ones behind it`,
       'They are left out. Run the command again when the transaction has ended.',
     )
   }
@@ -246,7 +255,9 @@ class Redrive {
       summary.addEarlier(letter)
       this.#options.onSettled?.(letter)
     }
-    const letters = await this.#select(chunk)
+    const letters = await this.#select(chunk, (letter, refusal) =>
+      summary.add(letter, findTargetName(letter, this.#request), refusal),
+    )
     const isPaced = rate !== undefined && this.#writer !== null
     const step = isPaced ? Math.ceil((rate * paceMs) / 1000) : chunkRecordsMax
     for (let start = 0; start < letters.length; start += step) {
@@ -292,7 +303,10 @@ class Redrive {
   }
 
   /** The selected letters that haven't been sent back. */
-  async #select(chunk: readonly Letter[]): Promise<Letter[]> {
+  async #select(
+    chunk: readonly Letter[],
+    onRefused?: (letter: Letter, refusal: Refusal) => void,
+  ): Promise<Letter[]> {
     const {
       from = Number.NEGATIVE_INFINITY,
       to = Number.POSITIVE_INFINITY,
@@ -316,7 +330,11 @@ class Redrive {
     const letters = await attachOriginals(this.#cluster, candidates)
     if (matches === undefined) return letters
     const selected: Letter[] = []
-    for (const letter of letters) if (await matches(viewLetter(letter))) selected.push(letter)
+    for (const letter of letters) {
+      const answer = await matches(viewLetter(letter))
+      if (answer === true) selected.push(letter)
+      else if (answer !== false) onRefused?.(letter, answer)
+    }
     return selected
   }
 

@@ -45,6 +45,7 @@ export type Refusal = {
     | 'no-key'
     | 'newer-value'
     | 'too-large'
+    | 'undecoded'
   readonly message: string
 }
 

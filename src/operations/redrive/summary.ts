@@ -37,6 +37,8 @@ const failedGroupsMax = 1000
 export class Summary {
   /** All dead letters that were read, whether they were selected or not. */
   total = 0
+  /** An upper bound for those that an open transaction kept from being read. */
+  heldBack = 0
   sentEarlier = 0
   /** Those that have reached the limit of attempts. */
   skipped = 0

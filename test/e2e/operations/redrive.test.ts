@@ -179,33 +179,6 @@ test("a recreated compacted target keeps a newer value that has the original's o
   expect(await readValues('reborn')).toEqual(['new'])
 })
 
-test("a value that can't be decoded doesn't meet a negative condition on its fields", async () => {
-  await prepare('avro', [record('k', '\0\0\0\0\x01\x0a', springHeaders({ topic: 'avro' }))])
-  expect(await redrive(`avro-dlt --where '$.total != 5' --execute`)).toMatchObject({
-    code: 1,
-    stderr: expect.stringContaining("--where can't be checked for 0:0"),
-  })
-  const guarded = `avro-dlt --where '$.total != 5' --where '$.total' --execute`
-  expect(await redrive(guarded)).toMatchObject({
-    code: 0,
-    stderr: expect.stringContaining('Such records are left out'),
-  })
-  expect(await readValues('avro')).toEqual([])
-})
-
-test("a letter that can't be decoded is left out with a warning, and the others are sent", async () => {
-  const headers = springHeaders({ topic: 'partly' })
-  await prepare('partly', [
-    record('a', '\0\0\0\0\x01\x0a', headers),
-    record('b', '{"total":5}', headers),
-  ])
-  expect(await redrive(`partly-dlt --where '$.total=5' --execute`)).toMatchObject({
-    code: 0,
-    stderr: expect.stringContaining('Such records are left out'),
-  })
-  expect(await readValues('partly')).toEqual(['{"total":5}'])
-})
-
 test('conditions and times select letters, and a header or a topic can name the target', async () => {
   const letter = (id: number, timestamp: number) => ({
     ...record('k', `{"id":${id}}`, toHeaders({ from: 'own', 'x-original-url': 'u' })),

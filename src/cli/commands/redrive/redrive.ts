@@ -1,6 +1,5 @@
 /** `jackdaw redrive`: sends dead letters back to their original topics. */
 
-import { UserError } from '../../../base/user-error.ts'
 import { refused } from '../../../compat/tool-error.ts'
 import type { ConnectOptions } from '../../../inspect/connect-options.ts'
 import { PatternGuard } from '../../../inspect/messages/pattern-guard.ts'
@@ -133,7 +132,6 @@ async function parseConditions(
     ((readsFields || fields.includes('value')) && !schema && framedPartOf(cursor, 'value') !== null)
   const decoder = await openDecoder(options, machine, (reason) => reporter.warn(reason))
   const meetsAll = joinConditions(conditions)
-  let hasWarned = false
   return async (record) => {
     const decoded = await decoder.decode(record)
     const failure = decoder.findFailure?.(decoded)
@@ -143,17 +141,6 @@ async function parseConditions(
     if (isMatch === null || signal.aborted) return false
     if (typeof isMatch === 'boolean') return isMatch
     if (isMatch.problem !== 'undecoded') throw stopAt(toUnsearched(record, isMatch))
-    const { topic, partition, leaderEpoch, cursor } = decoded
-    const bytes = { topic, partition, leaderEpoch, cursor, valueFormat: 'bytes' }
-    const problem = `--where can't be checked for ${partition}:${cursor.offset()}, because its value can't be decoded`
-    // Bytes have no fields, so they would meet every condition with != or !~.
-    if (await guard.test(meetsAll, bytes, signal)) {
-      throw new UserError(
-        `${problem}\nSet --registry, or add --where '$.FIELD' to leave out such records.`,
-      )
-    }
-    if (!hasWarned) reporter.warn(`${problem}. Such records are left out; check --registry.`)
-    hasWarned = true
-    return false
+    return { kind: 'undecoded', message: "the value can't be decoded to check --where" }
   }
 }

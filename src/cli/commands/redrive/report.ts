@@ -54,6 +54,7 @@ export function formatJson(report: Report): string {
       otherGroups: findOtherGroups(report, topic),
     })),
     refused: refusals,
+    heldBack: summary.heldBack,
     ...{ differing, unverified, duplicates, foundInTarget, maybeRepeated },
     ...{ unnoted, aborted, uncertain, unwritable: [...summary.unwritable] },
     error,
@@ -124,11 +125,14 @@ function describeReaders(report: Report, topic: string): string | false {
   return `${topic} is ${also}read by ${joinWords(names)}, which will get these records again.`
 }
 
-function listProblems({ refusals, withoutHeaders }: Summary): (string | false)[] {
+function listProblems({ refusals, withoutHeaders, heldBack }: Summary): (string | false)[] {
   return [
+    heldBack > 0 && `An open transaction holds back up to ${plural(heldBack, 'dead letter')}.`,
     withoutHeaders > 0 && describeMissingHeaders(withoutHeaders),
     ...refusals.map(describeRefusal),
     refusals.some(({ kind }) => kind === 'no-origin') &&
       'Use --topic-header NAME or --send-to TOPIC to say where they belong.',
+    refusals.some(({ kind }) => kind === 'undecoded') &&
+      `Set --registry, or add --where 'value~^[{]' to leave out such records.`,
   ]
 }
