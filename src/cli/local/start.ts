@@ -123,6 +123,9 @@ export async function startAndAnnounce(
   const ids = brokersNamed(all, named)
   const ports = port === undefined ? undefined : [portOf(port, all.length)]
   const warn = (message: string) => machine.stderr.write(`jackdaw: ${message}\n`)
+  const mayIgnoreOverrides =
+    override.length > 0 &&
+    (await import('./running-overrides.ts')).checkOverrides(context, override, { all, ids })
   const before = new Set<number>()
   for (const { id, state } of statusOf(host, home)) {
     if (state === 'running' || state === 'paused') before.add(id)
@@ -160,7 +163,7 @@ export async function startAndAnnounce(
         'run "jackdaw stop", then "jackdaw start --registry"',
     )
   }
-  if (override.length > 0 && brokerProcesses.every(({ id }) => before.has(id))) {
+  if (mayIgnoreOverrides) {
     warn('--override only takes effect when a broker starts; run "jackdaw stop" first')
   }
   const secured = replacesListeners(findOverrides(host, home, ids[0]!))

@@ -2,6 +2,7 @@
  * What a broker runs with: its file, and its overrides. Every start records those in a run file,
  * which the broker reads. A lasting home's end when it stops, and a temporary cluster's stay.
  */
+import { ownConfigs, withDefaults } from '../../broker/configs/jackdaw-configs.ts'
 import {
   loginFileOverride,
   type OverridesRecord,
@@ -17,7 +18,7 @@ import { type BrokerProcess, type ClusterHost, runningProcess } from '../brokers
 import { type Home, statusFilePath } from '../home.ts'
 import { readWritten, type Settings } from './file.ts'
 
-export { loginFileOverride, parseOverrides }
+export { loginFileOverride, ownConfigs, parseOverrides }
 
 /** As name=value. The last one of a name counts. */
 export type Overrides = readonly string[]
@@ -82,6 +83,18 @@ export const readSettings = (
   id: number,
   overrides: Overrides = readKeptOverrides(home, id) ?? [],
 ): Settings => new Map([...readWritten(host, home, id), ...parseOverrides(overrides)])
+
+/** What a broker has started with, whatever its file says now. Null if its overrides are unknown. */
+export function readRunningSettings(
+  host: DiskHost,
+  home: Home,
+  broker: BrokerProcess,
+): Settings | null {
+  const overrides = readRunningOverrides(home, broker)
+  if (overrides === null) return null
+  const applied = readRecord(home, broker.id)?.applied ?? readWritten(host, home, broker.id)
+  return withDefaults(new Map([...applied, ...parseOverrides(overrides)]))
+}
 
 export const formatOverrides = (settings: Iterable<readonly [string, string]>): Overrides =>
   [...settings].map(([name, value]) => `${name}=${value}`)
