@@ -13,9 +13,9 @@ beforeEach(() => {
 })
 afterEach(() => session.end())
 
-async function run(line: string) {
+async function run(line: string, code = 0) {
   const said = await session.sh(line)
-  expect(said, line).toMatchObject({ code: 0 })
+  expect(said, line).toMatchObject({ code })
   return said
 }
 
@@ -44,7 +44,10 @@ test.each([
   await run(`jackdaw start --override log.dirs=$JACKDAW_HOME/data/1,${disk} &&
     jackdaw topics create t -p 2 && jackdaw stop && rm home/data/1/meta.properties ${disk}/meta.properties &&
     ${plantKafka} && ${damage}`)
-  const { stderr } = await run(`${asUser} jackdaw reset --yes; code=$?; rmdir closed; exit $code`)
+  const { stderr } = await run(
+    `${asUser} jackdaw reset --yes; code=$?; rmdir closed; exit $code`,
+    1,
+  )
   expect(stderr).toContain(`records remain in ${disk}`)
   expect(stderr.includes('/closed/data/1 (permission denied)')).toBe(damage.includes('closed'))
   expect(readdirSync(session.home, { recursive: true }).sort()).toEqual([
@@ -77,6 +80,7 @@ test.runIf(canBeDenied).each(['0', '300'])(
     await run(`${startWithSecond} && chmod ${mode} home/data/1b`)
     const { stdout, stderr } = await run(
       `${asUser} jackdaw reset --yes; code=$?; chmod 700 home/data/1b; exit $code`,
+      1,
     )
     expect(stdout).toBe(`removed the cluster in ${session.home}\n`)
     expect(stderr).toMatch(/records may remain in \S+data\/1b \(permission denied\)/)
@@ -127,8 +131,9 @@ test("reset keeps the logs behind a link that it shares with a cluster whose fil
 })
 
 test("reset names a copy's own records, not its original's, if the copy's file can't be read", async () => {
-  const { stderr } = await run(`jackdaw start --home first --override log.dirs=$PWD/first/extra &&
+  await run(`jackdaw start --home first --override log.dirs=$PWD/first/extra &&
     jackdaw produce t a --home first && jackdaw stop --home first && cp -a first home &&
-    ${addBadEscape} && jackdaw reset --yes`)
+    ${addBadEscape}`)
+  const { stderr } = await run('jackdaw reset --yes', 1)
   expect(stderr).toContain(`records remain in ${realpathSync(session.home)}/extra\n`)
 })

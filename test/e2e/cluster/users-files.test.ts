@@ -213,14 +213,15 @@ test("reset refuses a Kafka user's directory, even if it has partitions", async 
 })
 
 test('reset clears damaged log directories of any name, and names one outside the directory', async () => {
-  const { run, home, disk } = openSession()
+  const { run, sh, home, disk } = openSession()
   await run(`jackdaw start --override log.dirs=${home}/data/a,${home}/data/b/c,${disk} &&
     jackdaw topics create t -p 6 && jackdaw stop`)
   for (const path of ['a/meta.properties', 'a/__cluster_metadata-0', 'b/c/meta.properties'])
     rmSync(join(home, 'data', path), { recursive: true })
   rmSync(join(home, 'broker-1.properties'))
   const outside = listAll(disk)
-  expect(await run('jackdaw reset --yes')).toMatchObject({
+  expect(await sh('jackdaw reset --yes')).toMatchObject({
+    code: 1,
     stdout: `removed the cluster in ${home}, except for the records outside it\n`,
     stderr: expect.stringContaining(`jackdaw reset: records remain in ${disk}\n`),
   })
@@ -286,11 +287,12 @@ test.each([
   { link: 'data/1', remains: '' },
   { link: 'data/1/t-0', remains: '' },
 ])('reset removes only a link at $link, and says where the records remain', async (row) => {
-  const { run, home, disk } = openSession()
+  const { run, sh, home, disk } = openSession()
   const link = join(home, row.link)
   await run(`jackdaw produce t a && jackdaw stop && mv ${link} disk && ln -s ${disk} ${link}`)
   const before = listAll(disk)
-  const { stdout, stderr } = await run('jackdaw reset --yes')
+  const { code, stdout, stderr } = await sh('jackdaw reset --yes')
+  expect(code).toBe(1)
   expect(stderr).toContain(`jackdaw reset: records remain in ${disk}${row.remains}\n`)
   expect(stdout).toContain('except for the records outside it')
   expect([listAll(home), listAll(disk)]).toEqual([[], before])

@@ -46,8 +46,8 @@ const coordinator = () =>
 
 /** Null while the group has no coordinator. */
 const history = async (): Promise<Told | null> => {
-  const { code, stdout } = await session.sh('consumer-groups --history --group g --output json')
-  return code === 0 ? JSON.parse(stdout) : null
+  const { stdout } = await session.sh('consumer-groups --history --group g --output json')
+  return stdout === '' ? null : JSON.parse(stdout)
 }
 
 const joined = ({ groups }: Told) =>
@@ -81,6 +81,7 @@ test('the history of a group survives a change of its coordinator and killed bro
   })
 
   const text = await session.sh('consumer-groups --history --group g')
+  expect(text.code).toBe(1)
   expect(text.stderr).toContain(`Broker ${before} is unreachable: the events that it recorded`)
   expect(text.stdout).toMatch(
     new RegExp(`taken over +- +broker ${after} coordinates it now; generation`),

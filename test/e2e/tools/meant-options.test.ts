@@ -191,7 +191,10 @@ test('topics alter sets and deletes configs, and changes nothing if one is refus
   expect(shrunk).toMatchObject({ code: 1, stdout: '' })
   expect((await describeTopic()).configs).toMatchObject(configs)
   const mistyped = await session.sh('jackdaw topics alter users --delete-config retention.mss')
-  expect(mistyped.stderr).toMatch(/retention.mss has no effect/)
+  expect(mistyped).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining('name: retention.mss'),
+  })
 })
 
 test.skipIf(!hasTerminals).each([

@@ -37,7 +37,7 @@ interface Wanted {
 }
 
 /** Makes all running brokers fail or delay certain requests or connections. */
-export async function fail(context: Context, options: FailOptions): Promise<void> {
+export async function fail(context: Context, options: FailOptions): Promise<number> {
   const { machine, host, home } = context
   const sockets = answeringBrokers(host, home).map(({ socket }) => socket)
   const keeping = options.end === true ? warnOfKeptFaults(context) : []
@@ -46,7 +46,8 @@ export async function fail(context: Context, options: FailOptions): Promise<void
     const count = await removeFaults(sockets)
     const where = keeping.length > 0 ? ' on the running brokers' : ''
     const outcome = count > 0 ? `Removed ${plural(count, 'fault')}` : 'No fault is active'
-    return announce({ machine }, `${outcome}${where}.`)
+    announce({ machine }, `${outcome}${where}.`)
+    return keeping.length > 0 ? 1 : 0
   }
   const isOfNetwork = options.cutOff !== undefined || options.slow !== undefined
   const id = uuidFrom(host.random)
@@ -56,6 +57,7 @@ export async function fail(context: Context, options: FailOptions): Promise<void
   let hits = 0
   for (const socket of sockets) hits += (await changeFaults(socket, changes)).get(id)?.hits ?? 0
   machine.stdout.write(completeAdvice(machine, `${describe(hits)}\n`))
+  return 0
 }
 
 async function removeFaults(sockets: readonly string[]): Promise<number> {

@@ -14,6 +14,7 @@ import { executionError, illegalArgument, wrapErrors } from '../../../compat/exc
 import { groupsInOrder } from '../../../compat/java/group-order.ts'
 import { scalaSetOrder } from '../../../compat/java/scala-set.ts'
 import type { ResourceType } from '../../../protocol/configs/resource-types.ts'
+import { topicConfigs } from '../../../protocol/configs/topic.ts'
 import { KafkaError } from '../../../protocol/errors.ts'
 import { javaHashMapOrder } from '../../../protocol/java-hash-map.ts'
 import { topicNameFault } from '../../../protocol/names.ts'
@@ -128,6 +129,20 @@ export async function listUnset(
   if (changes.removed.length === 0) return []
   const own = await readConfigs(cluster, { type, name, all: false })
   return changes.removed.filter((removed) => !own.some((config) => config.name === removed))
+}
+
+/** A broker accepts the deletion of any name. It may know more topic configs than Jackdaw does. */
+export async function refuseUnknownRemovals(
+  cluster: Cluster,
+  topic: string,
+  { removed }: Changes,
+): Promise<void> {
+  const doubtful = removed.filter((name) => !Object.hasOwn(topicConfigs, name))
+  if (doubtful.length === 0) return
+  const known = await describeResource(cluster, { type: 'topic', name: topic }, { timeoutMs })
+  const unknown =
+    known.ok && doubtful.find((name) => !known.value.some((config) => config.name === name))
+  if (unknown) throw illegalArgument(`Unknown topic config name: ${unknown}`)
 }
 
 export async function alterResource(

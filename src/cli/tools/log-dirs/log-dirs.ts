@@ -48,10 +48,10 @@ const act: Act<LogDirsOption> = async (run) => {
     stdout.write(`Received log directory information from brokers ${ids.join(',')}\n`)
   }
   await show(shown(found, topics, shows('layout', machine)), { form, machine })
-  for (const [id, sentence] of wanted.length === 0 ? offline : []) {
-    if (!brokers.includes(id))
-      warnAboutData(machine, presentation.name, `some directories are missing, because ${sentence}`)
-  }
+  const absent = wanted.length === 0 ? [...offline].filter(([id]) => !brokers.includes(id)) : []
+  for (const [, sentence] of absent)
+    warnAboutData(machine, presentation.name, `some directories are missing, because ${sentence}`)
+  return absent.length > 0 ? 1 : 0
 }
 
 export const tool = adminTool(logDirsDeclaration, {

@@ -5,7 +5,7 @@ import { isScreen } from '../../output/form.ts'
 import { announce } from '../../output/messages.ts'
 import type { Run } from '../../run/admin-tool.ts'
 import { buildChanges, describeChanges } from '../configs/changes.ts'
-import { alterResource, listUnset, readConfigs } from '../configs/resources.ts'
+import { alterResource, listUnset, refuseUnknownRemovals } from '../configs/resources.ts'
 import type { TopicsOption } from './declaration.ts'
 import { parseConfigLists } from './topic-options.ts'
 
@@ -13,22 +13,13 @@ import { parseConfigLists } from './topic-options.ts'
 export function prepareConfigChange(
   run: Run<TopicsOption>,
 ): (topics: readonly string[]) => Promise<void> {
-  const { options, cluster, presentation } = run
+  const { options, cluster } = run
   const pairs = parseConfigLists(options.all('config'))
   const changes = buildChanges(pairs, options.all('delete-config'))
   if (changes.set.size + changes.removed.length === 0)
     throw refused('--delete-config requires the name of a config')
   return async (topics) => {
-    if (changes.removed.length > 0) {
-      // A broker accepts the deletion of any name.
-      const known = await readConfigs(cluster, { type: 'topics', name: topics[0]!, all: true })
-      for (const name of changes.removed) {
-        if (!known.some((config) => config.name === name))
-          presentation.warn(
-            `--delete-config ${name} has no effect, because there is no such config`,
-          )
-      }
-    }
+    await refuseUnknownRemovals(cluster, topics[0]!, changes)
     const notes = isScreen(run.form, run.machine)
       ? await explainIgnored(cluster, 'topic', changes.set)
       : []

@@ -226,8 +226,8 @@ test('doctor names drifted settings, and the commands tell the truth about a pau
   await until('jackdaw doctor', (text) => !/retention|compacted/.test(text))
 
   await run('jackdaw topics create solo --replica-assignment 2; jackdaw fail Produce --hold')
-  expect(await run('jackdaw pause 2; jackdaw fail --end')).toContain(
-    'broker 2 is paused, and keeps its faults',
+  expect(await run('jackdaw pause 2; jackdaw fail --end || echo "code $?"')).toMatch(
+    /broker 2 is paused, and keeps its faults.*code 1/s,
   )
   const why = await until('jackdaw why solo', (text) => text.includes('no leader'))
   expect(why).not.toContain('jackdaw start')

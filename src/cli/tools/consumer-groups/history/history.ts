@@ -29,8 +29,9 @@ export async function history(run: Run): Promise<number> {
         })
       : groups.map((each) => sectionOf(each, request)).join('\n'),
   )
-  if (unreachable.length > 0) machine.stderr.write(`${unreachableText(unreachable)}\n`)
-  return 0
+  if (unreachable.length === 0) return 0
+  machine.stderr.write(`${unreachableText(unreachable)}\n`)
+  return 1
 }
 
 const unreachableText = (brokers: readonly number[]): string =>
