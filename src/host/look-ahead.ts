@@ -7,8 +7,6 @@ export const heldBytesMax = 64 * 1024 * 1024
 /** A stream such as `tail -f` never ends, so it's held only until it pauses, and not for long. */
 const quietMs = 500
 const holdMsMax = 3000
-/** Enough to read what a fast writer has ready, which is more than its pipe holds. */
-const arrivedMs = 100
 
 export type Head = {
   readonly chunks: readonly Uint8Array[]
@@ -55,17 +53,6 @@ export class LookAhead implements Input {
   async hold(bytesMax: number): Promise<Head> {
     if (this.#leftMs <= 0) this.#leftMs = holdMsMax
     await this.#wait(bytesMax, (bytes) => this.#keep(bytes), { needsChunk: true })
-    return { ...this.#state, chunks: [...this.#chunks] }
-  }
-
-  /** What has arrived, up to about this total. It only waits for the first chunk. */
-  async holdArrived(bytesMax: number): Promise<Head> {
-    if (!this.hasBytes) await this.hold(0)
-    const leftMs = this.#leftMs
-    this.#leftMs = arrivedMs
-    if (this.#readBytes < bytesMax)
-      await this.#wait(bytesMax, (bytes) => this.#keep(bytes), { needsChunk: false })
-    this.#leftMs = leftMs
     return { ...this.#state, chunks: [...this.#chunks] }
   }
 

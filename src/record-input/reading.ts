@@ -55,7 +55,8 @@ export function chooseReading(
   if (format === 'plain') return { ...stated, framing: 'lines' }
   if (format === 'jsonl' || format === 'kcat') refuseValueOption(options)
   if (sample.bytes.length === 0 && !sample.isComplete) return null
-  if (format === 'auto') onDoubt(adviseFallback(sample.bytes, key))
+  // No other format makes a record fit its schema.
+  if (format === 'auto' && !options.hasSchema) onDoubt(adviseFallback(sample.bytes, key))
   const isWhole = isKeyedFile(options, sample)
   if (isWhole === null) return null
   if (isWhole) return { ...stated, framing: 'whole', reason: 'content' }

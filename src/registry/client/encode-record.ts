@@ -100,7 +100,7 @@ const bareObject = {
 } as const
 
 export class RecordEncoder {
-  readonly #targets: { readonly [side in Side]: Target }
+  #targets: { readonly [side in Side]: Target }
   /**
    * Whether a record has named a schema that may be one of the unregistered ones. Otherwise, each
    * part for such a schema starts with a prefix, and its ID is all that is missing.
@@ -111,6 +111,11 @@ export class RecordEncoder {
   #converted: Side | undefined
 
   constructor(targets: { readonly [side in Side]: Target }) {
+    this.#targets = targets
+  }
+
+  /** Goes on with the same input, once its schemas have been registered. */
+  retarget(targets: { readonly [side in Side]: Target }): void {
     this.#targets = targets
   }
 

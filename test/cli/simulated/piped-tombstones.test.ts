@@ -69,65 +69,81 @@ test('each key whose last line is a tombstone loses its values, or is counted in
   expect(outcomes).toEqual(new Set(['warning', 'silence']))
 })
 
-test('a write that exits with 0 has lost nothing, however its input was timed', async () => {
-  const { shell, produce } = await startShell()
-  const oldTimestamp = 1_700_000_000_000
-  const outcomes = new Set<string>()
-  for (let seed = 1; seed <= 12; seed++) {
-    const random = new SeededRandom(seed)
-    const below = (limit: number) => Math.floor(random.number() * limit)
-    const placed = partitioners.map((): string[] => [])
-    for (const key of keys) placed[below(3)]?.push(`${key}:before`)
-    const oldShare = below(3) === 0 ? 0.1 : 0
-    const records = Array.from({ length: 2 + below(30) }, () => ({
-      key: keys[below(10)]!,
-      value: below(2) === 0 ? null : 'v',
-      ...(random.number() < oldShare && { timestamp: oldTimestamp }),
-    }))
-    const lines = records.map((record) => JSON.stringify(record))
-    const paused = lines.map((line, i) => `${i > 0 && below(5) === 0 ? '4s ' : ''}'${line}\\n'`)
-    const deleted = keys.filter((key) => records.findLast((r) => r.key === key)?.value === null)
-    const partitionCount = 2 + below(5)
-    await shell.run(`write f ${formatLines(lines)}`)
+test.each([
+  ['without', ''],
+  ['with', ' --schema v.avsc'],
+])(
+  'a write %s a schema that exits with 0 has lost nothing, however its input was timed',
+  async (_, schema) => {
+    const { shell, produce } = await startShell()
+    await shell.run(`write v.avsc '"string"'`)
+    const oldTimestamp = 1_700_000_000_000
+    const outcomes = new Set<string>()
+    for (let seed = 1; seed <= 12; seed++) {
+      const random = new SeededRandom(seed)
+      const below = (limit: number) => Math.floor(random.number() * limit)
+      const placed = partitioners.map((): string[] => [])
+      for (const key of keys) placed[below(3)]?.push(`${key}:before`)
+      const oldShare = below(3) === 0 ? 0.1 : 0
+      const records = Array.from({ length: 2 + below(30) }, () => ({
+        key: keys[below(10)]!,
+        value: below(2) === 0 ? null : 'v',
+        ...(random.number() < oldShare && { timestamp: oldTimestamp }),
+      }))
+      const lines = records.map((record) => JSON.stringify(record))
+      const paused = lines.map((line, i) => `${i > 0 && below(5) === 0 ? '4s ' : ''}'${line}\\n'`)
+      const deleted = keys.filter((key) => records.findLast((r) => r.key === key)?.value === null)
+      const partitionCount = 2 + below(5)
+      await shell.run(`write f ${formatLines(lines)}`)
 
-    for (const timing of ['file', 'fast', 'paused'] as const) {
-      const topic = `${timing}${seed}`
-      await shell.run(
-        `jackdaw topics create ${topic} -p ${partitionCount} -c cleanup.policy=compact,delete`,
-      )
-      for (const [i, some] of placed.entries())
-        await produce(topic, formatLines(some), `--command-property partitioner=${partitioners[i]}`)
-      const command = `jackdaw produce ${topic} --input jsonl`
-      const output = await shell.run(
-        {
-          file: `${command} < f`,
-          fast: `feed ${formatLines(lines)} | ${command}`,
-          paused: `feed ${paused.join(' ')} | ${command}`,
-        }[timing],
-      )
-      const hasFailed = output.at(-1)?.endsWith('[1]') ?? false
-      const hasOld = records.some(({ timestamp }) => timestamp !== undefined)
-      const context = [`seed ${seed}, ${timing}:`, ...paused, ...output].join('\n')
-      outcomes.add(`${timing} ${hasOld ? 'old' : 'current'} ${hasFailed ? 1 : 0}`)
-      if (timing !== 'paused' || hasOld) expect(hasFailed, context).toBe(hasOld)
-      if (hasFailed) continue
+      for (const timing of ['file', 'fast', 'paused'] as const) {
+        const topic = `${timing}${seed}`
+        await shell.run(
+          `jackdaw topics create ${topic} -p ${partitionCount} -c cleanup.policy=compact,delete`,
+        )
+        for (const [i, some] of placed.entries())
+          await produce(
+            topic,
+            formatLines(some),
+            `--command-property partitioner=${partitioners[i]}`,
+          )
+        const command = `jackdaw produce ${topic} --input jsonl${schema}`
+        const output = await shell.run(
+          {
+            file: `${command} < f`,
+            fast: `feed ${formatLines(lines)} | ${command}`,
+            paused: `feed ${paused.join(' ')} | ${command}`,
+          }[timing],
+        )
+        const hasFailed = output.at(-1)?.endsWith('[1]') ?? false
+        const hasOld = records.some(({ timestamp }) => timestamp !== undefined)
+        const context = [`seed ${seed}, ${timing}:`, ...paused, ...output].join('\n')
+        outcomes.add(`${timing} ${hasOld ? 'old' : 'current'} ${hasFailed ? 1 : 0}`)
+        if (timing !== 'paused' || hasOld) expect(hasFailed, context).toBe(hasOld)
+        if (hasFailed) continue
 
-      const stored = await shell.run(`jackdaw consume ${topic} -e -q -f '%k %p %S %T\\n'`)
-      const written = stored.map((line) => line.split(' ')).filter(([, , size]) => size !== '6')
-      expect(written, context).toHaveLength(records.length)
-      for (const [, , , time] of written)
-        expect(Number(time), context).toBeGreaterThan(oldTimestamp)
-      const values = await findValues(shell, topic)
-      for (const key of deleted) expect([...values.get(key)!], `${key}, ${context}`).toEqual([])
-      for (const key of keys) {
-        const partitions = new Set(written.filter(([k]) => k === key).map(([, at]) => at))
-        expect(partitions.size, `${key}, ${context}`).toBeLessThanOrEqual(1)
+        const stored = await shell.run(`jackdaw consume ${topic} -e -q -f '%k %p %S %T\\n'`)
+        const written = stored.map((line) => line.split(' ')).filter(([, , size]) => size !== '6')
+        expect(written, context).toHaveLength(records.length)
+        for (const [, , , time] of written)
+          expect(Number(time), context).toBeGreaterThan(oldTimestamp)
+        const values = await findValues(shell, topic)
+        for (const key of deleted) expect([...values.get(key)!], `${key}, ${context}`).toEqual([])
+        for (const key of keys) {
+          const partitions = new Set(written.filter(([k]) => k === key).map(([, at]) => at))
+          expect(partitions.size, `${key}, ${context}`).toBeLessThanOrEqual(1)
+        }
       }
     }
-  }
-  for (const outcome of ['file current 0', 'paused current 0', 'paused current 1', 'paused old 1'])
-    expect(outcomes).toContain(outcome)
-})
+    for (const outcome of [
+      'file current 0',
+      'paused current 0',
+      'paused current 1',
+      'paused old 1',
+    ])
+      expect(outcomes).toContain(outcome)
+  },
+)
 
 test('the keys beyond the first 100,000 are counted in the warning', async () => {
   const { shell, produce } = await startShell()

@@ -1,16 +1,18 @@
 /** The second step of a producer: finds mistakes before a topic is created or a record is sent. */
 import { isException } from '../../../compat/exceptions.ts'
 import { heldBytesMax, LookAhead } from '../../../host/look-ahead.ts'
-import type { Taken } from '../../../record-input/parts.ts'
 import { Interrupted } from '../../run/interruptible-input.ts'
 import { suggest } from '../../run/invocation.ts'
 import { rejectInput } from './doubts.ts'
 import { isEmptyTopic } from './empty-topic.ts'
-import { CheckedHead, pacedHeadBytes } from './head.ts'
+import { CheckedHead } from './head.ts'
 import type { Job } from './open.ts'
 import { planPartitions, RecordCheck } from './preflight.ts'
 import type { Source } from './source.ts'
 import { CheckedTombstones, looksUpKeys } from './tombstone-keys.ts'
+
+/** A slow write would hold a larger head in memory for hours. */
+const pacedHeadBytes = 1024 * 1024
 
 interface CheckedSource {
   /** It still has all records, whatever the checks have read. */
@@ -19,6 +21,7 @@ interface CheckedSource {
   readonly isWhole: boolean
   /** Absent if they have read nothing. */
   readonly records?: RecordCheck
+  readonly head?: CheckedHead
   readonly tombstones: CheckedTombstones
 }
 
@@ -59,49 +62,39 @@ export async function check(job: Job): Promise<Checked> {
 
 /** Parses as much of the input as can be held back. */
 async function checkSource(job: Job): Promise<CheckedSource> {
-  const { plan, invocation, source, producer, doubts } = job
-  const { input, cutter, parts, held } = source
+  const { plan, invocation, source, producer, doubts, readAt, draft } = job
+  const { input, cutter, parts } = source
   const tombstones = new CheckedTombstones()
   const unchecked = { source, isWhole: false, tombstones }
-  if (!plan.checksInput || plan.isTyped || 'isLate' in parts) return unchecked
-  const createCheck = async () => {
-    const topic = await job.readRules()
-    const records = new RecordCheck({
-      limits: producer.settings,
-      topic,
-      clock: invocation.machine.clock,
-      suggest: (words) => suggest(words, invocation),
-    })
-    const needsKeys = looksUpKeys(job) && topic.isCompacted !== false
-    const take = (taken: Taken) => {
-      records.take(taken)
-      if (needsKeys) tombstones.take(taken)
-    }
-    return { records, take }
-  }
-  if (!(input instanceof LookAhead)) {
-    if (!held?.length) return unchecked
-    const { records, take } = await createCheck()
-    for (const group of held) take(group.take(0, group.count))
-    return { source, isWhole: true, records, tombstones }
-  }
+  if (!(input instanceof LookAhead) || plan.isTyped || 'isLate' in parts) return unchecked
   if (!input.hasBytes) ensureReadable(await input.hold(0))
   // An empty input needs no broker.
   if (!input.hasBytes) return unchecked
-  const { records, take } = await createCheck()
-  const head = new CheckedHead({ cutter, parts, readAt: job.readAt }, take)
+  const topic = await job.readRules()
+  const records = new RecordCheck({
+    limits: producer.settings,
+    topic,
+    clock: invocation.machine.clock,
+    suggest: (words) => suggest(words, invocation),
+  })
+  const needsKeys = looksUpKeys(job) && topic.isCompacted !== false
+  const head = new CheckedHead({ cutter, parts, readAt, draft }, (taken) => {
+    records.take(taken)
+    if (needsKeys) tombstones.take(taken)
+  })
+  const { maxRequestSize } = producer.settings
   try {
     const end = await input.handOver(limitHead(plan), (chunk) => head.push(chunk))
     ensureReadable(end)
     // If the whole input is known, a record that is too large is reported with its size.
     if (end.isComplete) head.finish()
-    else cutter.ensureFits(producer.settings.maxRequestSize)
+    else cutter.ensureFits(plan.input.hasSchema ? job.recordBytesMax : maxRequestSize)
   } catch (error) {
     throw isException(error) ? doubts.reject(error) : error
   }
   input.putBack(head.chunks)
   const rest = { ...source, cutter: head.createCutter(), held: head.groups }
-  return { source: rest, isWhole: head.isFinished, records, tombstones }
+  return { source: rest, isWhole: head.isFinished, records, head, tombstones }
 }
 
 function limitHead({ isSync, rate }: Job['plan']): number {

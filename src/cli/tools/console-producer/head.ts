@@ -6,23 +6,29 @@ import type { ReadAt } from '../../../host/stdio.ts'
 import { type HeldGroup, holdGroup, measureLines } from '../../../record-input/groups.ts'
 import { packedCutter } from '../../../record-input/packed-records.ts'
 import type { CutLines, Cutter, Parts, Taken } from '../../../record-input/parts.ts'
-
-/** A slow write would hold a larger head in memory for hours. */
-export const pacedHeadBytes = 1024 * 1024
+import type { Draft } from './schema-source.ts'
 
 /** With Node.js itself and the producer's buffers, the process then stays below 250 MB. */
 const memoryBytesMax = 120 * 1024 * 1024
 
+interface Setup {
+  readonly cutter: Cutter
+  readonly parts: Parts
+  readonly readAt?: ReadAt | undefined
+  readonly draft?: Pick<Draft, 'needsRegistration'> | undefined
+}
+
 /**
  * Holds the records that the check has made, so that they aren't parsed twice. Records can be many
  * times larger than their input, so once the memory is needed for the rest of the head, it holds
- * that rest as it came, with a cutter that starts there. With `readAt`, it holds nothing, and reads
- * the file again.
+ * that rest as it came, with a cutter that starts there. It does the same from the first chunk that
+ * needs a registered schema. With `readAt`, it holds nothing, and reads the file again.
  */
 export class CheckedHead {
   readonly groups: HeldGroup[] = []
   readonly #chunks: Uint8Array[] = []
   readonly #readAt: ReadAt | undefined
+  readonly #draft: Setup['draft']
   #file: FileChunks | null = null
   readonly #cutter: Cutter
   readonly #parts: Parts
@@ -36,7 +42,7 @@ export class CheckedHead {
   #isFinished = false
 
   constructor(
-    { cutter, parts, readAt }: { cutter: Cutter; parts: Parts; readAt?: ReadAt | undefined },
+    { cutter, parts, readAt, draft }: Setup,
     check: (taken: Taken) => void,
     bytesMax = memoryBytesMax,
   ) {
@@ -44,6 +50,7 @@ export class CheckedHead {
     this.#cutter = cutter
     this.#parts = parts
     this.#readAt = readAt
+    this.#draft = draft
     this.#check = check
   }
 
@@ -69,17 +76,41 @@ export class CheckedHead {
     if (this.#inputBytes === 0 && this.#readAt) this.#file = FileChunks.open(this.#readAt, chunk)
     if (this.#file !== null || this.#slabs.size + restBytes > this.#bytesMax)
       this.#fork ??= this.#cutter.clone()
-    if (this.#file !== null) this.#file.add(chunk)
-    else if (this.#fork !== null) this.#chunks.push(this.#slabs.copy(chunk))
-    if (this.#fork !== null) this.#forkBytes += chunk.length
+    if (this.#fork !== null) this.#keep(chunk)
     this.#inputBytes += chunk.length
-    for (const lines of this.#cutter.push(chunk)) this.#take(lines)
+    this.#parse(chunk, () => this.#cutter.push(chunk))
   }
 
   finish(): void {
     this.#isFinished = true
-    const last = this.#cutter.finish()
-    if (last !== null) this.#take(last)
+    this.#parse(new Uint8Array(), () => finishCutter(this.#cutter))
+  }
+
+  /** The checked records as the parser makes them now. They stay held. */
+  *replay(): Generator<Taken> {
+    for (const group of this.groups) yield group.take(0, group.count)
+    const cutter = this.#fork?.clone() ?? packedCutter
+    for (const chunk of this.#chunks)
+      for (const lines of cutter.push(Buffer.from(chunk))) yield this.#parts.take(lines)
+    for (const lines of this.#isFinished ? finishCutter(cutter) : []) yield this.#parts.take(lines)
+  }
+
+  #keep(chunk: Uint8Array): void {
+    if (this.#file !== null) this.#file.add(chunk)
+    else if (chunk.length > 0) this.#chunks.push(this.#slabs.copy(chunk))
+    this.#forkBytes += chunk.length
+  }
+
+  #parse(chunk: Uint8Array, cut: () => Iterable<CutLines>): void {
+    const groupCount = this.groups.length
+    // Only parsing shows whether the chunk has to be kept, and parsing overwrites it.
+    const mayFork = this.#draft !== undefined && this.#fork === null
+    const before = mayFork ? { cutter: this.#cutter.clone(), chunk: Buffer.from(chunk) } : null
+    for (const lines of cut()) this.#take(lines)
+    if (before === null || !this.#draft!.needsRegistration()) return
+    this.groups.length = groupCount
+    this.#fork = before.cutter
+    this.#keep(before.chunk)
   }
 
   #take(lines: CutLines): void {
@@ -89,6 +120,8 @@ export class CheckedHead {
     if (this.#fork === null) this.groups.push(holdGroup(taken, lines.numbers, bytes, this.#slabs))
   }
 }
+
+const finishCutter = (cutter: Cutter): CutLines[] => [cutter.finish() ?? []].flat()
 
 /** Gives this many bytes to `first`, and the others to `rest`, which has seen those already. */
 function relay(first: Cutter, bytes: number, rest: Cutter): Cutter {

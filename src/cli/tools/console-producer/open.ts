@@ -21,6 +21,7 @@ import { InputReader, type OpenInput } from './input.ts'
 import { WriteLedger } from './ledger.ts'
 import { prepareLineReader } from './line-reader.ts'
 import { type ProducePlan, wrappingOptions } from './plan.ts'
+import type { Draft } from './schema-source.ts'
 import { limitRecordInput, producerProperties, setsRetries, sizedBy } from './settings.ts'
 import type { Source } from './source.ts'
 import { readTopicRules, type TopicRules } from './topic-rules.ts'
@@ -38,8 +39,7 @@ export interface Job {
   readonly reading: Reading
   readonly source: Source
   readonly readAt: OpenInput['readAt']
-  /** Registers new schemas, and returns the source with their IDs. */
-  readonly register?: (() => Promise<Source>) | undefined
+  readonly draft: Draft | undefined
   /** Whether the records have schema IDs. */
   readonly hasSchema: boolean
   readonly recordBytesMax: number
@@ -98,9 +98,10 @@ export async function open(
   const setup = { reading, options: request, topic, onDoubt, isFlowing, lineParts }
   const hasSchema = request.hasSchema === true || lineReader.ensurePaired !== undefined
   const job = { plan, invocation, wait, recordBytesMax, hasSchema, isBufferSized: sized.memory }
-  const { source, register } = request.hasSchema
-    ? await (await import('./schema-source.ts')).encodeSource(input, setup, job)
-    : { source: { ...(await createParser(setup)), input }, register: undefined }
+  const { parser, draft } = request.hasSchema
+    ? await (await import('./schema-source.ts')).createSchemaParser(setup, job)
+    : { parser: await createParser(setup), draft: undefined }
+  const source = { ...parser, input }
 
   const countsLines = isValuePerLine(reading) && !wrappingOptions.some((name) => options.has(name))
   const failures = new Failures(
@@ -115,7 +116,7 @@ export async function open(
   )
   const readRules = once(() => readTopicRules(wait))
   const accounts = { ledger, failures, display }
-  return { ...job, ...accounts, producer, readRules, doubts, reading, source, readAt, register }
+  return { ...job, ...accounts, producer, readRules, doubts, reading, source, readAt, draft }
 }
 
 function explainTyping(

@@ -1,7 +1,6 @@
 /** Collects the keys of the tombstones that the checks see, so that one lookup serves them all. */
 import { KeyIndex } from '../../../base/key-index.ts'
 import { spanWidth } from '../../../protocol/batch/spans.ts'
-import type { HeldGroup } from '../../../record-input/groups.ts'
 import type { Taken } from '../../../record-input/parts.ts'
 import { follows } from '../../run/own-command-rules.ts'
 import type { Job } from './open.ts'
@@ -52,10 +51,10 @@ export class CheckedTombstones {
   }
 
   /** The same tombstones with their present keys. */
-  retake(groups: readonly HeldGroup[]): CheckedTombstones {
+  retake(records: Iterable<Taken>): CheckedTombstones {
     if (this.index === null) return this
     const again = new CheckedTombstones()
-    for (const group of groups) again.take(group.take(0, group.count))
+    for (const taken of records) again.take(taken)
     return again
   }
 }

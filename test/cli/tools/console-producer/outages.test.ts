@@ -56,11 +56,8 @@ const commands = inputs.flatMap((input) =>
 const isSlow = (input: InputKind) => input === 'slow stream' || input === 'typed'
 const countTo = (count: number) => Array.from({ length: count }, (_, index) => index + 1)
 
-/** `--schema` reads a stream to its end before it sends anything. Others hold it for half a second. */
-function measureInputMs({ input, count, options }: Command): number {
-  if (input !== 'slow stream') return 0
-  return options === '--schema latest' ? count * lineGapMs : 500
-}
+/** The checks hold a stream for half a second. */
+const measureInputMs = ({ input }: Command): number => (input === 'slow stream' ? 500 : 0)
 
 interface Outage {
   readonly fail: Break
@@ -197,14 +194,13 @@ describe.each([
   { name: 'falls silent', fail: silence, repairMs: deliveryTimeoutMs - 3000 },
 ])('if the broker $name midway', ({ fail, repairMs }) => {
   const outlasts = ({ input, options }: (typeof commands)[number]) =>
-    (isSlow(input) && options === '') || (input === 'typed' && options === '--schema latest')
+    isSlow(input) && (options === '' || options === '--schema latest')
 
   test.each(commands.filter((row) => !outlasts(row)))(
     '$input input with $options waits once, however long it is',
     async (row) => {
-      const isHeld = row.input === 'slow stream' && row.options === '--schema latest'
       // Of 80 lines, the rest fits into the buffer once the first ones have expired.
-      for (const count of isHeld ? [20, 200] : [80, 800]) {
+      for (const count of [80, 800]) {
         const result = await write({ ...row, count }, { fail, isMidway: true })
         expect(result.code).toBe(1)
         expect(result.waitedMs).toBeGreaterThan(deliveryTimeoutMs - 1500)

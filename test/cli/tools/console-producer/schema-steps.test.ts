@@ -1,9 +1,8 @@
 /** `--schema`: JSON values become those of Confluent's serializers. */
 
 import { describe, expect, test } from 'vitest'
-import { holdRecords } from '../../../../src/cli/tools/console-producer/held-records.ts'
+import { CheckedHead } from '../../../../src/cli/tools/console-producer/head.ts'
 import { createSchemaSteps } from '../../../../src/cli/tools/console-producer/schema-steps.ts'
-import { replayChunks } from '../../../../src/host/look-ahead.ts'
 import type { Doubt } from '../../../../src/record-input/doubt.ts'
 import { JsonCutter } from '../../../../src/record-input/json-cutter.ts'
 import { readPart } from '../../../../src/record-input/stages.ts'
@@ -35,10 +34,13 @@ async function encode(text: string | Buffer, parsed = parseSchema('AVRO', order)
     },
     (doubt) => doubts.push(doubt),
   )
-  const input = replayChunks([Buffer.from(text as string)])
   const cutter = new JsonCutter({ lineArrays: 'all', isRecords: true })
-  const { held } = await holdRecords({ input, cutter, parts: steps.jsonParts }, 1024 * 1024)
-  return held!.flatMap((group) => {
+  const head = new CheckedHead({ cutter, parts: steps.jsonParts }, ({ fault }) => {
+    if (fault !== undefined) throw fault
+  })
+  head.push(Buffer.from(text as string))
+  head.finish()
+  return head.groups.flatMap((group) => {
     const { slices, partitions } = group.take(0, group.count)
     return Array.from(group.numbers, (line, i) => ({
       line,
@@ -123,10 +125,8 @@ test.each([
   { text: '[{"value":{"id":5}},\n{"value":{}}]', reason: 'Line 2 does not fit order.avsc: id: ' },
   { text: '{"value":{"id":5}}\n{"id":"x"}', reason: 'Line 2 does not fit order.avsc: id: ' },
   { text: '{"value":{"id":5}}\n{"id":5', reason: 'Line 2 is not a valid record: ' },
-])('a fault anywhere refuses the whole input: $reason', async ({ text, reason }) => {
-  const refusal = await encode(text).catch((error) => error.message)
-  expect(refusal).toContain(reason)
-  expect(refusal).toMatch(/\. Nothing was sent\.$/)
+])('a fault names its line: $reason', async ({ text, reason }) => {
+  await expect(encode(text)).rejects.toThrow(reason)
 })
 
 test('a line that is not UTF-8 is refused instead of being changed', async () => {
