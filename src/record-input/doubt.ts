@@ -14,6 +14,7 @@ export type DoubtKind =
   | 'lost field'
   | 'no records'
   | 'no value'
+  | 'null marker'
   | 'own JSON'
   | 'pair'
   | 'repeated header'

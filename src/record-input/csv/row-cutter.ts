@@ -14,12 +14,13 @@ import type { InputOptions } from '../options.ts'
 import { RecordPacker } from '../packed-records.ts'
 import type { CutLines, Cutter } from '../parts.ts'
 import { describeColumns, describeDelimiter, findSeparator } from './guesses.ts'
-import { splitLine, splitRow } from './row-splitter.ts'
+import { listUnquoted, splitLine, splitRow } from './row-splitter.ts'
 import { countLines } from './skip-lines.ts'
 import { isExact, isSpaced, measureWidth, type Table } from './table.ts'
 
-/** Given the names of the columns, returns what turns a row into JSON. */
-export type CreateFormatter = (names: readonly string[]) => (cells: readonly string[]) => string
+/** Turns a row into JSON. `nulls` marks the cells that are CSV's notation for NULL. */
+type Formatter = (cells: readonly string[], nulls?: readonly boolean[]) => string
+export type CreateFormatter = (names: readonly string[]) => Formatter
 
 export interface RowOptions {
   readonly table: Table
@@ -44,12 +45,14 @@ const pieceBytes = 64 * 1024
 /** An open row is parsed again when more arrives, but in total only this many times its size. */
 const reparsesMax = 32
 const quote = 0x22
+/** NULL in the exports of MariaDB and ClickHouse, and in Postgres's text format. */
+const nullMarker = '\\N'
 const quotingAdvice = 'Enclose the whole field in quotes, and write each quote inside it as "".'
 
 interface Columns {
   readonly names: readonly string[]
   readonly keyColumn: number
-  readonly format: (cells: readonly string[]) => string
+  readonly format: Formatter
   /** Null if the engine can't take any row. */
   readonly layout: RowLayout | null
 }
@@ -66,6 +69,7 @@ export class RowCutter implements Cutter {
   #line: number
   #columns: Columns | null = null
   #lastRow = { line: 0, firstCell: '' }
+  #hasDoubtedMarker = false
 
   constructor(given: RowOptions) {
     const { table, options } = given
@@ -149,7 +153,10 @@ export class RowCutter implements Cutter {
       this.#line += countLines(bytes.toString('latin1', at, findLineEnd(at)), table.newline)
     const { columns } = this.#given.options
     if (columns !== undefined) this.#columns ??= this.#nameColumns(columns)
-    const isLoaded = this.#given.createFormatter === undefined && loadRows(bytes)
+    const isLoaded =
+      this.#given.createFormatter === undefined &&
+      !this.#mayHaveFirstMarker(bytes) &&
+      loadRows(bytes)
     // A row that starts before this position and is open at the end of its line never closes.
     let openUpTo = 0
     while (at < bytes.length) {
@@ -176,6 +183,12 @@ export class RowCutter implements Cutter {
         at = lineEnd
       }
     }
+  }
+
+  /** The engine would take such a cell without a doubt. */
+  #mayHaveFirstMarker(bytes: Buffer): boolean {
+    if (this.#hasDoubtedMarker || !bytes.includes(nullMarker)) return false
+    return [this.#table.delimiter, '\r', '\n'].some((end) => bytes.includes(nullMarker + end))
   }
 
   /** Returns the position of the first row that the engine has left. */
@@ -210,6 +223,7 @@ export class RowCutter implements Cutter {
     const lines = text.split(this.#table.newline).slice(0, -1)
     // What is taken for the header may be a title, which `--skip-lines` has to get past.
     this.#line += this.#columns === null ? countLines(text, this.#table.newline) : lines.length
+    const unquoted = text.includes('"') ? listUnquoted(cells, text, this.#table) : null
     for (let i = 1; this.#skipsSpaces && i < cells.length; i++) cells[i] = cells[i]!.trimStart()
     const width = measureWidth(cells)
     const isFull = cells.length >= (this.#columns?.names.length ?? 0) && /[^\n\r]/.test(text)
@@ -224,7 +238,24 @@ export class RowCutter implements Cutter {
     if (this.#skipsHeader(cells, names, line)) return
     if (lines.length > 1 && names.length > 1) this.#doubtSwallowed(lines, line)
     this.#lastRow = { line, firstCell: cells[0]! }
-    this.#packer.add({ key: cells[keyColumn] ?? null, value: format(cells) }, line)
+    const isBare = (wanted: string) => (cell: string, i: number) =>
+      cell === wanted && (unquoted?.[i] ?? true)
+    if (!this.#hasDoubtedMarker && cells.some(isBare(nullMarker))) this.#doubtMarker(line)
+    const nulls = this.#given.options.format === 'csv' ? cells.map(isBare('')) : undefined
+    this.#packer.add({ key: cells[keyColumn] ?? null, value: format(cells, nulls) }, line)
+  }
+
+  #doubtMarker(line: number): void {
+    const { table, options, createFormatter, onDoubt } = this.#given
+    this.#hasDoubtedMarker = true
+    const kind = 'null marker'
+    const problem = `line ${line} has the cell ${nullMarker}, which is read as text, but means NULL in some database exports`
+    const advice =
+      'To keep NULL, export CSV that has nothing in such cells, and read it with --input csv and --schema.'
+    if (createFormatter === undefined || options.delimiter !== undefined)
+      return onDoubt({ kind, problem, advice })
+    const both = `${advice} If it is text, add ${describeDelimiter(table.delimiter)}.`
+    onDoubt({ kind, level: 'refusal', line, problem, advice: both })
   }
 
   #nameColumns(names: readonly string[]): Columns {

@@ -35,6 +35,21 @@ export function splitRow(bytes: Buffer, start: number, limit: number, dialect: D
 export const splitLine = (line: string, { delimiter }: Dialect): string[] =>
   line.replace(/\r{0,2}\n$|\r$/, '').split(delimiter)
 
+/** Whether each cell is written without quotes in `text`, its row. The parser doesn't tell. */
+export function listUnquoted(
+  cells: readonly string[],
+  text: string,
+  { delimiter }: Dialect,
+): boolean[] {
+  let at = 0
+  return cells.map((cell) => {
+    const quoted = text[at] === '"' ? `"${cell.replaceAll('"', '""')}"` : null
+    const isQuoted = quoted !== null && text.startsWith(quoted, at)
+    at = text.indexOf(delimiter, at + (isQuoted ? quoted : cell).length) + delimiter.length
+    return !isQuoted
+  })
+}
+
 function parseFirstRow(text: string, { delimiter, newline }: Dialect) {
   let row = { cells: [] as string[], length: 0, error: undefined as Papa.ParseError | undefined }
   // Without an empty first row, the parser would drop a byte-order mark and shift its cursor.

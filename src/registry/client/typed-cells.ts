@@ -2,6 +2,7 @@
  * Gives the cells of a CSV row the types of a schema. The schema's own encoder decides, so this
  * works alike for every format: each cell takes the first of its forms that the encoder accepts.
  */
+import { succeeds } from '../../base/or-null.ts'
 import { isJson } from '../../record-json/json-text.ts'
 import { DataError, type SchemaCodec } from '../../schemas/format.ts'
 
@@ -11,11 +12,17 @@ type Form = (cell: string) => string | null
 const asString: Form = (cell) => JSON.stringify(cell)
 const asNumber: Form = (cell) => cell.trim().replace(/^\+?(-?)0*(?=\d)|^\+?(-?)(?=\.)/, toDigits)
 const toDigits = (_: string, sign?: string, signOfFraction?: string) => sign ?? `${signOfFraction}0`
-const asBoolean: Form = (cell) => String(/true|1/i.test(cell))
+const asBoolean: Form = (cell) => String(/[t1]/i.test(cell))
+const asNull: Form = () => 'null'
+const emptyForms = [asString, asNull, () => null]
+
+type Test = (cell: string, isNull: boolean) => boolean
 
 /** A string comes first, so that `007` stays as it is wherever the schema allows that. */
-const formsByKind: readonly (readonly [test: (cell: string) => boolean, forms: Form[]])[] = [
-  [(cell) => cell === '', [asString, () => 'null', () => null]],
+const formsByKind: readonly (readonly [test: Test, forms: Form[]])[] = [
+  [(_, isNull) => isNull, emptyForms],
+  [(cell) => cell === '', emptyForms],
+  [(cell) => cell === 't' || cell === 'f', [asString, asBoolean]],
   [(cell) => cell === '0' || cell === '1', [asString, asNumber, asBoolean]],
   [(cell) => /^\s*[-+]?(\d+(\.\d+)?|\.\d+)(e[-+]?\d+)?\s*$/i.test(cell), [asString, asNumber]],
   [(cell) => /^\s*(true|false)\s*$/i.test(cell), [asString, asBoolean]],
@@ -27,12 +34,14 @@ export function createTypedFormatter(
   names: readonly string[],
   codec: SchemaCodec,
   message: string | undefined,
-): (cells: readonly string[]) => string {
+): (cells: readonly string[], nulls?: readonly boolean[]) => string {
   const prefixes = names.map((name) => `${JSON.stringify(name)}:`)
   /** For each column and each kind of cell, the form that the encoder has accepted. */
   const accepted = names.map((): (number | undefined)[] => [])
-  return (cells) => {
-    const kinds = names.map((_, i) => formsByKind.findIndex(([test]) => test(cells[i]!)))
+  return (cells, nulls = []) => {
+    const kinds = names.map((_, i) =>
+      formsByKind.findIndex(([test]) => test(cells[i]!, nulls[i] === true)),
+    )
     const listForms = (column: number) => formsByKind[kinds[column]!]![1]
     const choices = kinds.map((kind, column) => accepted[column]![kind] ?? 0)
     const format = () => {
@@ -64,8 +73,15 @@ export function createTypedFormatter(
         unfit.add(column)
         continue
       }
-      for (const [column, kind] of kinds.entries()) accepted[column]![kind] = choices[column]
-      return json
+      for (const [column, kind] of kinds.entries()) {
+        // Null is only tried in a row that fits, because an error about it may name no column.
+        if (nulls[column] && choices[column] === 0 && accepted[column]![kind] === undefined) {
+          choices[column] = emptyForms.indexOf(asNull)
+          if (!succeeds(() => codec.encode(format(), 'plain', message))) choices[column] = 0
+        }
+        accepted[column]![kind] = choices[column]
+      }
+      return format()
     }
   }
 }

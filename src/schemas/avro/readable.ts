@@ -2,6 +2,7 @@
 import { DataError, UnprintableError } from '../format.ts'
 import { quoted } from '../java-json.ts'
 import { isJsonObject, JsonNumber, type JsonValue } from '../json-value.ts'
+import { expandZone } from '../time-zone.ts'
 import { unscaledBytes, unscaledBytesMax, unscaledDigitsMax, unscaledText } from '../unscaled.ts'
 import { type LogicalType, logicalTypeOf } from './logical-types.ts'
 import type { AvroType } from './types.ts'
@@ -179,17 +180,20 @@ function timeText(value: bigint, { name, unit }: Time): string | undefined {
 
 function parseTime({ name, unit }: Time, text: string): bigint | undefined {
   const match =
-    /^(?:(.+)[T ])?((?:[01]\d|2[0-3]):\d\d)(?:(:\d\d)(?:\.(\d+))?)?(Z|[+-]\d\d:\d\d)?$/.exec(text)
+    /^(?:(.+)[T ])?((?:[01]\d|2[0-3]):\d\d)(?:(:\d\d)(?:\.(\d+))?)?(Z|[+-]\d\d(?::?\d\d)?)?$/.exec(
+      text,
+    )
   if (match === null) return undefined
   const [, date, minute, second = '', fraction = '', zone] = match
   // Without a zone nobody can tell which moment a timestamp is.
   if ((date === undefined) !== (name === 'time')) return undefined
   if ((zone === undefined) !== (name !== 'timestamp')) return undefined
   const days = date === undefined ? 0n : parseDate(date)
-  const ms = Date.parse(`1970-01-01T${minute}${second}${zone ?? 'Z'}`)
+  const ms = Date.parse(`1970-01-01T${minute}${second}${expandZone(zone ?? 'Z')}`)
   const digits = fractionDigits[unit]
-  if (days === undefined || Number.isNaN(ms) || /[1-9]/.test(fraction.slice(digits))) {
-    return undefined
+  if (days === undefined || Number.isNaN(ms)) return undefined
+  if (/[1-9]/.test(fraction.slice(digits))) {
+    throw new DataError(`expected at most ${digits} digits after the seconds, got ${quoted(text)}`)
   }
   const seconds = days * 86_400n + BigInt(ms / 1000)
   return seconds * 10n ** BigInt(digits) + BigInt(fraction.slice(0, digits).padEnd(digits, '0'))

@@ -90,6 +90,8 @@ async function checkSource(job: Job): Promise<CheckedSource> {
     if (end.isComplete) head.finish()
     else cutter.ensureFits(plan.input.hasSchema ? job.recordBytesMax : maxRequestSize)
   } catch (error) {
+    // A misread row rarely fits its schema, and only the refusal says why.
+    if (plan.input.hasSchema && isException(error)) doubts.settle()
     throw isException(error) ? doubts.reject(error) : error
   }
   input.putBack(head.chunks)

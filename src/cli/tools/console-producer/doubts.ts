@@ -73,7 +73,9 @@ export class Doubts {
   readonly stopAtRefusal: Stage = (taken, lines) => {
     if (this.#refusal === null) return taken
     const { line, problem, advice } = this.#refusal
-    const count = lines.subarray(0, taken.slices.count).findIndex((number) => number >= line)
+    // A refusal of the faulty line explains its fault.
+    const parsedCount = taken.slices.count + (taken.fault === undefined ? 0 : 1)
+    const count = lines.subarray(0, parsedCount).findIndex((number) => number >= line)
     if (count < 0) return taken
     // The evidence may only be complete once the refused line has been sent.
     const place = lines[count] === line ? 'that line' : `line ${lines[count]}`

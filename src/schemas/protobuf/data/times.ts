@@ -1,4 +1,5 @@
-import { DataError } from '../../format.ts'
+import { DataError, type JsonForm } from '../../format.ts'
+import { expandZone } from '../../time-zone.ts'
 
 interface Time {
   readonly seconds: number
@@ -32,13 +33,19 @@ export function durationText(seconds: bigint, nanos: number): string {
   return `${isNegative ? '-' : ''}${size}${fractionText(fraction)}s`
 }
 
-export function parseTimestamp(text: string): Time {
-  const match = /^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)(?:\.(\d{1,9}))?(Z|[+-]\d\d:\d\d)$/.exec(text)
-  const [, time = '', fraction = '', zone = ''] = match ?? []
+const timestampForms = {
+  standard: /^(\d{4}-\d\d-\d\d)T(\d\d:\d\d:\d\d)(?:\.(\d{1,9}))?(Z|[+-]\d\d:\d\d)$/,
+  plain: /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d)(?:\.(\d{1,9}))?(Z|[+-]\d\d(?::?\d\d)?)$/,
+}
+
+export function parseTimestamp(text: string, form: JsonForm): Time {
+  const match = timestampForms[form].exec(text)
+  const [, date, timeOfDay, fraction = '', zone = 'Z'] = match ?? []
+  const time = `${date}T${timeOfDay}`
   const utc = Date.parse(`${time}Z`)
   // Date.parse turns February 30 into March 2.
   const isReal = !Number.isNaN(utc) && new Date(utc).toISOString().startsWith(time)
-  const moment = Date.parse(`${time}${zone}`)
+  const moment = Date.parse(`${time}${expandZone(zone)}`)
   if (match === null || !isReal || Number.isNaN(moment)) {
     throw new DataError(`expected a time such as 2026-12-24T08:00:00Z, got ${JSON.stringify(text)}`)
   }

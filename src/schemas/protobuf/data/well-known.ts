@@ -61,8 +61,8 @@ const wrapper: WellKnown = {
 
 const timestamp: WellKnown = {
   print: (message) => `"${timestampText(...secondsAndNanos(message))}"`,
-  read: (type, json) =>
-    ofTime(type, parseTimestamp(textOf(json, 'a time such as 2026-12-24T08:00:00Z'))),
+  read: (type, json, { form }) =>
+    ofTime(type, parseTimestamp(textOf(json, 'a time such as 2026-12-24T08:00:00Z'), form)),
 }
 
 const duration: WellKnown = {
