@@ -16,7 +16,7 @@ export const ownCommandRules = {
   outlastBadLines:
     '`produce` goes on after a line of a flowing input that is too large or isn’t UTF-8',
   failOnLoss:
-    '`produce` exits with 1 if a deleted key keeps a value, or if it has sent an expired record or invalid text',
+    '`produce` exits with 1 if a deleted key keeps a value or its lookup fails, or if it has sent an expired record or invalid text',
   findDeletedKeys:
     '`produce` sends the tombstones of its input to the partitions that have their keys’ values',
   drainPipe: '`produce` sends what is already in a pipe when it gets a signal',

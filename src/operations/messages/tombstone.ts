@@ -11,11 +11,17 @@ import { readCleanupPolicy } from '../../client/admin/configs.ts'
 import { Cluster } from '../../client/cluster.ts'
 import type { TopicIdentity } from '../../client/deleted-topic.ts'
 import { findKeyPartition } from '../../client/producer/key-partition.ts'
+import { readOffsets, readRange } from '../../client/read-committed.ts'
 import { within } from '../../client/within.ts'
 import { findKeyValues } from '../../inspect/messages/key-values.ts'
 import { ignoreKafkaError, KafkaError } from '../../protocol/errors.ts'
 
-const lookupMsMax = 5000
+export const lookupMsMax = 5000
+/** The console producer's 1.5 seconds are too short for a large fetch from a busy broker. */
+const requestTimeoutMs = 30_000
+
+/** Called when a lookup reaches its limit. It then reads on, at most until the result resolves. */
+export type ReadOn = () => Promise<void>
 
 interface Topic extends TopicIdentity {
   readonly partitionCount: number
@@ -94,6 +100,62 @@ const hasUsualValue = ({ usual, current }: Places): boolean =>
 const isDenial = (error: KafkaError | null): boolean =>
   error?.error === 'TOPIC_AUTHORIZATION_FAILED'
 
+/** Returns the error if the lookup has run out of time. */
+async function runLookup(
+  { settings }: Cluster,
+  read: (cluster: Cluster) => Promise<void>,
+  readOn: ReadOn | undefined,
+): Promise<KafkaError | null> {
+  const limits = readOn && {
+    requestTimeoutMs: Math.max(settings.requestTimeoutMs, requestTimeoutMs),
+  }
+  // The write mustn't wait behind a late fetch, and closing this client ends the lookup.
+  const cluster = new Cluster({ ...settings, ...limits, isReadOnly: true, warn: () => {} })
+  try {
+    const reading = read(cluster).then(() => true)
+    const { ended } = await within(settings.host.clock, lookupMsMax, reading)
+    if (ended || (readOn && (await Promise.race([reading, readOn()])))) return null
+    return new KafkaError('REQUEST_TIMED_OUT', `it took over ${durationText(lookupMsMax)}`)
+  } finally {
+    cluster.close()
+  }
+}
+
+/**
+ * Whether the topic has values, and all their keys begin with a zero byte, as those with a schema
+ * do. A deleted value counts until compaction removes it. False for a user who may not read it.
+ */
+export async function hasOnlyEncodedKeys(
+  client: Cluster,
+  { topic, topicId, partitionCount }: Topic,
+  readOn: ReadOn,
+): Promise<boolean | KafkaError> {
+  let [hasValue, hasPlainKey] = [false, false]
+  const read = async (cluster: Cluster) => {
+    const all = { topic, partitions: listPartitions(partitionCount) }
+    const starts = await readOffsets(cluster, all, 'earliest')
+    for (const [partition, end] of await readOffsets(cluster, all, 'latest')) {
+      const range = { topic, topicId, partition, start: starts.get(partition)!, end }
+      await readRange(cluster, range, ({ cursor }) => {
+        const { bytes, keyStart, keyEnd, valueStart } = cursor
+        if (keyStart < 0 || valueStart < 0) return true
+        hasValue = true
+        hasPlainKey = keyStart === keyEnd || bytes[keyStart] !== 0
+        return !hasPlainKey
+      })
+      if (hasPlainKey) return
+    }
+  }
+  try {
+    return (await runLookup(client, read, readOn)) ?? (hasValue && !hasPlainKey)
+  } catch (error) {
+    if (!(error instanceof KafkaError)) throw error
+    return isDenial(error) ? false : error
+  }
+}
+
+const listPartitions = (length: number): number[] => Array.from({ length }, (_, at) => at)
+
 /** Reads each partition once for all keys, the partitioner's partitions first. */
 export class KeyLookup {
   readonly ended: Promise<void>
@@ -109,38 +171,42 @@ export class KeyLookup {
    * Resolves once the routes are known. Null if the topic has one partition or isn't compacted, and
    * for a user who may not read it.
    */
-  static async start(client: Cluster, topic: Topic, keys: KeyIndex): Promise<KeyLookup | null> {
+  static async start(
+    client: Cluster,
+    topic: Topic,
+    keys: KeyIndex,
+    readOn?: ReadOn,
+  ): Promise<KeyLookup | null> {
     if (topic.partitionCount < 2) return null
-    const lookup = new KeyLookup(client, topic, keys)
+    const lookup = new KeyLookup(client, topic, keys, readOn)
     await Promise.race([lookup.#foundUsual.promise, lookup.ended])
     return lookup.isCompacted !== false && !isDenial(lookup.#failure) ? lookup : null
   }
 
-  private constructor(client: Cluster, topic: Topic, index: KeyIndex) {
+  private constructor(client: Cluster, topic: Topic, index: KeyIndex, readOn?: ReadOn) {
     const { settings } = client
     this.#places = index.keys.map((key) => ({
       usual: findKeyPartition(settings.partitioning, topic.partitionCount, key),
       current: [],
       older: [],
     }))
-    // The write mustn't wait behind a late fetch, and closing this client ends the lookup.
-    const cluster = new Cluster({ ...settings, isReadOnly: true, warn: () => {} })
-    const read = (partitions: number[]) => {
-      // A broker that is down mustn't hide the values that the others have.
-      const byLeader = groupBy(partitions, (at) => client.leaderOf(topic.topic, at)?.id)
-      const reads = [...byLeader.values()].map((some) =>
-        this.#readPartitions(cluster, { ...topic, partitions: some, keys: index }),
-      )
-      return Promise.all(reads)
-    }
-    const reading = this.#readTopic(cluster, topic, read)
-    this.ended = within(settings.host.clock, lookupMsMax, reading)
-      .then(({ ended }) => {
-        if (ended) return
-        const text = `it took over ${durationText(lookupMsMax)}`
-        this.#failure ??= new KafkaError('REQUEST_TIMED_OUT', text)
+    const readTopic = (cluster: Cluster) =>
+      this.#readTopic(cluster, topic, (partitions) => {
+        // A broker that is down mustn't hide the values that the others have.
+        const byLeader = groupBy(partitions, (at) => client.leaderOf(topic.topic, at)?.id)
+        const reads = [...byLeader.values()].map((some) =>
+          this.#readPartitions(cluster, { ...topic, partitions: some, keys: index }),
+        )
+        return Promise.all(reads)
       })
-      .finally(() => cluster.close())
+    // The other partitions aren't worth a longer wait once the routes are known.
+    const readOnForRoutes = async () => {
+      if (!this.#places.every(hasUsualValue))
+        await Promise.race([readOn!(), this.#foundUsual.promise])
+    }
+    this.ended = runLookup(client, readTopic, readOn && readOnForRoutes).then((failure) => {
+      this.#failure ??= failure
+    })
   }
 
   /** The partition for a key's records. Null leaves the choice to the partitioner. */
@@ -169,7 +235,7 @@ export class KeyLookup {
     const usual = new Set(this.#places.flatMap((places) => places.usual ?? []))
     await read([...usual])
     if (this.#places.every(hasUsualValue)) this.#foundUsual.resolve()
-    const all = Array.from({ length: partitionCount }, (_, partition) => partition)
+    const all = listPartitions(partitionCount)
     if (this.#failure === null) await read(all.filter((other) => !usual.has(other)))
   }
 

@@ -50,7 +50,7 @@ test('each key whose last line is a tombstone loses its values, or is counted in
     const before = await findValues(shell, topic)
     const lines = listLines(1 + below(40), 0.7)
     const output = await produce(topic, formatLines(lines))
-    const [warning = ''] = output
+    const warning = output.find((line) => line.startsWith('! jackdaw produce:')) ?? ''
     const after = await findValues(shell, topic)
     const context = `seed ${seed}: ${lines.join(' ')}\n${warning}`
     const deleted = keys.filter(
@@ -144,6 +144,26 @@ test.each([
       expect(outcomes).toContain(outcome)
   },
 )
+
+test('the lines that a paused deletion prints delete every key that has kept a value', async () => {
+  const { shell, produce } = await startShell()
+  await shell.run('jackdaw topics create t -p 3 -c cleanup.policy=compact')
+  // The last of these would get a --home, or be wrapped, if they were printed as prose.
+  const names = [...keys, '\\x01', 'jackdaw stop', `a${' long'.repeat(300)}`]
+  await produce('t', formatLines(names.map((key) => `${key}:v`)))
+  await shell.run('jackdaw topics alter t -p 7 --yes')
+  const tombstones = formatLines(names.map((key) => `${key}:`))
+  const output = await shell.run(
+    `feed 'absent:\\n' 2s ${tombstones} | tty jackdaw produce t -K : -Z --home other`,
+  )
+  const remaining = await shell.run(`jackdaw consume t --latest-per-key -q -f '%p\\n' | grep ^\\d`)
+  const lines = output.filter((line) => line.startsWith('! {')).map((line) => line.slice(2))
+  expect(lines.length).toBeGreaterThan(10)
+  expect(lines, output.join('\n')).toHaveLength(remaining.length)
+  const [, command] = /^! +(jackdaw produce .*) \[1\]$/.exec(output.at(-1)!)!
+  expect(await shell.run(`feed ${formatLines(lines)} | ${command}`)).toEqual([])
+  expect(await shell.run('jackdaw consume t --latest-per-key -q -f %k | grep ^[^!]')).toEqual([])
+})
 
 test('the keys beyond the first 100,000 are counted in the warning', async () => {
   const { shell, produce } = await startShell()

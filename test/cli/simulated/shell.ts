@@ -176,8 +176,10 @@ export class Shell {
   }
 
   async #inject(api: string, [effect = '', topic]: string[]): Promise<void> {
-    const isError = effect !== 'hold' && effect !== 'off'
-    const how = isError ? { error: effect, times: 1_000_000 } : { hold: true }
+    const delayMs = readDuration(effect)
+    const isHeld = effect === 'hold' || effect === 'off'
+    const answer = delayMs === null ? { error: effect } : { delayMs }
+    const how = isHeld ? { hold: true } : { ...answer, times: 1_000_000 }
     const added = [faultOf(api, { api, topic, ...how })]
     const changes = effect === 'off' ? { removed: [api] } : { added }
     for (const { id } of this.#cluster.brokers) await changeFaults(socketOf(id), changes)

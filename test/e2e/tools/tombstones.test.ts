@@ -86,7 +86,7 @@ test("a script's tombstone gets the hint of the cluster's own registry", async (
   writeFileSync(join(session.folder, 'k.avsc'), '"string"')
   await run('jackdaw produce encoded v -k ann --key-schema k.avsc')
   const { code, stderr } = await session.sh('jackdaw produce encoded -k ann --no-value')
-  expect([code, stderr]).toEqual([0, expect.stringContaining('--key-schema latest')])
+  expect([code, stderr]).toEqual([1, expect.stringContaining('--key-schema latest')])
   await run('jackdaw produce encoded -k ann --no-value --key-schema latest')
   expect(await listKeys('encoded')).toBe('')
 })

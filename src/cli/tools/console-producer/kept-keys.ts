@@ -1,13 +1,17 @@
 /** Finds the deleted keys that keep a value, or may, and words the warning about them. */
+import { durationText } from '../../../base/duration.ts'
 import { exactText, plural } from '../../../base/format.ts'
 import { KeyIndex } from '../../../base/key-index.ts'
 import {
   describeFailure,
   describeMiss,
+  hasOnlyEncodedKeys,
   ifCompacted,
   KeyLookup,
   type KeyValues,
+  lookupMsMax,
   namePartitions,
+  type ReadOn,
 } from '../../../operations/messages/tombstone.ts'
 import { ignoreKafkaError } from '../../../protocol/errors.ts'
 import { suggest } from '../../run/invocation.ts'
@@ -19,13 +23,17 @@ interface KeptKey extends KeyValues {
   readonly key: Buffer
   /** Its last record. */
   readonly tombstone: KeyWrites
+  /** Whether its values may have been written after its tombstone. */
+  readonly mayBeNewer: boolean
 }
 
 type Warning = [problem: string, ...advice: string[]]
 
 export interface Verdict {
   readonly warning: Warning | null
-  /** Whether a deleted key is known to keep a value in a compacted topic. */
+  /** A line of JSON for each remaining value, with the tombstone that deletes it. */
+  readonly repairs: string
+  /** Whether a key keeps a value in a compacted topic, or a failed lookup leaves that in doubt. */
   readonly hasMissed: boolean
   /**
    * Whether a tombstone without a key schema may have deleted nothing: its key had no value, or
@@ -35,48 +43,70 @@ export interface Verdict {
 }
 
 const shownKeyLengthMax = 40
-/** A longer key gets no command. */
-const suggestedKeyBytesMax = 1024
 
-/** Null if there is nothing to look up. The write must have read the topic's metadata. */
-export async function lookUpKeys(
-  { wait: { cluster, topic } }: Job,
-  index: KeyIndex,
-): Promise<KeyLookup | null> {
+/** Null if the write hasn't read the topic's metadata. */
+function findTopic({ wait: { cluster, topic } }: Job) {
   const known = cluster.cache.topics.get(topic)
-  if (known === undefined || index.keys.length === 0) return null
-  const { topicId, partitions } = known
-  return KeyLookup.start(cluster, { topic, topicId, partitionCount: partitions.length }, index)
+  return known ? { topic, topicId: known.topicId, partitionCount: known.partitions.length } : null
 }
 
-/** Waits for the rest of the lookups. */
+/** Null if there is nothing to look up. */
+export async function lookUpKeys(
+  job: Job,
+  index: KeyIndex,
+  readOn?: ReadOn,
+): Promise<KeyLookup | null> {
+  const topic = index.keys.length > 0 ? findTopic(job) : null
+  return topic && KeyLookup.start(job.wait.cluster, topic, index, readOn)
+}
+
+export const describeSlowLookup = ({ plan }: Job): Warning => [
+  `looking up the deleted keys in ${plan.topic} has taken ${durationText(lookupMsMax)}, and goes on until it's complete`,
+  "--partition -1 skips the lookup, and leaves every record to the partitioner, which may miss a key's value.",
+]
+
+/** For tombstones without the topic's key schema. Null if they may have had a value to delete. */
+export async function describePlainKeys(job: Job, readOn: ReadOn): Promise<string | null> {
+  const topic = findTopic(job)
+  const result = topic && (await hasOnlyEncodedKeys(job.wait.cluster, topic, readOn))
+  if (!result) return null
+  return result === true
+    ? `a plain key's tombstone deletes nothing, because every value in ${topic.topic} has an encoded key`
+    : `the encoded keys may keep their values, because ${describeFailure(result)}`
+}
+
+/**
+ * Waits for the rest of the lookups. With `atEnd`, it also looks up the late tombstones, and the
+ * keys that were left in doubt while the input was unfinished.
+ */
 export async function judgeDeletions(
   job: Job,
   { index, checkedKeyCount, lookup, writes, skipped }: TombstoneRouter,
-  looksUpLateKeys: boolean,
+  atEnd: { readonly isWhole: boolean; readonly readOn: ReadOn | undefined } | null,
 ): Promise<Verdict> {
   await lookup?.ended
   const deleted = [...writes].filter(([, { hasValueIn, partition }]) => !hasValueIn.get(partition))
   const lateKeys = new KeyIndex()
-  for (const [number, { isLate }] of deleted)
-    if (isLate && looksUpLateKeys) lateKeys.add(index.keys[number]!)
-  const lateLookup = await lookUpKeys(job, lateKeys)
+  const findBefore = (key: number) => (key < checkedKeyCount ? lookup?.findValues(key) : undefined)
+  for (const [number, { isLate }] of atEnd ? deleted : [])
+    if (isLate || (!atEnd!.isWhole && findBefore(number)?.failure))
+      lateKeys.add(index.keys[number]!)
+  const lateLookup = await lookUpKeys(job, lateKeys, atEnd?.readOn)
   await lateLookup?.ended
   const rules = await job.readRules().catch(ignoreKafkaError)
   const isCompacted = rules?.isCompacted || lookup?.isCompacted || lateLookup?.isCompacted === true
   const isLookedUp = (lookup ?? lateLookup) !== null
-  const partitionCount = job.wait.cluster.cache.topics.get(job.plan.topic)?.partitions.length
-  const hasOnePartition = rules?.exists === true && partitionCount === 1
+  const hasOnePartition = rules?.exists === true && findTopic(job)?.partitionCount === 1
 
   const kept: KeptKey[] = []
   let mayKeyBeAbsent = false
   for (const [number, tombstone] of isCompacted || isLookedUp ? deleted : []) {
     const key = index.keys[number]!
-    const before = number < checkedKeyCount ? lookup?.findValues(number) : undefined
-    const after = tombstone.isLate
-      ? lateLookup?.findValues(lateKeys.find(key, 0, key.length))
-      : null
-    const isAbsent = before?.partitions.length === 0 && before.failure === null
+    const before = findBefore(number)
+    const lateNumber = lateKeys.find(key, 0, key.length)
+    const after = lateNumber < 0 ? undefined : lateLookup?.findValues(lateNumber)
+    const known = before?.failure === null ? before : after
+    const isAbsent = known?.partitions.length === 0 && known.failure === null
     // A key with a schema begins with a zero byte.
     mayKeyBeAbsent ||= (isAbsent || hasOnePartition) && key[0] !== 0
     const { hasValueIn } = tombstone
@@ -88,14 +118,15 @@ export async function judgeDeletions(
     const partitions = [...new Set([...found, ...hasValueIn.keys()])]
       .filter((partition) => hasValueIn.get(partition) ?? true)
       .sort((a, b) => a - b)
+    const mayBeNewer = tombstone.isLate || after !== undefined
     if (partitions.length > 0 || failure !== null)
-      kept.push({ key, tombstone, partitions, failure })
+      kept.push({ key, tombstone, partitions, failure, mayBeNewer })
   }
   const unknown = isLookedUp ? skipped : null
   const warning = kept.length > 0 || unknown !== null ? describeKeptKeys(job, kept, unknown) : null
   if (warning !== null && !isCompacted) warning[0] = ifCompacted(warning[0])
-  const hasMissed = isCompacted && kept.some(({ partitions }) => partitions.length > 0)
-  return { warning, hasMissed, mayKeyBeAbsent }
+  const repairs = job.plan.input.origin === 'argument' ? '' : kept.map(formatRepairs).join('')
+  return { warning, repairs, hasMissed: isCompacted && kept.length > 0, mayKeyBeAbsent }
 }
 
 /** There must be at least one kept or skipped key. */
@@ -121,14 +152,21 @@ function describeKeptKeys(
     ...(failure ? [describeFailure(failure)] : []),
     ...(skipped ? [`the lookup takes at most ${limit} keys`] : []),
   ]
+  const remaining = kept.filter((other) => other.partitions.length > 0)
   return [
     clauses.join('; '),
-    ...(named?.tombstone.isLate && partitions.length > 0
-      ? ['That value may be newer than the tombstone.']
+    ...(remaining.some(({ mayBeNewer }) => mayBeNewer)
+      ? [`${count > 1 ? 'Such a' : 'That'} value may be newer than the tombstone.`]
       : []),
-    ...adviseDeletion(job, key, partitions),
+    // Repeating the whole input with `--partition` would move its other records too.
+    ...(remaining.length > 0
+      ? [
+          'To delete the remaining values, pipe the lines of JSON above into:',
+          `  ${suggestFor(job, 'produce', ['--input', 'jsonl'])}`,
+        ]
+      : []),
     ...(skipped ? [`Split the input into parts of at most ${limit} deleted keys.`] : []),
-    ...(count > 1 || partitions.length === 0
+    ...(failure || skipped
       ? [`"${suggestFor(job, 'consume', ['--latest-per-key'])}" shows the values that remain.`]
       : []),
   ]
@@ -143,16 +181,11 @@ function describeArgument(topic: string, kept: KeptKey): Warning {
   return [describeMiss(topic, kept.tombstone.partition, kept)!, advice]
 }
 
-/** Repeating the whole input with `--partition` would move its other records too. */
-function adviseDeletion(job: Job, key: Buffer, [first, ...others]: readonly number[]): string[] {
-  if (first === undefined || key.length > suggestedKeyBytesMax) return []
-  const isWord = isText(key) && !key.toString().startsWith('-')
-  const keyWords = isWord ? [key.toString()] : [key.toString('hex'), '--key-format', 'hex']
-  const words = ['--key', ...keyWords, '--no-value', '--partition', `${first}`]
-  return [
-    `To delete it there too, run this${others.length > 0 ? ' for each of them' : ''}:`,
-    `  ${suggestFor(job, 'produce', words)}`,
-  ]
+function formatRepairs({ key: bytes, partitions }: KeptKey): string {
+  const key = isText(bytes) ? bytes.toString() : { base64: bytes.toString('base64') }
+  return partitions
+    .map((partition) => `${JSON.stringify({ key, value: null, partition })}\n`)
+    .join('')
 }
 
 const suggestFor = ({ plan: { topic }, invocation }: Job, command: string, words: string[]) =>

@@ -32,7 +32,8 @@ export class KeyLayoutWarning {
     const { topic, isEmpty, settings, warn } = this.#target
     for (let i = 0; i < count && !this.#isWarned && partitionCount > 1; i++) {
       const start = spans[i * spanWidth]!
-      if (start < 0 || partitions[i]! < 0) continue
+      // A tombstone belongs wherever its key has a value.
+      if (start < 0 || partitions[i]! < 0 || spans[i * spanWidth + 2]! < 0) continue
       const end = spans[i * spanWidth + 1]!
       const usual = findKeyPartition(settings, partitionCount, source, start, end)
       if (usual === null || usual === partitions[i]) continue

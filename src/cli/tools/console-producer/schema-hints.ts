@@ -12,12 +12,17 @@ export class SchemaHints {
   readonly #job: Job
   /** At a terminal, the registry is asked while the records are sent. */
   #asking: ReturnType<typeof ask> | null = null
-  #isShown = false
+  /** Null until the hints have been shown. */
+  #shownSides: readonly Side[] | null = null
 
   constructor(job: Job) {
     this.#job = job
     const sides = listTextSides(job)
     if (sides.length > 0 && shows('remarks', job.invocation.machine)) this.#asking = ask(job, sides)
+  }
+
+  get hasShownKey(): boolean {
+    return this.#shownSides?.includes('key') === true
   }
 
   /** Someone who types records should know before the end. */
@@ -37,8 +42,8 @@ export class SchemaHints {
   }
 
   #print(sides: readonly Side[], describe: (side: Side) => Parameters<Warn>, warn: Warn): void {
-    if (this.#isShown) return
-    this.#isShown = true
+    if (this.#shownSides !== null) return
+    this.#shownSides = sides
     for (const side of sides) warn(...describe(side))
   }
 }
