@@ -19,7 +19,7 @@ export function describeGroupLoss(start: Buffer): [note: string, command: string
   // `produce` may write to another cluster, so the command gets none of its options.
   const command = formatCommand(['groups', 'reset', 'GROUP', '--topic', topic, '--to-earliest'], {})
   return [
-    "if a consumer group read these records, it has committed them, including those that weren't written. To preview bringing them back, along with older ones, run this with the group's name and the cluster options of consume:",
+    "if a consumer group read these records, it has committed them, including those that weren't written. With consume --exec instead of the pipe, it only commits after a successful write. To preview bringing them back, along with older ones, run this with the group's name and the cluster options of consume:",
     `  ${command}`,
   ]
 }
