@@ -3,7 +3,11 @@
  * `consumer-groups --describe --all-groups` in a script, with our tool and with Apache Kafka's.
  * Each group has its own offsets in one topic of three partitions. The broker is ours.
  *
- *   npm run bench -- lag          GROUP_COUNTS=1,60,600 ROUNDS=3 ALONE=1 as the environment
+ * Thousands of groups are measured without Kafka's tool, which would take half an hour.
+ *
+ *   npm run bench -- lag
+ *
+ * The environment may set GROUP_COUNTS=1,60,600, CPU_GROUP_COUNTS=400,4000, ROUNDS=3 and ALONE=1.
  */
 import { alterGroupOffsets } from '../src/client/admin/group-offsets.ts'
 import { createTopics } from '../src/client/admin/topics.ts'
@@ -17,7 +21,9 @@ import { kinds, ours, theirs } from './support/contestants.ts'
 import { type Measured, measure, median, sideBySide } from './support/measure.ts'
 import { print, row } from './support/table.ts'
 
-const groupCounts = (process.env.GROUP_COUNTS ?? '1,60,600').split(',').map(Number)
+const parseCounts = (list: string) => (list.match(/\d+/g) ?? []).map(Number)
+const groupCounts = parseCounts(process.env.GROUP_COUNTS ?? '1,60,600')
+const cpuGroupCounts = parseCounts(process.env.CPU_GROUP_COUNTS ?? '400,4000')
 const rounds = Number(process.env.ROUNDS ?? 3)
 const partitions = [0, 1, 2]
 const describeAll = ['--describe', '--all-groups']
@@ -34,6 +40,8 @@ for (const groupCount of groupCounts) {
   await compare(groupCount, { name: '16 kB', count: groupCount, records: 75 })
   await compare(groupCount, { name: '1 MB', count: 4, records: 4700 })
 }
+for (const groupCount of cpuGroupCounts)
+  await compare(groupCount, { name: '16 kB', count: groupCount, records: 75 })
 print(['"÷ offsets" is the time of a report over that of our consumer-groups in a script'])
 
 type Batches = { name: string; count: number; records: number }
@@ -58,7 +66,11 @@ async function compare(groupCount: number, batches: Batches): Promise<void> {
     const runs = await sideBySide<string, Measured>(names, rounds, (name) =>
       measure(commands[name as keyof typeof commands]),
     )
-    if (kinds.includes('apache') && !apacheSeconds.has(groupCount)) {
+    if (
+      kinds.includes('apache') &&
+      groupCounts.includes(groupCount) &&
+      !apacheSeconds.has(groupCount)
+    ) {
       const { seconds } = await measure(theirs('kafka-consumer-groups', address, describeAll))
       apacheSeconds.set(groupCount, seconds)
     }
@@ -70,6 +82,10 @@ async function compare(groupCount: number, batches: Batches): Promise<void> {
       const ratio = median(listSeconds(name)) / median(listSeconds('offsets'))
       if (name !== 'offsets') row(`${job}: ${name} ÷ offsets`, { jackdaw: ratio }, 2)
     }
+    const listCpu = (name: string) => runs[name]!.map(({ cpuSeconds }) => cpuSeconds)
+    row(`${job}: metrics, CPU s`, { jackdaw: listCpu('metrics') }, 2)
+    const cpuRatio = median(listCpu('metrics')) / median(listCpu('offsets'))
+    row(`${job}: metrics ÷ offsets, CPU`, { jackdaw: cpuRatio }, 2)
     row(`${job}: lag, peak MB`, { jackdaw: runs.lag!.map(({ peakMb }) => peakMb) }, 0)
   } finally {
     proxy.close()

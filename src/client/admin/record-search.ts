@@ -5,6 +5,7 @@
  * offsets in its batches. The responses so far predict how many bytes and offsets the next ones have.
  */
 import { larger, smaller } from '../../base/bigint.ts'
+import { bisect } from '../../base/bisect.ts'
 import { groupBy } from '../../base/group-by.ts'
 import { fetch } from '../../protocol/apis/fetch.ts'
 import { RecordCursor } from '../../protocol/batch/cursor.ts'
@@ -45,7 +46,7 @@ const windowMin = 4
 /** Each response allows this many more fetches in flight. */
 const windowGrowth = 8
 /** Limits the search through a long run of aborted records. */
-const fetchesMax = 64
+const passedBytesMax = 64 * 1024 * 1024
 
 interface Leader {
   readonly cluster: Cluster
@@ -61,16 +62,17 @@ interface Search {
   offset: bigint
   /** Grows if the batch didn't fit, or had nothing for a consumer. */
   bytesMin: number
-  fetchCount: number
+  /** How much of the log it has passed, whichever search's fetches have brought that. */
+  passedBytes: number
   result?: Result<FirstRecord>
 }
 
 interface Log {
   readonly topic: string
   /** Those without a result, by offset. */
-  searches: Search[]
-  /** The offsets of the fetches in flight. */
-  readonly requested: Set<bigint>
+  readonly searches: Search[]
+  /** The offsets of the fetches in flight, in ascending order. */
+  readonly requested: bigint[]
 }
 
 /** A topic's latest answer: the size of its first batch, and how many offsets it had. */
@@ -85,13 +87,13 @@ export async function searchRecords<P extends RecordPosition>(
   leader: Leader,
 ): Promise<Results<P, FirstRecord>> {
   const searches = positions.map(
-    (position): Search => ({ position, offset: position.offset, bytesMin: 0, fetchCount: 0 }),
+    (position): Search => ({ position, offset: position.offset, bytesMin: 0, passedBytes: 0 }),
   )
   const logs = [...groupBy(searches, ({ position }) => keyOf(position)).values()].map(
     (own): Log => ({
       topic: own[0]!.position.topic,
       searches: own.sort(compareOffsets),
-      requested: new Set(),
+      requested: [],
     }),
   )
   const shapes = new Map<string, Shape>()
@@ -105,7 +107,12 @@ export async function searchRecords<P extends RecordPosition>(
         parts.reduce((sum, part) => sum + part.bytesMax, 0),
       )
       if (bytes === 0 || (inFlight.length >= windowMin && bytesInFlight + bytes > bytesMax)) break
-      for (const { log, fetchOffset } of parts) log.requested.add(fetchOffset)
+      for (const { log, fetchOffset } of parts)
+        log.requested.splice(
+          bisect(log.requested, (offset) => offset >= fetchOffset),
+          0,
+          fetchOffset,
+        )
       bytesInFlight += bytes
       inFlight.push({ parts, bytes, response: send(parts, inFlight.length, leader) })
     }
@@ -126,8 +133,7 @@ export async function searchRecords<P extends RecordPosition>(
     for (const { log, search, fetchOffset } of next.parts) {
       // A broker returns at least one batch, unless every offset is at the end of its log.
       if (!hasBatch && search.offset === fetchOffset)
-        search.result ??= done({ offset: fetchOffset, timestamp: null })
-      log.searches = log.searches.filter(({ result }) => result === undefined)
+        finish(log, search, done({ offset: fetchOffset, timestamp: null }))
     }
   }
   const isComplete = searches.every(({ result }) => result !== undefined)
@@ -138,17 +144,31 @@ export async function searchRecords<P extends RecordPosition>(
 
 const compareOffsets = (a: Search, b: Search): number => Number(a.offset - b.offset)
 
+/** The index of the first search at or after this offset. */
+const findIndex = ({ searches }: Log, start: bigint): number =>
+  bisect(searches, ({ offset }) => offset >= start)
+
+function finish({ searches }: Log, search: Search, result: Result<FirstRecord>): void {
+  if (search.result !== undefined) return
+  search.result = result
+  searches.splice(searches.indexOf(search), 1)
+}
+
 /** The lowest offset that no fetch in flight is likely to bring. */
 function choosePart(
   log: Log,
   { batchBytes, span }: Shape = { batchBytes: 0, span: 1n },
 ): Part | null {
-  const requested = [...log.requested].sort((a, b) => Number(a - b))
+  const { searches, requested } = log
   let index = 0
-  const search = log.searches.find(({ offset }) => {
-    while (index < requested.length && requested[index]! + span <= offset) index++
-    return index === requested.length || requested[index]! > offset
-  })
+  for (const start of requested) {
+    if (index === searches.length || searches[index]!.offset < start) break
+    const end = start + span
+    // Mostly, a fetch brings a single search's offset, and then one step beats a bisection.
+    if (searches[index]!.offset < end) index++
+    if (index < searches.length && searches[index]!.offset < end) index = findIndex(log, end)
+  }
+  const search = searches[index]
   if (search === undefined) return null
   const size = Math.max(partitionBytesMin, Math.ceil(1.125 * batchBytes), search.bytesMin)
   return { log, search, fetchOffset: search.offset, bytesMax: size }
@@ -188,31 +208,47 @@ function takeAnswer(
   answer: PartitionResponse | undefined,
   { isolationLevel }: Leader,
 ): Shape | null {
-  log.requested.delete(fetchOffset)
+  log.requested.splice(log.requested.indexOf(fetchOffset), 1)
   search.bytesMin = Math.max(bytesMax, Math.min(4 * bytesMax, partitionBytesMax))
-  if (answer?.errorCode) search.result ??= failed(errorOf(answer.errorCode))
+  if (answer?.errorCode) finish(log, search, failed(errorOf(answer.errorCode)))
   const bytes = answer?.records
   const end = bytes ? findNextOffset(bytes) : null
   if (!bytes || end === null || end <= fetchOffset) return null
   const start = smaller(fetchOffset, larger(baseOffsetOf(bytes), answer.logStartOffset))
-  const covered = log.searches.filter(({ offset }) => offset >= start && offset < end)
+  const first = findIndex(log, start)
+  const covered = log.searches.slice(first, findIndex(log, end))
   const isCommitted = isolationLevel === 'read_committed'
   const aborted = isCommitted ? new AbortedTransactions(answer.abortedTransactions ?? []) : null
   const fetched = { ...search.position, bytes, startOffset: start, aborted, checkCrcs: false }
-  readRecords(new RecordRun(fetched, new RecordCursor()), covered, end)
+  readRecords(new RecordRun(fetched, new RecordCursor()), covered, {
+    end,
+    offsetBytes: bytes.length / Number(end - start),
+  })
+  const unfinished = covered.filter(({ result }) => result === undefined)
+  log.searches.splice(first, covered.length - unfinished.length)
+  for (const [index, search] of unfinished.entries()) log.searches[first + index] = search
   return { batchBytes: sizeOf(bytes), span: end - start }
 }
 
-/** A search that finds nothing for a consumer goes on at `end`, which keeps the log's order. */
-function readRecords(run: RecordRun, searches: readonly Search[], end: bigint): void {
+/**
+ * A search that finds nothing for a consumer goes on at `end`, which keeps the log's order. Responses
+ * overlap, so it only counts the part that it passes, at `offsetBytes` for each offset.
+ */
+function readRecords(
+  run: RecordRun,
+  searches: readonly Search[],
+  { end, offsetBytes }: { end: bigint; offsetBytes: number },
+): void {
   let hasRecord = searches.length > 0 && run.next()
   for (const search of searches) {
     while (hasRecord && run.offset() < search.offset) hasRecord = run.next()
     if (hasRecord) {
       const { isTransactional } = run
       search.result = done({ timestamp: run.timestamp(), offset: run.offset(), isTransactional })
-    } else if (++search.fetchCount > fetchesMax)
-      search.result = done({ offset: end, timestamp: null })
-    else search.offset = end
+      continue
+    }
+    search.passedBytes += offsetBytes * Number(end - search.offset)
+    search.offset = end
+    if (search.passedBytes > passedBytesMax) search.result = done({ offset: end, timestamp: null })
   }
 }

@@ -1,6 +1,8 @@
 /** The fetches that find the age of each group's oldest unread record. */
 import { expect, test, vi } from 'vitest'
 import { findFirstRecords } from '../../../src/client/admin/record-times.ts'
+import { Producer } from '../../../src/client/producer.ts'
+import { orThrow } from '../../../src/client/result.ts'
 import { writeRecords } from '../../../src/client/write-records.ts'
 import { Connection } from '../../../src/wire/connection.ts'
 import { readLastReport, Stage } from '../../cli/simulated/stage.ts'
@@ -97,6 +99,45 @@ test.for([1, 2, 3])(
       for (const position of positions) each.push(...(await find([position])))
       expect(await find(positions)).toEqual(each)
     }
+  },
+)
+
+/** Aborts one transaction with a batch of this size for each record, and then writes a record. */
+async function writeAborted(stage: Stage, count: number, batchBytes: number): Promise<void> {
+  await stage.call(async ({ settings }) => {
+    const producer = new Producer(settings, { transactionalId: 'large', batchSize: 1 })
+    await producer.initTransactions()
+    const topic = await producer.topic('t')
+    for (let index = 0; index < count; index++) {
+      topic.append(settings.host.clock.now(), null, Buffer.alloc(batchBytes), [], 0)
+      await producer.flush()
+    }
+    await producer.endTransaction({ committed: false })
+    await producer.close()
+  })
+  await stage.sim.sleep(100)
+  await writeBatch(stage, 1, 100)
+}
+
+test.for([
+  { count: 200, batchBytes: 30_000, isFound: true },
+  { count: 80, batchBytes: 1_000_000, isFound: false },
+])(
+  'searches in one aborted transaction give up after 64 MB: $count batches of $batchBytes bytes',
+  async ({ count, batchBytes, isFound }) => {
+    const stage = await open(1)
+    await writeAborted(stage, count, batchBytes)
+    const positions = Array.from({ length: count }, (_, offset) => ({
+      topic: 't',
+      partition: 0,
+      offset: BigInt(offset),
+    }))
+    const found = await stage.call((admin) =>
+      findFirstRecords(admin, positions, { isolationLevel: 'read_committed' }),
+    )
+    const hasRecord = [...found.values()].map((result) => orThrow(result).timestamp !== null)
+    expect(hasRecord[0]).toBe(isFound)
+    expect(hasRecord.slice(isFound ? 0 : -60)).not.toContain(false)
   },
 )
 
