@@ -41,7 +41,7 @@ export function withStartAdvice(
   bootstrap: readonly Address[],
   local: { home: string | undefined; machine: Machine },
 ): Contact['warn'] {
-  if (isKafkaScript(local.machine) || applies('offerStart', local.machine)) return warn
+  if (isKafkaScript(local.machine)) return warn
   return (message, cause, address) => {
     warn(message, cause, address)
     if (address === undefined || !hasCode(cause, 'ECONNREFUSED')) return

@@ -29,7 +29,7 @@ export async function offerStart(
     : confirmAside(machine, question)
 }
 
-/** Replaces the offer where nobody can be asked. Call it once `refused` has refused a connection. */
+/** For a command that has made no offer, or in vain. Call it once `refused` has refused a connection. */
 export function suggestStart(
   refused: string,
   given: readonly string[],

@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs'
 import { expect, onTestFinished, test } from 'vitest'
+import { atTerminal, hasTerminals } from '../../support/terminal.ts'
 import { newSession } from '../session.ts'
 
 test('a gate that may not start the stopped cluster exits with 2, or waits for it', async () => {
@@ -72,3 +73,18 @@ test('other commands still create and start the cluster, and a check waits for a
   expect(await sh(check)).toMatchObject({ code: 0 })
   expect(await starting.finished).toMatchObject({ code: 0 })
 })
+
+test.runIf(hasTerminals)(
+  'a check at a terminal names the command that starts the cluster at its address',
+  async () => {
+    const session = newSession()
+    onTestFinished(() => session.end())
+    await session.sh('jackdaw start --no-registry')
+    const { address } = (await session.status()).brokers[0]!
+    await session.sh('jackdaw stop')
+    const { code, text } = await atTerminal(session, `jackdaw lag --max-lag 1 -b ${address}`, [], {
+      columns: 200,
+    })
+    expect([code, text]).toEqual([2, expect.stringContaining('run "jackdaw start"')])
+  },
+)
