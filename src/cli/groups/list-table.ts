@@ -5,6 +5,7 @@ import type { Cluster } from '../../client/cluster.ts'
 import { formatCommand } from '../../inspect/connect-options.ts'
 import { mayHideNames } from '../../inspect/hidden.ts'
 import { classifyBacklog, describePossibleGaps } from '../../inspect/lag/backlog.ts'
+import { hasLostRecords } from '../../inspect/lag/compute.ts'
 import { type Figure, getKnown } from '../../inspect/lag/figure.ts'
 import { type GroupOverview, readOverview } from '../../inspect/lag/overview.ts'
 import { sumUnread } from '../../inspect/lag/tracker.ts'
@@ -85,6 +86,11 @@ export async function formatGroupList(
       shareColumn(columns.state),
       shareColumn(columns.members),
       shareColumn(columns.lag),
+      groups.some(({ hasDeleted }) => hasDeleted) && [
+        'NOTE',
+        'left',
+        ({ hasDeleted }) => (hasDeleted ? toned('lost unread records', 'bad') : ''),
+      ],
     ],
     {
       notes: [
@@ -115,6 +121,7 @@ function summarize(
     isLagLowerBound: lag?.isLowerBound ?? false,
     isLagUpperBound: lag?.isUpperBound ?? false,
     timeLagMs: null,
+    hasDeleted: !(sampled instanceof Unknown) && sampled?.rows.some(hasLostRecords) === true,
   }
 }
 

@@ -25,3 +25,8 @@ export function resetToEarliest(
     ...['--to-earliest', '--execute'],
   ]
 }
+
+export const deleteOffsets = (group: Group, topics: readonly string[]): string[] => [
+  ...[toolFor(group), '--delete-offsets', '--group', group.id],
+  ...topics.flatMap((topic) => [topicOptionFor(group), topic]),
+]

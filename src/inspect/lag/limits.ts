@@ -36,7 +36,7 @@ export function listExcesses(
   const hasLag = `${name} has a lag of ${formatBound(lag)}${formatCount(String(lag.value))}`
   if (failsOnDeleted(group, limits)) {
     const count = formatCount(String(sumDeleted(rows)))
-    found.push(`${hasLag}, and ${count} records were deleted before it read them`)
+    found.push(`${hasLag}, and up to ${count} records were deleted before it read them`)
   } else if (limits.lag !== undefined && lag.value > limits.lag) found.push(hasLag)
   if (limits.timeLagMs === undefined) return found
   const lacksAge = (row: LagRow) =>

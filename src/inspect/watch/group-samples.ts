@@ -8,7 +8,7 @@ import { keyOf } from '../../client/topic-partition.ts'
 import type { KafkaError } from '../../protocol/errors.ts'
 import { churnOf, churnWindowMs, eventsBetween, type MemberEvent } from '../groups/churn.ts'
 import { nameMembers } from '../groups/timeline.ts'
-import { countHeld, hasLostRecords, isUpperBound } from '../lag/compute.ts'
+import { countHeld, isUpperBound } from '../lag/compute.ts'
 import { listGaps, listWarnings } from '../lag/notes.ts'
 import type { PastOfGroup } from '../lag/past.ts'
 import { findLongestMs } from '../lag/reader.ts'
@@ -128,7 +128,7 @@ export class GroupSamples {
     // differently now, joining the two would show a jump that never happened.
     const isComparable = (row: RatedRow) =>
       row.reverted === undefined &&
-      (row.currentOffset === null ? !row.unread : !hasLostRecords(row))
+      (row.currentOffset === null ? !row.unread : row.currentOffset >= (row.logStartOffset ?? 0n))
     if (this.rows.every(isComparable)) {
       this.#lags.begin(
         points.map(({ lag, isLagLowerBound }) =>

@@ -72,7 +72,7 @@ const consumerChecks: readonly Check[] = [
     },
   },
   { name: 'subscriptions', find: findMixedSubscriptions },
-  { requires: ['no-owner', 'not-readable'], refutedBy: ['subscriptions'], find: findUnsubscribed },
+  { refutedBy: ['subscriptions'], find: findUnsubscribed },
   { name: 'disruption', refutedBy: disturbed, find: findPollTimeouts },
   { name: 'disruption', refutedBy: disturbed, find: findMissedHeartbeats },
   { name: 'disruption', refutedBy: disturbed, find: findRetryLoops },

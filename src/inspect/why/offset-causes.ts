@@ -2,7 +2,9 @@
 
 import { groupBy } from '../../base/group-by.ts'
 import { pickFor, remedies } from '../../client/libraries.ts'
-import { resetToEarliest, toolFor, topicOptionFor } from '../groups/reset-command.ts'
+import { deleteOffsets, resetToEarliest } from '../groups/reset-command.ts'
+import { isUnsubscribed } from '../groups/unsubscribed.ts'
+import { countDeleted } from '../lag/compute.ts'
 import { describeTopicConfigs, type Finding, recordsText, secondsText } from './cause.ts'
 import { describeClient, isOpen } from './clients.ts'
 import { describeEarlyDeletion } from './expiry-causes.ts'
@@ -22,14 +24,14 @@ export const isPastEnd = ({ committed, end }: PartitionCase): boolean =>
   committed !== null && end !== null && committed > end
 
 /** A consumer that commits rarely may have fetched the records before they were deleted. */
-export function hasLostRecords({ committed, start, fetchers }: PartitionCase): boolean {
-  if (committed === null || start === null || committed >= start) return false
+export function hasLostRecords({ committed, start, reverted, fetchers }: PartitionCase): boolean {
+  if (committed === null) return false
   let reached = Number(committed)
   const steps = fetchers.flatMap((fetcher) =>
     fetcher.connection.closedAt < 0 ? fetcher.steps : [],
   )
   for (const { from, to } of steps) if (from <= reached) reached = Math.max(reached, to)
-  return reached < start
+  return countDeleted({ currentOffset: BigInt(reached), logStartOffset: start, reverted }) > 0n
 }
 
 export function findOutOfRange(group: GroupCase): Finding[] {
@@ -225,16 +227,18 @@ function describeReset({ clients }: GroupCase, at: PartitionCase): string[] {
 /** Offsets in a topic that the members no longer read make the lag grow forever. */
 export function findUnsubscribed(groupCase: GroupCase): Finding[] {
   const { id, about, group, evidence, clients, detail, facts } = groupCase
-  if (group.state !== 'Stable' || detail.members.every(({ assigned }) => assigned.length === 0))
-    return []
+  const read = [...new Set(evidence.flatMap((at) => (at.owner === null ? [] : at.topic)))]
   const subscribed = detail.members.flatMap(
     (member) => clients?.findMembership(id, member.id)?.topics ?? [],
   )
   return [...groupBy(evidence, ({ topic }) => topic)].flatMap(([topic, partitions]): Finding[] => {
     const lag = partitions.reduce((sum, partition) => sum + (partition.lag ?? 0n), 0n)
-    const isRead = subscribed.includes(topic) || partitions.some(({ owner }) => owner !== null)
-    if (isRead || lag === 0n) return []
-    const read = [...new Set(evidence.flatMap((at) => (at.owner === null ? [] : at.topic)))]
+    if (!isUnsubscribed(topic, { state: group.state, assigned: read, subscribed })) return []
+    if (lag === 0n && !partitions.some(hasLostRecords)) return []
+    const effect =
+      lag === 0n
+        ? `Records were deleted from ${topic} before it read them, which fails its lag checks`
+        : `${describeWaiting(groupCase, partitions, ` in ${topic}`, lag)}, which counts as lag`
     // They keep no records from somebody who asks about another topic.
     const isNote = facts.asked !== null && facts.asked !== id && facts.asked !== topic
     return [
@@ -246,14 +250,11 @@ export function findUnsubscribed(groupCase: GroupCase): Finding[] {
         stage: 'no-owner',
         text: `Group ${id} has offsets for ${topic}, but ${subscribed.length === 0 ? 'none of its partitions is assigned to a member' : 'no member subscribes to it'}.`,
         evidence: [
-          `Its members consume ${read.join(', ')}. ${describeWaiting(groupCase, partitions, ` in ${topic}`, lag)}, which counts as lag.`,
+          `Its members consume ${read.join(', ')}. ${effect}.`,
           'If it should read both, subscribe to all topics in one call: in most libraries, a second call replaces the first.',
           `If the group no longer needs ${topic}, delete those offsets${isNote ? '.' : ':'}`,
         ],
-        command: [
-          ...[toolFor(group), '--delete-offsets', '--group', id],
-          ...[topicOptionFor(group), topic],
-        ],
+        command: deleteOffsets(group, [topic]),
       },
     ]
   })

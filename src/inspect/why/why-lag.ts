@@ -3,6 +3,7 @@ import { joinWords, listSome, plural, rateText, timeText } from '../../base/form
 import type { Churn } from '../groups/churn.ts'
 import { type Deliveries, type InFlight, offsetsText, workerText } from '../groups/deliveries.ts'
 import { explainNoPartitions } from '../hidden.ts'
+import { hasLostRecords } from '../lag/compute.ts'
 import type { GroupDetail, GroupPartitionView, GroupView } from '../types.ts'
 
 /** Records that were read within this time may not be committed yet. */
@@ -114,8 +115,8 @@ function paceReasons(group: GroupView, detail: GroupDetail, subject: string): La
     return only('nothing-read', explainNoPartitions(group) ?? "It hasn't consumed anything yet.")
   }
   if (lag === null) return only('unknown', "Its lag isn't known yet.")
-  const lost = detail.partitions.filter(
-    ({ committed, start }) => (start ?? 0n) > (committed ?? start ?? 0n),
+  const lost = detail.partitions.filter(({ committed, start }) =>
+    hasLostRecords({ currentOffset: committed, logStartOffset: start }),
   )
   const deletion = `Records were deleted from ${namesOf(lost)} before they were committed.`
   if (lag === 0n && group.hasDeleted) return only('deleted', deletion)

@@ -100,7 +100,7 @@ function findTruth({ cluster, logs, committed }: Model) {
       lag: oldest === undefined ? 0 : log.end - from,
       deleted: log.start - offset > 1 ? log.start - offset : 0,
       age: timestamp < 0 || timestamp > now + 60_000 ? null : Math.max(0, now - timestamp),
-      isExplained: isLed && (offset < log.start || offset > log.end),
+      isExplained: isLed && (log.start - offset > 1 || offset > log.end),
     }
   })
   const led = partitions.filter(({ isLed }) => isLed)

@@ -375,11 +375,11 @@ const aborting = (produce: object, more: object = {}) =>
   })
 const abortedWrite = activity('produce', '', [61, 5, 6])
 
-function withOldTopic(): GroupFacts {
+function withOldTopic(lag = 50n): GroupFacts {
   const { detail, ...rest } = group()
   const old = {
     ...detail.partitions[0]!,
-    ...{ topic: 'old', committed: 5n, start: 50n, lag: 50n, memberId: null, clientId: null },
+    ...{ topic: 'old', committed: 5n, start: 50n, lag, memberId: null, clientId: null },
   }
   return { ...rest, detail: { ...detail, partitions: [...detail.partitions, old] } }
 }
@@ -470,6 +470,16 @@ test.each<[string, Partial<Facts>, string[]]>([
     'expired records in a topic that the group has dropped',
     { asked: 'billing', groups: [withOldTopic()] },
     ['unsubscribed'],
+  ],
+  [
+    'a dropped topic in which every record has expired',
+    { asked: 'billing', groups: [withOldTopic(0n)] },
+    ['unsubscribed'],
+  ],
+  [
+    'one expired offset, which may be a marker',
+    { groups: [group({ partition: { committed: 99n, start: 100n, lag: 0n } })] },
+    [],
   ],
   ["that group's current topic", { groups: [withOldTopic()] }, []],
   ['an application that never commits', uncommitted('billing'), ['no-commits']],

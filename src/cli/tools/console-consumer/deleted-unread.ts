@@ -6,7 +6,7 @@ import type { Consumer } from '../../../client/consumer.ts'
 import { keyOf, type TopicPartition } from '../../../client/topic-partition.ts'
 import { within } from '../../../client/within.ts'
 import { ToolError } from '../../../compat/tool-error.ts'
-import { countDeleted, type LagOffsets, sumDeleted } from '../../../inspect/lag/compute.ts'
+import { hasLostRecords, type LagOffsets, sumDeleted } from '../../../inspect/lag/compute.ts'
 import { readReverted } from '../../../inspect/lag/reverted.ts'
 import { ignoreKafkaError } from '../../../protocol/errors.ts'
 import { adviseReset } from '../../groups/accept-loss.ts'
@@ -63,7 +63,6 @@ export async function findLosses(
   spans: readonly Span[],
   timeoutMs: number,
 ): Promise<Loss[]> {
-  const isLoss = (row: Loss) => countDeleted(row) > 0n
   const doubted = spans
     .map(({ start, end, ...at }) => ({
       ...at,
@@ -71,12 +70,12 @@ export async function findLosses(
       logStartOffset: end,
       logEndOffset: null,
     }))
-    .filter(isLoss)
+    .filter(hasLostRecords)
   if (doubted.length === 0) return []
   const found = await within(cluster.settings.host.clock, timeoutMs, readReverted(cluster, doubted))
   return doubted
     .map((row) => ({ ...row, reverted: found.ended ? found.value.get(keyOf(row)) : undefined }))
-    .filter(isLoss)
+    .filter(hasLostRecords)
 }
 
 export const describeLosses = (losses: readonly Loss[], group: string): string =>

@@ -290,9 +290,9 @@ test('the report counts records behind an open transaction, and partitions that 
   const text = lagText(groups, { top: 3, machine: scriptedMachine() })
   expect(text).toContain('up to 3 records are waiting for an open transaction\n')
   expect(text).toContain('group g: t-0: records were deleted before they were consumed\n')
-  expect(text).toContain('retention will delete records in 1 partition before they are read\n')
+  expect(text).not.toContain('retention will delete')
   const screen = lagText(groups, { top: 3, machine: scriptedMachine({ terminal: true }) })
-  expect(screen).toContain('retention will delete records in 1 partition before they are read')
+  expect(screen).not.toContain('retention will delete')
 })
 
 test.each([

@@ -157,7 +157,7 @@ export function judgeGroup(measured: GroupLag, view: { readonly mayHide: boolean
   const deleted = sumDeleted(measured.rows)
   const sentences = [
     describeLag(),
-    deleted > 0n && `${plural(deleted, 'record')} were deleted before it read them.`,
+    deleted > 0n && `Up to ${plural(deleted, 'record')} were deleted before it read them.`,
     deliveries?.isKnown && `It has ${countsText(deliveries)}.`,
     describeState(state) && `It ${describeState(state)}.`,
     lag.value > 0n && describeSlowest(measured),

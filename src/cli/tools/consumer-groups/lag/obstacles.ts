@@ -1,14 +1,18 @@
 /** Why a gate doesn't pass on a measurement, in sentences. */
 
-import { groupDigits } from '../../../../base/format.ts'
-import { countDeleted } from '../../../../inspect/lag/compute.ts'
+import { groupDigits, joinWords } from '../../../../base/format.ts'
+import { deleteOffsets } from '../../../../inspect/groups/reset-command.ts'
+import { isUnsubscribed } from '../../../../inspect/groups/unsubscribed.ts'
+import { hasLostRecords } from '../../../../inspect/lag/compute.ts'
 import { failsOnDeleted, type Limits, listExcesses } from '../../../../inspect/lag/limits.ts'
 import type { GroupLag, LagReport } from '../../../../inspect/lag/tracker.ts'
+import { listSubscribed } from '../../../../inspect/lag/uncommitted.ts'
 import { adviseReset } from '../../../groups/accept-loss.ts'
 import { isGate } from '../../../groups/checks.ts'
 import type { Run } from '../../../groups/requests.ts'
 import { shows } from '../../../output/display.ts'
 import { describeMissing } from '../../../output/gaps.ts'
+import { suggest } from '../../../run/invocation.ts'
 import type { Measurement } from './measure.ts'
 import { listMissing } from './missing.ts'
 import { formatNoGroups, formatNoPartitions, listUnmeasured } from './scope.ts'
@@ -22,9 +26,25 @@ export const awaitsFetch = (measurement: Measurement, limits: Limits, request: R
   listViolations(measurement, limits, request).length > 0 &&
   listViolations(measurement, { ...limits, awaitsFetches: true }, request).length === 0
 
-function adviseOnDeleted({ group: id, type, rows }: GroupLag, request: Run): string {
-  const affected = rows.filter((row) => countDeleted(row) > 0n)
-  return adviseReset({ id, type }, affected, request.admin.cluster, request)
+/** After a reset, retention would overtake a topic that the group no longer reads again. */
+function adviseOnDeleted(measured: GroupLag, request: Run): string[] {
+  const { group: id, type, state, description, rows } = measured
+  const members = description?.members ?? []
+  const assigned = members.flatMap(({ assignment }) => assignment.map(({ topic }) => topic))
+  const reading = { state, assigned, subscribed: listSubscribed(members) }
+  const lost = rows.filter(hasLostRecords)
+  const topics = new Set(lost.map(({ topic }) => topic))
+  const dropped = [...topics].filter((topic) => isUnsubscribed(topic, reading))
+  const kept = lost.filter(({ topic }) => !dropped.includes(topic))
+  const isShared = type === 'share'
+  return [
+    kept.length > 0 && [
+      `they may be transaction markers or aborted records, and its next ${isShared ? 'acknowledgement' : 'commit'} there ends this alarm`,
+      adviseReset({ id, type }, kept, request.admin.cluster, request),
+    ],
+    dropped.length > 0 &&
+      `no member reads ${joinWords(dropped)}; if ${id} no longer needs ${dropped.length === 1 ? 'it' : 'them'}, ${isShared ? 'stop its members and ' : ''}run "${suggest(deleteOffsets({ id, type }, dropped), request)}"`,
+  ].flatMap((lines) => lines || [])
 }
 
 /** A named group or topic with nothing to measure fails every limit. */
@@ -38,7 +58,7 @@ export function listViolations(
     .filter(({ state }) => isGate(request) || state === 'Dead')
     .flatMap((group) => [
       ...listExcesses(group, limits, shows('remarks', request.machine) ? groupDigits : undefined),
-      ...(failsOnDeleted(group, limits) ? [adviseOnDeleted(group, request)] : []),
+      ...(failsOnDeleted(group, limits) ? adviseOnDeleted(group, request) : []),
     ])
   if (scope.isTopicName && scope.topics.length === 0) {
     return [

@@ -33,10 +33,8 @@ export function lagText(measured: readonly GroupLag[], what: Shown): string {
   const shown = rows.slice(0, top)
   const groups = measured.toSorted((a, b) => Number(b.lag.value - a.lag.value))
   const summaries = groups.slice(0, top).map((group) => formatSummary(group, what))
-  // A screen has no room to say twice that records were deleted.
-  const endangered = rows.filter(
-    (row) => row.isEndangered && !(isRedrawn && hasLostRecords(row)),
-  ).length
+  // A loss is among the warnings, and says nothing about the records that are left.
+  const endangered = rows.filter((row) => row.isEndangered && !hasLostRecords(row)).length
   const warnings = [...missing, ...formatWarnings(groups, '-')]
   const untold = [...new Set(groups.flatMap(({ deliveries }) => deliveries?.missing ?? []))]
   const danger = `retention will delete records in ${plural(endangered, 'partition')} before they are read`
