@@ -25,6 +25,13 @@ export function useRecovery(hasFailed: boolean, askAgain: () => void): void {
   }, [hasFailed, count])
 }
 
+/** Aborts a component's own reads once it's gone. */
+export function useUnmountSignal(): AbortSignal {
+  const [reading] = useState(() => new AbortController())
+  useEffect(() => () => reading.abort(), [])
+  return reading.signal
+}
+
 /** Sends a call, and again when its input changes. The last answer stays until the next one. */
 export function useAnswer<Name extends CallName<'read'>>(name: Name, input: CallInput<Name>) {
   type Value = CallValue<Name>
@@ -32,18 +39,16 @@ export function useAnswer<Name extends CallName<'read'>>(name: Name, input: Call
   const [state, setState] = useState<State<Value>>(nothing)
   const [round, setRound] = useState(0)
   useEffect(() => {
-    let isCurrent = true
+    const reading = new AbortController()
     const take = (value: Value | undefined, error: string | null) => {
-      if (isCurrent) setState({ value, error, at: Date.now(), isAsking: false })
+      if (!reading.signal.aborted) setState({ value, error, at: Date.now(), isAsking: false })
     }
     setState((before) => ({ ...before, isAsking: true }))
-    call(name, input).then(
+    call(name, input, reading.signal).then(
       (value) => take(value, null),
       (cause) => take(undefined, messageOf(cause)),
     )
-    return () => {
-      isCurrent = false
-    }
+    return () => reading.abort()
   }, [name, toWire(input), round])
   const askAgain = () => setRound((before) => before + 1)
   useRecovery(state.error !== null, askAgain)
@@ -73,16 +78,16 @@ export function usePreview<Name extends CallName<'read'>>(
   const asked = toWire([input, round, basis, isFinal ? 0 : refusals.value])
   useEffect(() => {
     if (input === null) return
-    let isCurrent = true
-    const take = (found: Found) => isCurrent && setState({ asked, ...found })
+    const reading = new AbortController()
+    const take = (found: Found) => reading.signal.aborted || setState({ asked, ...found })
     const ask = () =>
-      call(name, input).then(
+      call(name, input, reading.signal).then(
         (value) => take({ value }),
         (cause) => take({ error: messageOf(cause) }),
       )
     const timer = setTimeout(ask, delayMs)
     return () => {
-      isCurrent = false
+      reading.abort()
       clearTimeout(timer)
       setState(undefined)
     }

@@ -70,13 +70,15 @@ export async function stream<Name extends CallName>(
   }
 }
 
-/** The single value of an answer. */
+/** The single value of an answer. Abort an unwanted read, because a browser has six connections. */
 export async function call<Name extends CallName<'read' | 'change'>>(
   name: Name,
   input: CallInput<Name>,
+  signal: AbortSignal | null = null,
 ): Promise<CallValue<Name>> {
   let found: CallValue<Name> | undefined
   await stream(name, input, {
+    signal,
     onValue: (value) => {
       found = value
     },
