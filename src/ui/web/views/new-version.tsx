@@ -1,13 +1,12 @@
 /** Tries a schema against the earlier versions while somebody writes it, and then registers it. */
-import { useSignal } from '@preact/signals'
-import { useEffect, useState } from 'preact/hooks'
+import { useEffect, useRef, useState } from 'preact/hooks'
 import type { NewSchemaInput, SubjectView, Trial } from '../../api.ts'
 import { addressOf } from '../address.ts'
-import { useRecovery } from '../answer.ts'
+import { usePreview, useUnmountSignal } from '../answer.ts'
 import { sentence } from '../format.ts'
 import { Dialog } from '../parts/dialog.tsx'
 import { plain } from '../plain.ts'
-import { call, messageOf } from '../server.ts'
+import { call } from '../server.ts'
 import { mayChange } from '../state.ts'
 import { Rule, typeTitles } from './schema-words.tsx'
 import { Changes, Verdicts } from './versions.tsx'
@@ -19,11 +18,8 @@ const typingMs = 300
 const drafts = new Map<string, Pick<NewSchemaInput, 'type' | 'text'>>()
 
 interface Outcome {
-  readonly input: NewSchemaInput
-  /** The verdict depends on the subject's versions and compatibility level. */
-  readonly known: SubjectView | null
-  readonly trial?: Trial
-  readonly error?: string
+  readonly value: Trial | null
+  readonly error: string | null
 }
 
 export function NewVersion({
@@ -38,40 +34,30 @@ export function NewVersion({
 }) {
   const [type, setType] = useState(drafts.get(subject)?.type ?? known?.type ?? 'AVRO')
   const [text, setText] = useState(drafts.get(subject)?.text ?? '')
-  const [outcome, setOutcome] = useState<Outcome | null>(null)
-  const [round, setRound] = useState(0)
-  const isAsking = useSignal(false)
+  /** The subject when the dialog was opened. Only a refusal renews the dialog's trial. */
+  const [asking, setAsking] = useState<{ readonly known: SubjectView | null } | null>(null)
+  const signal = useUnmountSignal()
   useEffect(() => {
     if (known === null) return
-    call('schema', { subject, version: 'latest' }).then(
+    call('schema', { subject, version: 'latest' }, signal).then(
       (latest) => setText((typed) => typed || latest.text),
       () => {},
     )
   }, [])
-  useEffect(() => {
-    if (text.trim() === '') return setOutcome(null)
-    const input: NewSchemaInput = { subject, type, text }
-    let isCurrent = true
-    const show = (found: Partial<Outcome>) => isCurrent && setOutcome({ input, known, ...found })
-    const timer = setTimeout(
-      () =>
-        call('trySchema', input).then(
-          (trial) => show({ trial }),
-          (cause) => show({ error: messageOf(cause) }),
-        ),
-      typingMs,
-    )
-    return () => {
-      isCurrent = false
-      clearTimeout(timer)
-    }
-  }, [type, text, known, round])
-  useRecovery(outcome?.error !== undefined, () => setRound(round + 1))
-  const isTried =
-    outcome?.input.text === text && outcome.input.type === type && outcome.known === known
-  const trial = outcome?.trial ?? null
-  const changes = trial?.comparison.changes ?? []
-  const fits = isTried && trial !== null && trial.faults.length === 0 && trial.same === null
+  const isEmpty = text.trim() === ''
+  const preview = usePreview('trySchema', isEmpty ? null : { subject, type, text }, {
+    delayMs: typingMs,
+    // The verdict depends on the subject's versions and compatibility level.
+    basis: asking === null ? known : asking.known,
+  })
+  const trial = preview.value
+  const isTried = trial !== null || preview.error !== null
+  /** The editor keeps the last result, so that typing doesn't make it flicker. */
+  const last = useRef<Outcome | null>(null)
+  if (isTried || isEmpty) last.current = isTried ? preview : null
+  const outcome = last.current
+  const changes = outcome?.value?.comparison.changes ?? []
+  const fits = trial !== null && trial.faults.length === 0 && trial.same === null
   return (
     <div class="scrolls schema">
       {known !== null && <Rule level={known.compatibility} />}
@@ -111,9 +97,7 @@ export function NewVersion({
               type="button"
               class="primary"
               disabled={!fits}
-              onClick={() => {
-                isAsking.value = true
-              }}
+              onClick={() => setAsking({ known })}
             >
               Register …
             </button>
@@ -121,35 +105,34 @@ export function NewVersion({
           {changes.length > 0 && <Changes lines={changes} />}
         </section>
       </div>
-      {isAsking.value && (
+      {asking !== null && (
         <Dialog
           title={`Register a version of ${plain(subject)}`}
           action="Register"
           canAct={fits}
-          onClose={() => {
-            isAsking.value = false
-          }}
+          isWide
+          onClose={() => setAsking(null)}
           onAction={async () => {
             const input = { subject, type, text, latestId: trial!.latestId }
-            // After a refusal, this checks the schema against the versions that exist now.
-            const { version } = await call('registerSchema', input).finally(() => {
-              onChanged()
-              setRound(round + 1)
-            })
+            const { version } = await call('registerSchema', input).finally(onChanged)
             drafts.delete(subject)
             const next = addressOf(['schemas', subject], { version: String(version) })
             return { text: `Registered version ${version} of ${subject}.`, next }
           }}
         >
-          <p>Producers and consumers can use the new version immediately.</p>
+          <div class="schema">
+            {isTried ? <Result outcome={preview} /> : <p class="quiet">Checking the schema …</p>}
+            {isTried && changes.length > 0 && <Changes lines={changes} />}
+          </div>
+          {fits && <p>Producers and consumers can use the new version immediately.</p>}
         </Dialog>
       )}
     </div>
   )
 }
 
-function Result({ outcome: { trial, error } }: { outcome: Outcome }) {
-  if (trial === undefined) return <p class="error">{plain(error ?? '')}</p>
+function Result({ outcome: { value: trial, error } }: { outcome: Outcome }) {
+  if (trial === null) return <p class="error">{plain(error ?? '')}</p>
   const { faults, same, comparison } = trial
   if (same !== null)
     return <p>This is identical to version {same}. Edit it to register a new version.</p>

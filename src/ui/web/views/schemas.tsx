@@ -9,7 +9,7 @@ import type { SubjectView } from '../../api.ts'
 import type { CallInput, CallValue } from '../../calls.ts'
 import { toWire } from '../../wire.ts'
 import { addressOf, changeQuery, go, path, query } from '../address.ts'
-import { useAnswer, useRepeatedAnswer } from '../answer.ts'
+import { useAnswer, useRepeatedAnswer, useUnmountSignal } from '../answer.ts'
 import { Dialog } from '../parts/dialog.tsx'
 import { Empty, Field, FilterField, Header, NameLink, Tabs } from '../parts/parts.tsx'
 import { Table } from '../parts/table.tsx'
@@ -154,6 +154,7 @@ function SubjectTable({
   const [known, setKnown] = useState<ReadonlyMap<string, SubjectView>>(new Map())
   const asked = useRef(new Set<string>())
   const reading = useRef({ shown: [] as readonly SubjectView[], pending: 0 }).current
+  const signal = useUnmountSignal()
   const show = (rows: readonly SubjectView[]) => {
     reading.shown = rows
     const missing = rows.flatMap(({ subject }) => (asked.current.has(subject) ? [] : [subject]))
@@ -167,7 +168,7 @@ function SubjectTable({
       )
     }
     reading.pending++
-    call('summaries', { subjects: missing }).then(take, () => take([]))
+    call('summaries', { subjects: missing }, signal).then(take, () => take([]))
   }
   useEffect(() => {
     if (reading.pending > 0) return
@@ -262,7 +263,9 @@ const tabs = [
 ] as const
 
 function Subject({ subject }: { subject: string }) {
-  const { subjects, problem, isBorrowed, load } = useSubjects('summaries', { subjects: [subject] })
+  const { subjects, at, problem, isBorrowed, load } = useSubjects('summaries', {
+    subjects: [subject],
+  })
   const [, , tab = 'versions'] = path.value
   const known = subjects?.[0] ?? null
   return (
@@ -284,7 +287,7 @@ function Subject({ subject }: { subject: string }) {
       {subjects !== null && tab === 'new' && (
         <NewVersion subject={subject} known={known} onChanged={load} />
       )}
-      {tab !== 'new' && known !== null && <Versions key={known.latestId} known={known} />}
+      {tab !== 'new' && known !== null && <Versions key={known.latestId} known={known} at={at} />}
       {subjects?.length === 0 && tab !== 'new' && (
         <Empty title="Subject not found.">
           <a href={addressOf(['schemas', subject, 'new'])}>Add its first version</a>

@@ -4,6 +4,7 @@ import { plural } from '../../../base/format.ts'
 import { type CompatibilityLevel, compatibilityLevels } from '../../../schemas/compatibility.ts'
 import type { SubjectView } from '../../api.ts'
 import { addressOf } from '../address.ts'
+import { usePreview } from '../answer.ts'
 import { Dialog } from '../parts/dialog.tsx'
 import { Field } from '../parts/parts.tsx'
 import { plain } from '../plain.ts'
@@ -27,10 +28,10 @@ export function SubjectActions({
   onChanged: () => void
 }) {
   const { subject, compatibility } = known
-  /** A version that arrives while the dialog is open must not be deleted unseen. */
-  const confirmed = useSignal<SubjectView | null>(null)
-  const { versions, latestId } = confirmed.value ?? known
   const open = useSignal<'level' | 'delete' | null>(null)
+  // A version that arrives while the dialog is open must not be deleted unseen.
+  const preview = usePreview('summaries', open.value === 'delete' ? { subjects: [subject] } : null)
+  const shown = preview.value?.[0]
   const level = useSignal(compatibility)
   const close = () => {
     open.value = null
@@ -50,7 +51,6 @@ export function SubjectActions({
       <button
         type="button"
         onClick={() => {
-          confirmed.value = known
           open.value = 'delete'
         }}
       >
@@ -85,23 +85,26 @@ export function SubjectActions({
           title={`Delete ${plain(subject)}?`}
           action="Delete"
           isDangerous
+          canAct={shown !== undefined}
           onClose={close}
           onAction={async () => {
+            const { versions, latestId } = shown!
             try {
               await call('deleteSubject', { subject, versions, latestId })
             } catch (cause) {
-              // The dialog then shows the versions that the subject has now.
-              confirmed.value = null
               onChanged()
               throw cause
             }
             return { text: `Deleted subject ${subject}.`, next: addressOf(['schemas']) }
           }}
         >
-          <p>
-            This soft-deletes {plural(versions.length, 'version')}. Existing records stay readable,
-            but producers that don't register their schema will fail.
-          </p>
+          {preview.error !== null && <p class="error">{plain(preview.error)}</p>}
+          {shown !== undefined && (
+            <p>
+              This soft-deletes {plural(shown.versions.length, 'version')}. Existing records stay
+              readable, but producers that don't register their schema will fail.
+            </p>
+          )}
         </Dialog>
       )}
     </>

@@ -1,18 +1,24 @@
 /** The versions of a schema, and what has changed between two of them. */
+import { useEffect } from 'preact/hooks'
 import type { Comparison, ReaderVerdict, SchemaView, SubjectView } from '../../api.ts'
 import { addressOf, changeQuery, query } from '../address.ts'
-import { useAnswer } from '../answer.ts'
+import { usePreview } from '../answer.ts'
 import { sentence } from '../format.ts'
 import { plain, plainLines } from '../plain.ts'
 import { Json } from './record.tsx'
 
-export function Versions({ known: { subject, versions } }: { known: SubjectView }) {
+/** `at` is the time of the page's last refresh, with which a failed read is repeated. */
+export function Versions({ known, at }: { known: SubjectView; at: number }) {
+  const { subject, versions } = known
   const newestFirst = versions.toReversed()
   const version = Number(query.value.get('version') ?? newestFirst[0])
   const chosen = Number(query.value.get('other'))
   const other = chosen === version ? null : chosen || null
   const input = { subject, version, ...(other !== null && { other }) }
-  const { value: schema = null, error } = useAnswer('schema', input)
+  const { value: schema, error, askAgain } = usePreview('schema', input)
+  useEffect(() => {
+    if (error !== null) askAgain()
+  }, [at])
   const choose = (name: string) => (event: preact.TargetedEvent<HTMLSelectElement>) =>
     changeQuery({ [name]: event.currentTarget.value })
   return (
@@ -41,7 +47,7 @@ export function Versions({ known: { subject, versions } }: { known: SubjectView 
         {schema !== null && <span class="quiet">id {schema.id}</span>}
       </div>
       {error !== null && <p class="error">{error}</p>}
-      {error === null && schema !== null && <Content schema={schema} />}
+      {schema !== null && <Content schema={schema} />}
     </div>
   )
 }
