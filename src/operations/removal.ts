@@ -2,7 +2,7 @@
 
 import { zeroUuid } from '../base/uuid.ts'
 import { readCleanupPolicy } from '../client/admin/configs.ts'
-import { deleteRecords } from '../client/admin/offsets.ts'
+import { deleteRecords, toTimeSpec } from '../client/admin/offsets.ts'
 import { createPartitions, deleteTopics } from '../client/admin/topics.ts'
 import type { Cluster } from '../client/cluster.ts'
 import { roundTripsAllowed } from '../client/health.ts'
@@ -38,7 +38,7 @@ export async function previewRecords(
   const [starts, ends, times] = await Promise.all([
     readOffsets({ cluster }, all, 'earliest'),
     readOffsets({ cluster }, all, 'latest'),
-    olderThan === null ? null : readOffsets({ cluster }, all, BigInt(Math.floor(olderThan))),
+    olderThan === null ? null : readOffsets({ cluster }, all, toTimeSpec(olderThan)),
     refuseCompacted(cluster, topic),
   ])
   let records = 0n

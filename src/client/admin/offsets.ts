@@ -27,6 +27,9 @@ export type OffsetSpec =
   | 'latest-tiered'
   | 'earliest-pending-upload'
 
+/** The spec for a time in milliseconds. Negative timestamps stand for the special offsets. */
+export const toTimeSpec = (time: number): bigint => BigInt(Math.max(0, Math.floor(time)))
+
 /** The timestamps in ListOffsets, and its first version with them (KIP-734, 405, 1005, 1023). */
 const specialOffsets = {
   latest: { timestamp: -1n, since: 0 },

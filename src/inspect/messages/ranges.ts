@@ -1,5 +1,5 @@
 /** Determines the offsets to search. */
-import { listOffsets, type OffsetSpec } from '../../client/admin/offsets.ts'
+import { listOffsets, type OffsetSpec, toTimeSpec } from '../../client/admin/offsets.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { orThrow } from '../../client/result.ts'
 import { Unavailable } from '../../client/unavailable.ts'
@@ -50,8 +50,7 @@ export async function findRanges(
     }
     return offsets
   }
-  const atTime = (time: number | undefined) =>
-    time === undefined ? null : at(BigInt(Math.floor(time)))
+  const atTime = (time: number | undefined) => (time === undefined ? null : at(toTimeSpec(time)))
   const start = typeof from === 'object' && 'time' in from ? from.time : since
   const [begins, ends, starts, stops, returns] = await Promise.all([
     at('earliest'),

@@ -4,6 +4,7 @@ import { listSome } from '../../base/format.ts'
 import { trimHost } from '../../base/host-name.ts'
 import type { GroupDescription, MemberDescription } from '../../client/admin/describe-groups.ts'
 import { alterGroupOffsets } from '../../client/admin/group-offsets.ts'
+import { toTimeSpec } from '../../client/admin/offsets.ts'
 import { alterShareGroupOffsets } from '../../client/admin/share-groups.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { knowTopics } from '../../client/know-topics.ts'
@@ -91,7 +92,7 @@ export async function previewReset(cluster: Cluster, request: ResetRequest): Pro
   const [starts, ends, times, findGaps] = await Promise.all([
     readOffsets({ cluster }, led, 'earliest'),
     readOffsets({ cluster }, led, 'latest'),
-    target.to === 'time' ? readOffsets({ cluster }, led, BigInt(Math.floor(target.time))) : null,
+    target.to === 'time' ? readOffsets({ cluster }, led, toTimeSpec(target.time)) : null,
     readLogGaps(cluster, led),
   ])
   const effects: ResetEffect[] = []
@@ -118,7 +119,7 @@ export async function previewReset(cluster: Cluster, request: ResetRequest): Pro
 
 /**
  * Commits the offsets of the preview. Throws if the group has members, or if its offsets have
- * changed or a topic was replaced or truncated since the preview.
+ * changed, a topic was replaced or truncated, or a new offset was deleted since the preview.
  */
 export async function resetOffsets(
   cluster: Cluster,
@@ -133,6 +134,12 @@ export async function resetOffsets(
   if (rows.some((row) => (committed.get(keyOf(row)) ?? null) !== row.committed)) {
     const text = `The offsets of ${group} changed after the preview, so nothing was reset. Try again.`
     throw new KafkaError('INVALID_REQUEST', text)
+  }
+  const starts = await readOffsets({ cluster }, rows, 'earliest')
+  const deleted = rows.find((row) => row.offset < (starts.get(keyOf(row)) ?? 0n))
+  if (deleted !== undefined) {
+    const text = `Offset ${deleted.offset} of ${keyOf(deleted)} was deleted after the preview, so nothing was reset. Try again.`
+    throw new KafkaError('OFFSET_OUT_OF_RANGE', text)
   }
   // A share group's start offset can stay the same while its finished records are replayed.
   const changed = rows.filter(

@@ -207,6 +207,17 @@ describe.skipIf(!hasBrowser)(`confirmations in the web UI${missingBrowser}`, () 
     await page.waitForURL('**/topics')
   })
 
+  test('a reset succeeds after a deletion up to its offset', async () => {
+    await fill('trimmed', 10)
+    await commit('trimmer', 'trimmed', 2)
+    await ui.open('/groups/trimmer')
+    await button('Reset offsets …').click()
+    await dialog().getByLabel('Reset to').selectOption('latest')
+    await dialog().getByRole('gridcell', { name: '10', exact: true }).waitFor()
+    const change = () => run('jackdaw delete-records --topic trimmed --yes')
+    expect(await interpose(page, 'reset', { confirm: click('Reset'), change })).toBe('')
+  })
+
   test('a script with the token deletes a topic by its name alone', async () => {
     await fill('scripted', 3)
     const preview = await ui.post('previewRecords', { topic: 'scripted', olderThan: null })
