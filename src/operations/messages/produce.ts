@@ -34,11 +34,14 @@ export async function produceMessage(
 ): Promise<ProducedMessage> {
   const { topic, key, value, partition = null } = message
   const target = await ensureWritable(cluster, message)
-  const isLookedUp = key !== null && value === null && partition === null
-  const route = isLookedUp ? await routeTombstone(cluster, { ...target, key }) : null
+  const isTombstone = key !== null && value === null
+  // With a named partition, the lookup only serves the warning.
+  const route = isTombstone ? await routeTombstone(cluster, { ...target, key }) : null
   // The lookup may have taken seconds.
   if (route !== null) await ensureWritable(cluster, target)
-  const topics = [{ topic, records: [{ ...message, partition: route?.partition ?? partition }] }]
+  const topics = [
+    { topic, records: [{ ...message, partition: partition ?? route?.partition ?? null }] },
+  ]
   const [written] = await writeRecords(cluster, topics, { ...producerOptions, lingerMs: 0 })
   const problem = (await route?.report(written!.partition))?.problem
   return problem ? { ...written!, problem: `${capitalize(problem)}.` } : written!
