@@ -70,6 +70,9 @@ export function PartField(options: PartFieldOptions) {
   const first = hasEncoding ? null : example
   /** Typing into a part that is absent adds it, with the schema that the checkbox would give it. */
   const blank = first && { ...first, text: '' }
+  /** What the part had before it was switched off. */
+  const last = useRef(written)
+  last.current = written ?? last.current
   const isEncoded = written?.schema !== undefined
   const toggleSchema = ({ text, isHex }: Written): Written | null => {
     if (isEncoded) return (text === example?.text && original?.raw) || { text, isHex: false }
@@ -112,7 +115,7 @@ export function PartField(options: PartFieldOptions) {
           <input
             type="checkbox"
             checked={written === null}
-            onChange={() => onChange(written === null ? (first ?? nothing) : null)}
+            onChange={() => onChange(written === null ? (last.current ?? first ?? nothing) : null)}
           />
           {without}
         </label>
