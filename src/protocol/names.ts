@@ -11,7 +11,7 @@ export const redriveJournalTopic = '_jackdaw_redrives'
 /** Jackdaw's own topics have a replica on every broker, up to this many. */
 export const ownReplicasMax = 3
 
-const legalCharacters = /^[a-zA-Z0-9._-]+$/
+export const legalTopicCharacters = /^[a-zA-Z0-9._-]+$/
 
 const internalTopics = new Set([offsetsTopic, '__transaction_state', '__share_group_state'])
 
@@ -22,7 +22,7 @@ export function topicNameFault(name: string): string | null {
   if (name.length > topicNameLengthMax) {
     return `Topic name is invalid: the length of '${name}' is longer than the max allowed length ${topicNameLengthMax}`
   }
-  if (!legalCharacters.test(name)) {
+  if (!legalTopicCharacters.test(name)) {
     return (
       `Topic name is invalid: '${name}' contains one or more characters other than ` +
       "ASCII alphanumerics, '.', '_' and '-'"

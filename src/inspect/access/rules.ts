@@ -1,4 +1,5 @@
 /** ACLs in words, and those that a producer or a consumer needs. */
+import { findHostWarning } from '../../protocol/acl-hosts.ts'
 import {
   type Acl,
   type AclOperation,
@@ -13,6 +14,7 @@ import {
   supportedOperations,
   wildcard,
 } from '../../protocol/acls.ts'
+import { legalTopicCharacters } from '../../protocol/names.ts'
 
 export type Operation = AclOperation | 'ALL'
 
@@ -127,4 +129,18 @@ export function rulesFor(request: RuleRequest, users: readonly string[]): Rule[]
   return user === '' || rules.some((each) => each.name === '') ? [] : rules
 }
 
-export { findHostWarning } from '../../protocol/acl-hosts.ts'
+/** The parts of a form that match nothing, although a broker would store their ACLs. */
+export function listWarnings({ host }: RuleRequest, rules: readonly Rule[]): string[] {
+  const user = rules.find(({ principal }) => /^user:/i.test(principal) && !/^User:/.test(principal))
+  const topic = rules.find(
+    ({ type, name, isPrefix }) =>
+      type === 'TOPIC' && (isPrefix || name !== wildcard) && !legalTopicCharacters.test(name),
+  )
+  return [
+    user &&
+      `${user.principal} matches no user, because a principal's type is case-sensitive. Use ${user.principal.replace(/^user/i, 'User')} instead.`,
+    topic &&
+      `"${topic.name}" matches no topic, because topic names only have ASCII letters, digits, ".", "_" and "-". Enter one name, or a prefix that ends in *.`,
+    findHostWarning(host.trim()),
+  ].flatMap((warning) => warning ?? [])
+}

@@ -2,7 +2,7 @@
 import { useId, useRef, useState } from 'preact/hooks'
 import { plural } from '../../../base/format.ts'
 import {
-  findHostWarning,
+  listWarnings,
   operationsOf,
   type Rule,
   type RuleRequest,
@@ -252,16 +252,15 @@ export function AddRules({ users, onClose }: Adding) {
         value={request.host}
         onInput={(host) => change({ host })}
       />
-      <HostWarning host={request.host.trim()} />
+      {listWarnings(request, rules).map((warning) => (
+        <p key={warning} class="warning">
+          Warning: {plain(warning)}
+        </p>
+      ))}
       {rules.length > 0 && <Rules rules={rules} />}
       {request.purpose === 'deny' && <OwnLogin />}
     </Dialog>
   )
-}
-
-function HostWarning({ host }: { host: string }) {
-  const warning = findHostWarning(host)
-  return warning === null ? null : <p class="warning">Warning: {warning}</p>
 }
 
 /** More suggestions make a field slow. */
