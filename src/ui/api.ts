@@ -152,7 +152,7 @@ export interface MessageRow {
   readonly schema?: string
   readonly isAborted?: true
   readonly isUnstable?: true
-  /** The fields that `RowsInput` names. Null for those that the value does not have. */
+  /** The fields that `RowsInput` names. Null if the value lacks one, `?` if it's too large. */
   readonly fields?: readonly (string | null)[]
   /** What the search has found in the record. */
   readonly match?: Match

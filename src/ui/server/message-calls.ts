@@ -204,6 +204,7 @@ async function search(
   const { text = '', where = [] } = query.filter ?? {}
   const filter = text === '' && where.length === 0 ? null : query.filter!
   const steps = stepsOf(fields)
+  const isLive = isFollowing(query)
   const waitingMax = query.limit ?? Number.POSITIVE_INFINITY
   let waiting: MessageRow[] = []
   let update: Omit<MessageUpdate, 'found'> | null = null
@@ -243,8 +244,8 @@ async function search(
         ? Intl.DateTimeFormat().resolvedOptions().timeZone
         : undefined,
       onFound: (messages, { skipped }) => {
-        held = { rows: messages.map((each) => rowOf(each, filter, steps)), skipped }
-        if (!isFollowing(query)) release({})
+        held = { rows: messages.map((each) => rowOf(each, filter, steps, isLive)), skipped }
+        if (!isLive) release({})
       },
       onAdvance: async (bookmark, progress) => {
         release({ bookmark: toWire(bookmark), progress })
@@ -293,12 +294,14 @@ function rowOf(
   message: MessageView,
   filter: MessageFilter | null,
   fields: readonly (readonly string[])[],
+  isLive: boolean,
 ): MessageRow {
   const { partition, offset, timestamp, key, value } = message
   const match = filter === null ? null : matchOf(message, filter)
   return {
     ...(message.isAborted && { isAborted: true }),
-    ...(message.isUnstable && { isUnstable: true }),
+    // A live row is sent once, so its label would outlast the transaction.
+    ...(message.isUnstable && !isLive && { isUnstable: true }),
     partition,
     offset: String(offset),
     timestamp: Number(timestamp),
@@ -307,8 +310,8 @@ function rowOf(
     value: shortText(value),
     ...(value?.schema !== undefined && { schema: value.schema }),
     ...(fields.length > 0 && {
-      fields: fieldTexts(value?.text ?? '', fields).map(
-        (text) => text?.slice(0, rowBytesMax) ?? null,
+      fields: fieldTexts(value?.text ?? '', fields).map((text) =>
+        value?.isCut ? '?' : (text?.slice(0, rowBytesMax) ?? null),
       ),
     }),
     ...(match !== null && { match }),

@@ -18,6 +18,8 @@ export interface SearchState {
   readonly phase: 'new' | 'running' | 'ended'
   /** Whether a live search is connected, and will list the next record that is written. */
   readonly isFollowing: boolean
+  /** A continued search reads some records again, so its progress counts them twice. */
+  readonly isContinued: boolean
   readonly progress: SearchProgress | null
   readonly result: SearchResult | null
   readonly skipped: number
@@ -30,6 +32,7 @@ export interface SearchState {
 const fresh: SearchState = {
   phase: 'new',
   isFollowing: false,
+  isContinued: false,
   progress: null,
   result: null,
   skipped: 0,
@@ -182,7 +185,8 @@ export class Search {
     this.#running?.abort()
     const running = new AbortController()
     this.#running = running
-    this.#show({ ...fresh, phase: 'running', progress: earlier?.progress ?? null })
+    const progress = earlier?.progress ?? null
+    this.#show({ ...fresh, phase: 'running', isContinued: earlier !== null, progress })
     if (delayMs > 0) await sleep(delayMs)
     while (!running.signal.aborted) {
       // A search through old records goes on while somebody looks at another tab.

@@ -382,7 +382,7 @@ function LiveStatus({ search }: { search: Search }) {
 }
 
 function Found({ search, asked }: { search: Search; asked: MessageQuery }) {
-  const { phase, progress, result } = search.state.value
+  const { phase, isContinued, progress, result } = search.state.value
   return (
     <span role="status">
       <span>
@@ -390,7 +390,8 @@ function Found({ search, asked }: { search: Search; asked: MessageQuery }) {
       </span>
       {progress !== null && isFiltered(asked) && (
         <span class="quiet">
-          {` · ${countText(progress.tested)} scanned, ${Math.floor(progress.share * 100)}%`}
+          {!isContinued &&
+            ` · ${countText(progress.tested)} scanned, ${Math.floor(progress.share * 100)}%`}
           {progress.reached !== null &&
             isDate(progress.reached) &&
             phase === 'running' &&
