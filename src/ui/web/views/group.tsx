@@ -6,7 +6,6 @@ import type { Timeline } from '../../../inspect/groups/timeline.ts'
 import { explainGroupList, explainNoPartitions } from '../../../inspect/hidden.ts'
 import type { GroupDetail, GroupPartitionView, GroupView } from '../../../inspect/types.ts'
 import {
-  formatGroupBehind,
   formatGroupLag,
   groupPartitionColumns,
   groupSummaryColumns,
@@ -21,7 +20,7 @@ import {
 } from '../../../inspect/why/finding-lines.ts'
 import { whyLag } from '../../../inspect/why/why-lag.ts'
 import { addressOf, go, path } from '../address.ts'
-import { useRepeatedAnswer } from '../answer.ts'
+import { useRepeatedAnswer, useUnmountSignal } from '../answer.ts'
 import { clockTime, day } from '../format.ts'
 import { Findings } from '../parts/findings.tsx'
 import { Empty, Facts, Header, NameLink, Notes } from '../parts/parts.tsx'
@@ -96,7 +95,7 @@ export function GroupPage() {
       <Facts
         facts={[
           ['Lag', formatGroupLag(group, exactText)],
-          ['Behind', formatGroupBehind(group)],
+          ['Behind', groupSummaryColumns.behind.text(group)],
           ['Trend', trend ?? '-'],
           ['Members', groupSummaryColumns.members.text(group)],
           ['Type', type || '-'],
@@ -194,8 +193,9 @@ function Reasons({ group, detail }: { group: GroupView; detail: GroupDetail | nu
 function Rebalances({ group, state, members }: { group: string; state: string; members: number }) {
   const timeline = useSignal<Timeline | null>(null)
   const error = useSignal<string | null>(null)
+  const signal = useUnmountSignal()
   useEffect(() => {
-    call('timeline', { group }).then(
+    call('timeline', { group }, signal).then(
       (found) => {
         timeline.value = found
         error.value = null

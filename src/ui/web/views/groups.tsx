@@ -26,7 +26,6 @@ export function GroupsPage() {
             : found.length > 0 && `At least ${plural(found.length, 'group')}. ${doubt}`}
         </span>
       </div>
-      <Notes notes={listGroupNotes(found)} />
       <GroupTable
         groups={found}
         empty={
@@ -68,18 +67,21 @@ export function GroupTable({
   empty: preact.ComponentChildren
 }) {
   return (
-    <SortedTable
-      label="Groups"
-      columns={groupColumns}
-      cells={cells}
-      rows={rows}
-      by="LAG"
-      keyOf={({ id }) => id}
-      onShow={(shown) => {
-        focus.value = { topic: topic ?? null, groups: shown.map(({ id }) => id) }
-      }}
-      onOpen={({ id }) => go(addressOf(['groups', id]))}
-      empty={empty}
-    />
+    <>
+      <Notes notes={listGroupNotes(rows)} />
+      <SortedTable
+        label="Groups"
+        columns={groupColumns}
+        cells={cells}
+        rows={rows}
+        by="LAG"
+        keyOf={({ id }) => id}
+        onShow={(shown) => {
+          focus.value = { topic: topic ?? null, groups: shown.map(({ id }) => id) }
+        }}
+        onOpen={({ id }) => go(addressOf(['groups', id]))}
+        empty={empty}
+      />
+    </>
   )
 }
