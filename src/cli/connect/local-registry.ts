@@ -128,9 +128,10 @@ export async function chooseLocalRegistry(
   }
 
   const usual = await identify(usualRegistry)
-  // Users may run Confluent's registry instead of the cluster's own.
-  if (usual.make === 'other') return { url: usualRegistry }
   const planned = findPlannedRegistry(host, home)?.url
+  // Users may run Confluent's registry instead of the cluster's own, or on its port.
+  const isReplaced = planned === undefined || (planned === usualRegistry && !isStopped(host, home))
+  if (usual.make === 'other' && isReplaced) return { url: usualRegistry }
   if (planned === undefined) {
     // "jackdaw schemas serve" may be serving this very cluster.
     const storedIn = 'clusterId' in usual ? usual.clusterId : null
@@ -138,7 +139,7 @@ export async function chooseLocalRegistry(
     return borrow(usual.make === 'jackdaw' && !ids.some((id) => id === storedIn))
   }
   // A stopped cluster's registry is down with it, and no other takes its place.
-  if (!isStopped(host, home)) {
+  if (!isStopped(host, home) && usual.make !== 'other') {
     if (use.isRead && isUnused()) return borrow(usual.make === 'jackdaw')
     if (usual.make === 'none' && (await identify(planned)).make !== 'jackdaw') return borrow()
   }

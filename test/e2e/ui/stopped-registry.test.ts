@@ -15,7 +15,7 @@ const otherMake = `require('http').createServer(({ url }, response) => {
   const body = url === '/subjects' ? ['theirs'] : { error_code: 404, message: 'Not Found' }
   response.writeHead(body.error_code ?? 200, { 'content-type': 'application/json' })
   response.end(JSON.stringify(body))
-}).listen(8081, '127.0.0.1', () => console.log('ready'))`
+}).listen(Number(process.argv[1]), '127.0.0.1', () => console.log('ready'))`
 
 describe.skipIf(!hasBrowser || composeObstacle !== null)(
   'a registry on another port than 8081',
@@ -64,17 +64,32 @@ describe.skipIf(!hasBrowser || composeObstacle !== null)(
       expect(await page.getByRole('main').innerText()).toContain('because the cluster is stopped')
     })
 
-    test("gives way to another make's registry on 8081", async () => {
-      const server = network.start(
-        host.enter({ command: process.execPath, args: ['-e', otherMake] }),
-      )
+    async function startOtherMake(port: number): Promise<void> {
+      const args = ['-e', otherMake, String(port)]
+      const server = network.start(host.enter({ command: process.execPath, args }))
       await server.outputs((output) => output.includes('ready'), hangTimeoutMs)
-      await page
-        .getByRole('navigation')
-        .getByRole('link', { name: /^Topics/ })
-        .click()
-      await page.getByRole('link', { name: 'Schemas', exact: true }).click()
-      await page.getByRole('link', { name: 'theirs' }).waitFor()
+    }
+
+    async function readAgain(): Promise<string> {
+      await page.reload()
+      await page.getByText(/The schemas couldn't be loaded|theirs/).waitFor()
+      return page.getByRole('main').innerText()
+    }
+
+    test("isn't replaced by another make's registry on 8081 while its cluster is stopped", async () => {
+      await startOtherMake(8081)
+      expect(await readAgain()).toContain('because the cluster is stopped')
+    })
+
+    test("isn't replaced by it after losing its own port", async () => {
+      await startOtherMake(8090)
+      await run('jackdaw start')
+      expect(await readAgain()).toContain("couldn't get port 8090")
+    })
+
+    test('gives way to it after --no-registry', async () => {
+      await run('jackdaw stop; jackdaw start --no-registry; jackdaw stop')
+      expect(await readAgain()).toContain('theirs')
     })
   },
 )
