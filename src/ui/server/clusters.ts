@@ -24,6 +24,8 @@ export interface OpenCluster {
    * asks the brokers instead of relying on their last answer.
    */
   isOutdated(call: { readonly isChange: boolean }): Promise<boolean>
+  /** Makes the commands that a message suggests act on this cluster. */
+  readonly completeAdvice?: ((text: string) => string) | undefined
   close(): void
 }
 
@@ -95,7 +97,10 @@ export class Clusters implements Calls {
         if (!isSameCluster(target, shown)) throw explainMismatch(target, shown)
         if (!isChange) return await read(cluster, handler, { input, reply, shown, stop })
         cluster.permission.ensureMayChange()
-        return await handler.run(input, reply)
+        return await handler.run(input, reply).catch((error: unknown) => {
+          const text = describeError(error)
+          throw new UserError(cluster.completeAdvice?.(text) ?? text)
+        })
       } finally {
         entry.calls.delete(stop)
         if (entry.calls.size === 0) this.#rest(id, entry)

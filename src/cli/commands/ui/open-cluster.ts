@@ -23,6 +23,7 @@ import { findRegistryForWrites } from '../../connect/registry-owner.ts'
 import { clusterNamed, clustersFile, readClusters } from '../../connect/settings/named-clusters.ts'
 import type { TargetOptions } from '../../connect/target.ts'
 import { type FormatOptions, loadFormats } from '../../formatters/formats.ts'
+import { adviseForHome } from '../../output/home-advice.ts'
 import { type Context, context as contextOf } from '../../run/context.ts'
 import { silent } from '../../run/machine.ts'
 import { withoutStart } from '../../run/without-start.ts'
@@ -71,6 +72,9 @@ export async function openCluster(
       permission,
       findTarget,
       isOutdated: (call) => identifier.isOutdated(call),
+      completeAdvice: local
+        ? adviseForHome(machine, context.home.root).homeAdvice?.complete
+        : undefined,
       close() {
         watch.close()
         cluster.close()
