@@ -1,13 +1,16 @@
 /** The web UI's lists, files and schema pages show what is so, or say that they can't. */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { Browser, Page } from 'playwright-core'
+import type { Browser, Page, Route } from 'playwright-core'
 import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { parseBootstrap } from '../../../src/client/bootstrap.ts'
 import { Producer } from '../../../src/client/producer.ts'
 import { hasBrowser, missingBrowser, startBrowser } from '../../support/browser.ts'
-import { startWebUi, type WebUi } from '../../support/web-ui.ts'
+import { until } from '../../support/until.ts'
+import { interpose, startWebUi, type WebUi } from '../../support/web-ui.ts'
 import { newSession, type Session } from '../session.ts'
+
+const authorizer = 'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer'
 
 let session: Session
 let browser: Browser
@@ -35,6 +38,33 @@ function register(subject: string, schema: string, file = 'schema.avsc') {
   return run(`jackdaw schemas register ${file} --subject ${subject}`)
 }
 
+/** Deletes the records of partition 0 before this offset. */
+function deleteBefore(topic: string, offset: number) {
+  const cut = { version: 1, partitions: [{ topic, partition: 0, offset }] }
+  writeFileSync(join(session.folder, 'cut.json'), JSON.stringify(cut))
+  return run('jackdaw delete-records --offset-json-file cut.json')
+}
+
+/** Repeats the page's refresh until it shows this text, without waiting for the pauses. */
+const refreshUntil = (text: string) =>
+  until(async () => {
+    await page.clock.fastForward(5000)
+    expect(await page.getByRole('main').innerText()).toContain(text)
+  })
+
+/** The clock can't be uninstalled, so the test gets a web UI of its own. */
+async function useOwnClock(): Promise<void> {
+  const shared = ui
+  ui = await startWebUi(session, browser)
+  page = ui.page
+  onTestFinished(async () => {
+    await ui.end()
+    ui = shared
+    page = ui.page
+  })
+  await page.clock.install()
+}
+
 async function saveCsv(): Promise<string> {
   const download = page.waitForEvent('download')
   await ui.button('Save as CSV').click()
@@ -45,7 +75,7 @@ describe.skipIf(!hasBrowser)(`pages of the web UI${missingBrowser}`, () => {
   beforeAll(async () => {
     session = newSession()
     await run(
-      'jackdaw start --override authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer --override allow.everyone.if.no.acl.found=true',
+      `jackdaw start --override ${authorizer} --override allow.everyone.if.no.acl.found=true`,
     )
     browser = await startBrowser()
     ui = await startWebUi(session, browser)
@@ -100,6 +130,79 @@ describe.skipIf(!hasBrowser)(`pages of the web UI${missingBrowser}`, () => {
       await dialog().locator('button[type=submit]').click()
       await page.getByRole('columnheader', { name: 'Value' }).waitFor({ state: 'detached' })
       expect(await page.locator('.badge').allInnerTexts()).toEqual(['open transaction', 'aborted'])
+
+      // A live row is never updated, so it can't say that its transaction is still open.
+      await ui.open('/topics/labels?from=live')
+      await shows('Waiting for new records.')
+      writer.append(Date.now(), null, Buffer.from('pending'), [], 0)
+      await producer.flush()
+      await page.getByRole('gridcell', { name: 'pending' }).waitFor()
+      await producer.endTransaction({ committed: true })
+      expect(await page.locator('.badge').allInnerTexts()).toEqual([])
+    })
+
+    test("a value that is too large to read has unknown fields, and a small one's can be absent", async () => {
+      const values = [{ id: 1 }, { id: 2, pad: 'x'.repeat(1_100_000) }, {}]
+      writeFileSync(join(session.folder, 'large'), values.map((v) => JSON.stringify(v)).join('\n'))
+      await run(`jackdaw topics create large -p 1 -c max.message.bytes=2000000 &&
+        jackdaw produce large --input plain --command-property max.request.size=2000000 < large`)
+      await ui.open('/topics/large?column=$.id')
+      await shows('3 records')
+      const rows = page.getByRole('row').filter({ has: page.getByRole('gridcell') })
+      await rows.nth(2).waitFor()
+      const cells = (await rows.all()).map((row) => row.getByRole('gridcell').nth(5).innerText())
+      expect(await Promise.all(cells)).toEqual(['-', '?', '1'])
+    })
+
+    test('a search has no count of scanned records after Show more, which reads some again', async () => {
+      await run('seq 1200 | sed s/^/n/ | jackdaw produce many --input plain')
+      await ui.open('/topics/many?filter=n')
+      await shows(/^500 records · [\d,]+ scanned/)
+      await ui.button('Show more').click()
+      await shows('1,000 records')
+      expect(await page.locator('.status').innerText()).not.toContain('scanned')
+    })
+
+    test('a copy without a value goes to its partition, and says where its key keeps one', async () => {
+      await run(`jackdaw topics create keyed -p 2 -c cleanup.policy=compact &&
+        jackdaw produce keyed a -k k -p 0 && jackdaw produce keyed b -k k -p 1`)
+      await ui.open('/topics/keyed?open=0-0')
+      await ui.button('Produce a copy …').click()
+      await dialog().getByRole('checkbox', { name: 'no value' }).check()
+      await dialog().getByRole('button', { name: 'Produce', exact: true }).click()
+      await shows('Produced to partition 0 at offset 1.')
+      expect(await dialog().innerText()).toContain('its key keeps a value in partition 1')
+    })
+
+    test('a key and a value keep their text when they are switched off and on', async () => {
+      await run('jackdaw topics create toggled')
+      await ui.open('/topics/toggled')
+      await ui.button('Produce').click()
+      for (const name of ['Key', 'Value']) {
+        const field = dialog().getByRole('textbox', { name, exact: true })
+        const without = dialog().getByRole('checkbox', { name: `no ${name.toLowerCase()}` })
+        await field.fill('typed')
+        await without.check()
+        await without.uncheck()
+        expect(await field.inputValue()).toBe('typed')
+      }
+    })
+
+    test('a time before 1970 is before every record, in a search, a deletion and a reset', async () => {
+      await run(`seq 3 | jackdaw produce aged &&
+        jackdaw groups reset aged --topic aged --to-latest --execute`)
+      await ui.open('/topics/aged?from=time:1969-07-20T20:17:00')
+      await page
+        .locator('.status')
+        .getByText(/^3 records|not supported/)
+        .waitFor()
+      expect.soft(await page.locator('.status').innerText()).toContain('3 records')
+      const deletion = await ui.post('previewRecords', { topic: 'aged', olderThan: -1 })
+      expect.soft(JSON.parse(deletion)).toMatchObject({ value: { partitions: [] } })
+      const target = { to: 'time', time: -1e10 }
+      expect(await ui.post('previewReset', { group: 'aged', target })).toMatch(
+        /replay (up to )?3 records/,
+      )
     })
 
     test('a copy says which header is in hex', async () => {
@@ -179,11 +282,59 @@ describe.skipIf(!hasBrowser)(`pages of the web UI${missingBrowser}`, () => {
       await register('doomed', defineRecord('a'))
       await ui.open('/schemas/doomed')
       await ui.button('Delete …').click()
+      await shows('This soft-deletes 1 version')
       await register('doomed', defineRecord('a', 'b'))
       await shows('Avro · 2 versions')
       await ui.button('Delete').click()
       await shows('changed after they were shown')
       await shows('This soft-deletes 2 versions')
+    })
+
+    test('a version that arrives behind the Register dialog is not overwritten unseen', async () => {
+      await register('raced', defineRecord('a'))
+      await useOwnClock()
+      await ui.open('/schemas/raced/new')
+      await shows('identical to version 1')
+      await editor().fill(defineRecord('a', 'mine'))
+      await ui.button('Register …').click()
+      await register('raced', defineRecord('a', 'theirs'))
+      await refreshUntil('Avro · 2 versions')
+      const confirm = () => ui.button('Register').click()
+      const answer = await interpose(page, 'registerSchema', { confirm, change: async () => {} })
+      expect(answer).toContain('nothing was registered')
+      await dialog().locator('del').getByText('theirs').waitFor()
+      await ui.button('Register').click()
+      await page.waitForURL('**/raced?version=3')
+    })
+
+    test('after a refusal, a later version is not deleted unseen either', async () => {
+      await register('twice', defineRecord('a'))
+      await useOwnClock()
+      await ui.open('/schemas/twice')
+      await ui.button('Delete …').click()
+      await shows('This soft-deletes 1 version')
+      await register('twice', defineRecord('a', 'b'))
+      await ui.button('Delete').click()
+      await shows('This soft-deletes 2 versions')
+      await register('twice', defineRecord('a', 'b', 'c'))
+      await refreshUntil('Avro · 3 versions')
+      expect(await dialog().innerText()).toContain('This soft-deletes 2 versions')
+      await ui.button('Delete').click()
+      await shows('This soft-deletes 3 versions')
+    })
+
+    test("a version isn't shown under another's name, and its error ends with the outage", async () => {
+      await register('hung', defineRecord('a'))
+      await register('hung', defineRecord('a', 'newer'))
+      await useOwnClock()
+      await ui.open('/schemas/hung')
+      await shows('newer')
+      const held = new Promise<Route>((hold) => void page.route('**/schema', hold, { times: 1 }))
+      await page.getByLabel('Version', { exact: true }).selectOption('1')
+      const route = await held
+      expect(await page.getByText('newer').count()).toBe(0)
+      await route.fulfill({ body: '{"error":"The registry hangs"}\n' })
+      await refreshUntil('"name": "a"')
     })
 
     test("versions that can't be compared have no mark", async () => {
@@ -208,6 +359,43 @@ describe.skipIf(!hasBrowser)(`pages of the web UI${missingBrowser}`, () => {
       const acls = page.getByRole('grid', { name: 'ACLs' })
       await acls.waitFor()
       expect(await acls.getByText(/^User:/).allInnerTexts()).toEqual(['User:eve'])
+    })
+
+    test.each([
+      { user: 'user:carol', topic: 'orders', warnings: [/Use User:carol instead/] },
+      { user: 'carol', topic: 'orders, payments', warnings: [/matches no topic/] },
+      { user: 'carol', topic: '*.events', warnings: [/matches no topic/] },
+      { user: '*', topic: '*', warnings: [] },
+      { user: 'Group:ops', topic: 'future.*', warnings: [] },
+      { user: 'User:CN=a,OU=b', topic: 'future_1-a', warnings: [] },
+    ])('ACLs for $user on $topic get the warnings $warnings', async ({ user, topic, warnings }) => {
+      await ui.open('/access')
+      await ui.button('Add ACLs …').click()
+      await dialog()
+        .getByRole('combobox')
+        .filter({ hasText: /consume/i })
+        .selectOption('consume')
+      await dialog().getByLabel(/^User/).fill(user)
+      await dialog()
+        .getByLabel(/^Topic/)
+        .fill(topic)
+      await dialog()
+        .getByLabel(/^(Consumer g|G)roup/)
+        .fill('a, b')
+      await shows('may read group a, b.')
+      expect(await dialog().locator('.warning').allInnerTexts()).toEqual(
+        warnings.map((warning) => expect.stringMatching(warning)),
+      )
+    })
+
+    test("reads that hang end with their page, and so free the browser's connections", async () => {
+      const held: Route[] = []
+      await page.route(/\/call\/(users|rules)$/, (route) => void held.push(route))
+      await ui.open('/access')
+      await until(() => expect(held).toHaveLength(2))
+      await page.getByRole('link', { name: /^Topics/ }).click()
+      await ui.button('Create a topic').waitFor()
+      await until(() => expect(held.filter((route) => !route.request().failure())).toEqual([]))
     })
 
     async function addMeanwhile(name: string): Promise<void> {
@@ -241,15 +429,37 @@ describe.skipIf(!hasBrowser)(`pages of the web UI${missingBrowser}`, () => {
   })
 
   test('a group whose unread records were deleted is not caught up', async () => {
-    const cut = { version: 1, partitions: [{ topic: 'cut', partition: 0, offset: 9 }] }
-    writeFileSync(join(session.folder, 'cut.json'), JSON.stringify(cut))
-    await run(`seq 9 | jackdaw produce cut && jackdaw consume cut -g late --from-beginning -n 1 &&
-      jackdaw delete-records --offset-json-file cut.json`)
+    await run('seq 9 | jackdaw produce cut && jackdaw consume cut -g late --from-beginning -n 1')
+    await deleteBefore('cut', 9)
     await ui.open('/')
     await shows('lost unread records')
     await ui.open('/groups/late')
     await shows('Records were deleted from cut 0')
     expect(await page.getByRole('main').innerText()).not.toContain('caught up')
+    expect(await page.locator('.facts').innerText()).toMatch(/Behind\s+lost/i)
+  })
+
+  test("a topic's Groups tab says that a group has lost some of its records", async () => {
+    await run('seq 9 | jackdaw produce part && jackdaw consume part -g part --from-beginning -n 1')
+    await deleteBefore('part', 5)
+    await ui.open('/topics/part/groups')
+    await shows(/were deleted before/)
+  })
+
+  test('a reset is refused if its offset was deleted, but not the records before it', async () => {
+    await run(`jackdaw topics create reset -p 1 && seq 100 | jackdaw produce reset &&
+      jackdaw groups reset reset --topic reset --to-offset 80 --execute`)
+    await ui.open('/groups/reset')
+    await ui.button('Reset offsets …').click()
+    await shows(/replays (up to )?80 records/)
+    const confirm = () => ui.button('Reset').click()
+    const change = () => deleteBefore('reset', 60)
+    expect(await interpose(page, 'reset', { confirm, change })).toContain(
+      'Offset 0 of reset-0 was deleted after the preview',
+    )
+    await shows(/replays (up to )?20 records/)
+    expect(await interpose(page, 'reset', { confirm, change })).toBe('')
+    expect(await run('consumer-groups --describe --group reset')).toMatch(/reset +0 +60 /)
   })
 
   test('a bookmark of another stopped cluster advises to start that one', async () => {
@@ -257,5 +467,19 @@ describe.skipIf(!hasBrowser)(`pages of the web UI${missingBrowser}`, () => {
     await run(`jackdaw start --no-registry --home ${home} && jackdaw stop --home ${home}`)
     await ui.open(`/clusters/${encodeURIComponent(home)}/topics`)
     await shows(`jackdaw start --home ${home}`)
+  })
+
+  test("a refusal to drop another cluster's override advises a command for that cluster", async () => {
+    const home = join(session.folder, 'guarded')
+    await run(`jackdaw start --no-registry --home ${home} --override ${authorizer}`)
+    onTestFinished(async () => void (await run(`jackdaw stop --home ${home}`)))
+    await ui.open(`/clusters/${encodeURIComponent(home)}/topics`)
+    await ui.button('Create a topic').first().waitFor()
+    await run(`jackdaw stop --home ${home}`)
+    await ui.button('Start the cluster').click()
+    const refusal = await page.getByText('To start without that').innerText()
+    const [, advice] = /To start without that, run "(.*)"/.exec(refusal)!
+    expect(advice).toBe(`jackdaw start --home ${home}`)
+    await run(advice!)
   })
 })
