@@ -12,6 +12,7 @@ import {
   isConsoleTool,
   isOpen,
   isOwnTool,
+  isSameClient,
   mayBeKcat,
 } from './clients.ts'
 import type { Facts, GroupFacts, Point, WatchedPartition } from './facts.ts'
@@ -296,6 +297,35 @@ export function listSubscriptions({
 export const findAssignmentTime = ({ events }: GroupFacts, before: number): number =>
   events.findLast(({ kind, at }) => at <= before && (kind === 'assigned' || kind === 'taken-over'))
     ?.at ?? Number.NEGATIVE_INFINITY
+
+/** When the present coordinator took over the group's members. −∞ if it has always had them. */
+export const findTakeoverTime = ({ events }: GroupFacts): number =>
+  events.findLast(({ kind }) => kind === 'taken-over')?.at ?? Number.NEGATIVE_INFINITY
+
+/**
+ * When a member first reached the coordinator that took it over, or ∞ if it hasn't yet. Until then,
+ * it may be waiting for the former one, and can't commit. −∞ if that doesn't apply.
+ */
+export function findContactTime(group: GroupCase, memberId: string | null): number {
+  const { id, clients, detail } = group
+  const since = findTakeoverTime(group)
+  if (clients === null || memberId === null || since < 0) return Number.NEGATIVE_INFINITY
+  const times = clients.memberships.flatMap(({ connection, joinedAt, heardAt, ...member }) => {
+    if (member.group !== id || member.memberId !== memberId) return []
+    if (connection.brokerId !== detail.coordinator || heardAt < since) return []
+    if (joinedAt >= since) return joinedAt
+    // On a connection from the broker's earlier term, only the lookup dates the member's return.
+    const lookups = clients
+      .list('find-group')
+      .filter((lookup) => lookup.name === id && isSameClient(lookup.connection, connection))
+    return Math.min(heardAt, Math.max(since, ...lookups.map(({ lastAt }) => lastAt)))
+  })
+  return Math.min(...times)
+}
+
+/** Whether all that is known of a member is from before its coordinator took over. */
+export const isUnheard = (group: GroupCase, memberId: string): boolean =>
+  findContactTime(group, memberId) === Number.POSITIVE_INFINITY
 
 /** Whether commits or appends may be missing, because a timeline is full or didn't arrive. */
 export const isUnrecorded = (

@@ -14,6 +14,7 @@ import {
   findNoMember,
   findPollTimeouts,
   findRebalances,
+  findUnheard,
 } from './member-causes.ts'
 import {
   findOutOfRange,
@@ -112,6 +113,7 @@ const consumerChecks: readonly Check[] = [
   },
   { refutedBy: ['blocked', 'disruption', 'stall'], find: findFetchDelay },
   { find: findOwnOffsets },
+  { refutedBy: ['blocked'], find: findUnheard },
 ]
 
 const shareChecks: readonly Check[] = [

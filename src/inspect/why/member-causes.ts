@@ -19,17 +19,20 @@ import {
   type Membership,
 } from './clients.ts'
 import { selectCandidates } from './explanation.ts'
+import { listNames } from './gaps.ts'
 import {
   findGroupFamily,
+  findTakeoverTime,
   type GroupCase,
   isToolExit,
+  isUnheard,
   listDeliveries,
   listSubscriptions,
   type PartitionCase,
   sumWaiting,
 } from './group-case.ts'
 import { explainEmptyAssignment } from './owner-causes.ts'
-import { stallUnknownMs } from './progress.ts'
+import { noticeMs, stallUnknownMs } from './progress.ts'
 import { findSuccessor } from './repeats.ts'
 import { countPending } from './share-causes.ts'
 import { findSimilarName } from './similar-name.ts'
@@ -313,7 +316,7 @@ export function findRebalances(group: GroupCase): Finding[] {
   // Members that have rejoined wait for their response, and send no heartbeats meanwhile.
   const late = detail.members.flatMap(({ id: memberId }) => {
     const connection = clients?.findMembership(id, memberId)?.connection
-    if (connection === undefined) return []
+    if (connection === undefined || isUnheard(group, memberId)) return []
     if (!isOpen(connection))
       return `${describeClient(connection)} has disconnected without leaving the group.`
     const isTold = clients!.refusals.some(
@@ -366,8 +369,10 @@ export function findNoMember(group: GroupCase): Finding[] {
   )
   const behind = [...new Set(awaited.flatMap((at) => (at.lag ? at.topic : [])))]
   const last = lastDeparture(group.events)
+  // A consumer that uses assign() may be waiting for the broker whose timeline is missing.
+  const lacksTimeline = facts.brokers.some((at) => clients?.covers([at.id], facts.now) === false)
   // A group that has ever had a member has a protocol type.
-  const mayBeManual = clients === null && group.hasNeverJoined
+  const mayBeManual = (clients === null || lacksTimeline) && group.hasNeverJoined
   return [
     {
       ...about,
@@ -404,7 +409,10 @@ export function findNoMember(group: GroupCase): Finding[] {
       ],
       candidates: isBatchJob || successor !== null ? [] : exit.candidates,
       command: group.showHistory,
-      isNote: isBatchJob || successor !== null || (mayBeManual && awaited.every(mayAwaitCommit)),
+      isNote:
+        isBatchJob ||
+        successor !== null ||
+        (mayBeManual && (lacksTimeline || awaited.every(mayAwaitCommit))),
     },
   ]
 }
@@ -494,15 +502,10 @@ function findMissingSubscriptions(group: GroupCase): Finding[] {
 }
 
 /** A member that crashes, or a static one that exits, keeps its partitions until it times out. */
-export function findDisconnected({
-  id,
-  about,
-  detail,
-  clients,
-  facts,
-  showHistory,
-}: GroupCase): Finding[] {
+export function findDisconnected(group: GroupCase): Finding[] {
+  const { id, about, detail, clients, facts, showHistory } = group
   const gone = detail.members.flatMap((member) => {
+    if (isUnheard(group, member.id)) return []
     const connection = clients?.findMembership(id, member.id)?.connection
     if (connection === undefined || isOpen(connection) || member.assigned.length === 0) return []
     // A member that has reconnected may commit before its next heartbeat.
@@ -526,6 +529,27 @@ export function findDisconnected({
       kind: 'no-member',
       text: `A member of group ${id} has disconnected from its coordinator without leaving.`,
       evidence: [...gone, 'Unless it comes back, the broker removes it after its session timeout.'],
+      command: showHistory,
+      isNote: true,
+    },
+  ]
+}
+
+/** A member may wait for a coordinator that hangs until its request times out. */
+export function findUnheard(group: GroupCase): Finding[] {
+  const { id, about, detail, clients, facts, showHistory } = group
+  const since = findTakeoverTime(group)
+  const unheard = detail.members.filter((member) => isUnheard(group, member.id))
+  if (unheard.length === 0 || facts.now - since < noticeMs) return []
+  // The timeline only has requests that succeeded, which they needn't in a rebalance.
+  if (group.group.state !== 'Stable' || !clients!.covers([detail.coordinator ?? -1], since))
+    return []
+  return [
+    {
+      ...about,
+      kind: 'no-member',
+      text: `Broker ${detail.coordinator} became the coordinator of group ${id} ${secondsText(facts.now - since)} ago, and hasn't heard from ${listNames(unheard.map(({ clientId }) => clientId))} since.`,
+      evidence: ["A member can't commit until it has found the new coordinator."],
       command: showHistory,
       isNote: true,
     },

@@ -19,6 +19,7 @@ import { selectCandidates } from './explanation.ts'
 import type { Facts } from './facts.ts'
 import {
   findAssignmentTime,
+  findContactTime,
   findGroupFamily,
   findOffset,
   type GroupCase,
@@ -72,13 +73,16 @@ function listStalls(group: GroupCase, partitions: readonly Account[]): Stall[] {
   const { clients, facts, watchedSince } = group
   const knownSince = Math.max(clients?.since ?? watchedSince, findAssignmentTime(group, facts.now))
   return [...groupBy(partitions, ({ owner }) => owner).values()].flatMap((owned) => {
+    const contactAt = findContactTime(group, owned[0]!.memberId)
     const busyUntil = findLastBacklogCommit(owned)
     return owned
       .filter(({ waiting }) => waiting > 0)
       .map((at) => {
         // A consumer that uses assign() has no assignment in the history.
         const startedAt =
-          at.memberId === null ? Math.max(0, ...at.fetchers.map(({ firstAt }) => firstAt)) : 0
+          at.memberId === null
+            ? Math.max(0, ...at.fetchers.map(({ firstAt }) => firstAt))
+            : contactAt
         const appendedAt = findAppendTime(at.ends, at.nextOffset)
         // A transaction or slow replication can keep a record from consumers long after its append.
         const deliveries = at.fetchers
