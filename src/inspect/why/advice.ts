@@ -17,7 +17,7 @@ const losses: Readonly<Record<string, string>> = {
     'The command below aborts the transaction, which discards its records, and fences its producer, which may crash.',
   abort: 'The command below aborts the transaction, which discards its records.',
   '--reset-offsets':
-    "The command below overwrites the group's offsets in those partitions, so records that it has processed are delivered again.",
+    "The command below overwrites the group's offsets in those partitions. If it moves one back, records that the group has processed are delivered again.",
   '--delete-offsets':
     'The command below deletes those offsets, so the group loses its position in the topic.',
   'topics --alter':

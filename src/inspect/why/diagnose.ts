@@ -165,8 +165,16 @@ function concernsAsked(
     const hasUsedTopic = topics.some(({ name }) => clients.hasWritten(connection, name))
     return hasUsedTopic || (error === 'NONE' && isOfGroup)
   }
+  const sought = [
+    ...(connection?.activities ?? []).flatMap(({ kind, name }) =>
+      kind === 'find-group' ? name : [],
+    ),
+    ...(connection?.memberships ?? []).map((membership) => membership.group),
+  ]
+  const isOfOtherGroup = !isShown(asked) && sought.length > 0 && !sought.includes(asked)
   const isTypo =
     error === 'UNKNOWN_TOPIC_OR_PARTITION' &&
+    !isOfOtherGroup &&
     nearest(
       topic,
       topics.map(({ name }) => name),

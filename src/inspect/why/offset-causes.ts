@@ -6,7 +6,7 @@ import { deleteOffsets, resetToEarliest } from '../groups/reset-command.ts'
 import { isUnsubscribed } from '../groups/unsubscribed.ts'
 import { countDeleted } from '../lag/compute.ts'
 import { describeTopicConfigs, type Finding, recordsText, secondsText } from './cause.ts'
-import { describeClient, isOpen } from './clients.ts'
+import { describeClient, isOpen, isOwnTool } from './clients.ts'
 import { describeEarlyDeletion } from './expiry-causes.ts'
 import { findLog } from './facts.ts'
 import {
@@ -16,7 +16,7 @@ import {
   mayHaveGaps,
   type PartitionCase,
 } from './group-case.ts'
-import { describeRewinds, listRewinds, traceMoves } from './positions.ts'
+import { describeRewinds, listRewinds, type Rewind, traceMoves } from './positions.ts'
 import { describeWaiting, findFirstFetch } from './start-position.ts'
 import { namesOf } from './why-lag.ts'
 
@@ -160,14 +160,17 @@ const rewindMs = 2 * 60_000
 /** A reset or a late commit moves the offset back once. */
 const rewindsMin = 3
 
-export function findRewinds({
-  id,
-  about,
-  evidence,
-  clients,
-  facts,
-  showHistory,
-}: GroupCase): Finding[] {
+/** A reset needs an empty group. That says nothing about a group that nobody has ever joined. */
+function mayBeReset({ detail, events, hasNeverJoined }: GroupCase, rewind: Rewind): boolean {
+  const before = events.findLast(
+    ({ kind, at }) => at <= rewind.at && (kind === 'emptied' || kind === 'joined'),
+  )
+  const isEmptied = detail.members.length === 0 && !hasNeverJoined
+  return isOwnTool(rewind.connection) || isEmptied || before?.kind === 'emptied'
+}
+
+export function findRewinds(group: GroupCase): Finding[] {
+  const { id, about, evidence, clients, facts, showHistory } = group
   const [found] = evidence
     .map((at) => {
       // A commit in a transaction may have been aborted.
@@ -184,13 +187,14 @@ export function findRewinds({
   const { at, rewinds, isPast } = found
   const { connection, from } = last
   const repeats = rewinds.filter((move) => move.connection === connection && move.from === from)
-  const isCause = repeats.length >= rewindsMin && isOpen(connection)
+  const isCause = repeats.length >= rewindsMin && isOpen(connection) && !mayBeReset(group, last)
+  const hasMovedOn = at.committed !== null && at.committed !== BigInt(from)
   const isStranger = at.clientId !== null && at.clientId !== connection.clientId
   return [
     {
       ...about,
       kind: 'rewound',
-      text: `The committed offset of group ${id} in ${namesOf([at])} ${isPast ? `${describeRewinds(rewinds)}, and is now at ${at.committed}` : `has ${describeRewinds(rewinds)}`}.`,
+      text: `The committed offset of group ${id} in ${namesOf([at])} ${hasMovedOn ? `${describeRewinds(rewinds)}, and is now at ${at.committed}` : `has ${describeRewinds(rewinds)}`}.`,
       evidence: [
         `${describeClient(connection)} committed offset ${from}, ${secondsText(facts.now - last.at)} ago${isStranger ? `. The partition's owner is ${at.clientId}` : ''}.`,
         ...(isPast ? [] : ['A consumer that resumes there gets the later records again.']),

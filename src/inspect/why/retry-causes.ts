@@ -135,7 +135,7 @@ export const commitsLastOffset = {
 }
 
 export function findRetryLoops(group: GroupCase): Finding[] {
-  const { id, about, clients, evidence, facts } = group
+  const { id, about, clients, events, evidence, facts } = group
   const isRoutine = ({ attempts, departures, survived }: Loop) =>
     departures === 0 &&
     (attempts.length <= survived + 1 || facts.now - attempts[0]!.firstAt < retryingMs)
@@ -203,6 +203,8 @@ export function findRetryLoops(group: GroupCase): Finding[] {
   ])
   // The timeline merges the oldest steps of a busy connection.
   const isFolded = attempts.some((attempt) => attempt.fetcher.steps.some(({ count }) => count > 1))
+  // The history only keeps a group's latest events.
+  const isCut = (events[0]?.at ?? 0) > attempts[0]!.firstAt
   const place = `offset ${offset} of ${at.topic} ${at.partition}`
   return [
     {
@@ -213,7 +215,7 @@ export function findRetryLoops(group: GroupCase): Finding[] {
         ? `Group ${id} has fetched ${place} repeatedly, and hasn't committed it yet.`
         : `Group ${id} is stuck at ${place}: it keeps fetching the same records without committing them.`,
       evidence: [
-        `${who} fetched offset ${from} ${isFolded ? 'at least ' : attempts.length > 9 ? 'a total of ' : ''}${timesText(attempts.length)} in the last ${secondsText(facts.now - attempts[0]!.firstAt)}${departures > 0 ? ` and left the group ${timesText(departures)}` : ' without leaving the group'}. ${describeWaiting(group, evidence)}.`,
+        `${who} fetched offset ${from} ${isFolded ? 'at least ' : attempts.length > 9 ? 'a total of ' : ''}${timesText(attempts.length)} in the last ${secondsText(facts.now - attempts[0]!.firstAt)}${departures > 0 ? ` and left the group ${isCut ? 'at least ' : ''}${timesText(departures)}` : ' without leaving the group'}. ${describeWaiting(group, evidence)}.`,
         ...(signs.recommitsLast ? [`The group keeps committing the same offset, ${offset}.`] : []),
         ...(survived >= attemptsMin
           ? [`It has got past an earlier record after fetching it ${timesText(survived)}.`]

@@ -1677,7 +1677,8 @@ const describeAll = (given: Partial<Facts>) => {
 
 test.each([
   [100, /moved back from 100 to 0, and is now at 100\./, false],
-  [60, /has moved back from 100 to 0\./, true],
+  [60, /moved back from 100 to 0, and is now at 60\./, true],
+  [0, /has moved back from 100 to 0\./, true],
 ])(
   'a reset to the start and then to %i announces a replay only if one is left',
   (offset, says, isReplay) => {
@@ -1766,3 +1767,169 @@ test('a hang in a partition with a commit is found beside an expired one', () =>
       .join(),
   ).toMatch(/hasn't committed past offset 40 of orders 0/)
 })
+
+const event = (seconds: number, kind: string, memberId = 'worker-1') =>
+  ({ at: now - seconds * 1000, kind, name: 'worker-1', memberId }) as GroupFacts['events'][number]
+const empty = { members: [], view: { state: 'Empty' }, partition: behind }
+
+test.each<[string, object, Group, string[]]>([
+  [
+    'the web UI, in a group that nobody has joined',
+    { clientId: 'jackdaw', library: 'jackdaw' },
+    { ...empty, more: { hasNeverJoined: true, events: [] } },
+    ['no-member'],
+  ],
+  ['an admin client, in a group that has emptied', {}, empty, ['no-member']],
+  [
+    'an admin client, before the members came back',
+    {},
+    { more: { events: [event(4, 'emptied'), event(2, 'joined')] } },
+    [],
+  ],
+  [
+    'a client of a group that nobody has joined',
+    {},
+    { ...empty, more: { hasNeverJoined: true, events: [] } },
+    ['rewound'],
+  ],
+])('three rewinds by %s have the causes that are true', (_, client, given, kinds) => {
+  const commits = (offset: number, ...times: number[]) => [
+    activity(
+      'commit',
+      'billing',
+      ...times.map((at): [number, number, number] => [at, offset, offset]),
+    ),
+  ]
+  const connections = [
+    connection('admin', { activities: commits(40, 15, 9, 3), ...client }),
+    connection('reader', { activities: commits(100, 18, 12, 6), closedAt: now - 5000 }),
+  ]
+  const causes = findCauses(facts({ groups: [group(given)], ...withTimeline([], connections) }))
+  expect(causes.map(({ kind }) => kind)).toEqual(kinds)
+})
+
+test.each([
+  { who: 'a consumer of another group', sought: ['audit'], asked: 'billing', isCause: false },
+  { who: 'a consumer of the group', sought: ['audit', 'billing'], asked: 'billing', isCause: true },
+  { who: 'a consumer of another group', sought: ['audit'], asked: 'orders', isCause: true },
+  { who: 'a producer', sought: [], asked: 'billing', isCause: true },
+])('the typo of $who is a cause for $asked: $isCause', ({ sought, asked, isCause }) => {
+  const activities = sought.map((name) => activity('find-group', name, [9, 0, 0]))
+  const typo = { api: 'Metadata', topic: 'order', clientId: 'rdkafka' }
+  const timelines = withTimeline(
+    [refusal('UNKNOWN_TOPIC_OR_PARTITION', typo)],
+    [connection('rdkafka', { activities })],
+  )
+  const kinds = findCauses(facts({ asked, ...timelines })).map(({ kind }) => kind)
+  expect(kinds).toEqual(isCause ? ['missing'] : [])
+})
+
+test('the warning about a reset only predicts a replay for an offset that moves back', () => {
+  const partition = { committed: 10n, start: 60n, lag: 40n }
+  const text = describeAll({ groups: [group({ ...empty, partition })] })
+  expect(text).toContain('If it moves one back, records that the group has processed are')
+})
+
+test.each([
+  ['reaches back to its start', 61, 'left the group three times'],
+  ['begins later', 31, 'left the group at least three times'],
+])("a crash loop's departures are counted in a history that %s", (_, seconds, says) => {
+  const runs = [seconds, 21, 11]
+  const events = runs.flatMap((at) => [event(at, 'joined'), event(at - 2, 'left')])
+  const connections = [60, 30, 20, 10].map((at) =>
+    worker([activity('resume', 'billing', [at, 40, 40]), activity('fetch', '', [at, 40, 100])], {
+      closedAt: now - at * 1000 + 1000,
+    }),
+  )
+  const groups = [group({ ...empty, more: { events } })]
+  expect(describeAll({ groups, ...withTimeline([], connections) })).toContain(says)
+})
+
+/** Broker 1 took the group over some seconds ago. Broker 2 is paused. */
+function takenOver(seconds: number, connections: object[], given: Group = {}): Partial<Facts> {
+  const events = [event(600, 'joined'), event(seconds, 'taken-over')]
+  return {
+    groups: [group({ partition: behind, more: { events }, ...given })],
+    brokers: [1, 2].map((id) => ({ id, isRunning: id === 1, fullDirectories: [] })),
+    ...withTimeline([], [written, ...connections]),
+  }
+}
+
+const heard = (first: number, last: number, more: object = {}) =>
+  worker([activity('commit', 'billing', [300, 38, 38], [299, 39, 39], [298, 40, 40])], {
+    memberships: [
+      {
+        group: 'billing',
+        memberId: 'worker-1',
+        topics: ['orders'],
+        joinedAt: now - first * 1000,
+        heardAt: now - last * 1000,
+      },
+    ],
+    ...more,
+  })
+const closed = { closedAt: now - 120_000 }
+const lookup = connection('worker-1', {
+  activities: [activity('find-group', 'billing', [3, 0, 0])],
+})
+
+test.each<[string, Partial<Facts>, string[], RegExp]>([
+  ["hasn't reached it", takenOver(90, []), [], /hasn't heard from worker-1 since/],
+  [
+    'is only known from its earlier term',
+    takenOver(90, [heard(600, 120, closed)]),
+    [],
+    /^(?!.*disconnected).*hasn't heard from worker-1/s,
+  ],
+  [
+    "hasn't had the time to reach it",
+    takenOver(5, [heard(600, 120, closed)]),
+    [],
+    /^(?!.*(disconnected|heard))/s,
+  ],
+  [
+    'has yet to rejoin it',
+    takenOver(30, [heard(600, 120, closed)], { view: { state: 'PreparingRebalance' } }),
+    ['rebalances'],
+    /^(?!.*(disconnected|heard))/s,
+  ],
+  ['has just reached it', takenOver(90, [heard(2, 1)]), [], /^(?!.*(handler|heard))/s],
+  [
+    'is back on an old connection',
+    takenOver(90, [heard(600, 1), lookup]),
+    [],
+    /^(?!.*(handler|heard))/s,
+  ],
+  [
+    'has reached it and hangs',
+    takenOver(90, [heard(85, 1)]),
+    ['stuck'],
+    /hasn't (committed|received)/,
+  ],
+  [
+    'has reached it and is frozen',
+    takenOver(90, [heard(85, 30)]),
+    ['stuck'],
+    /last heartbeat 30s ago/,
+  ],
+])(
+  'after a coordinator has moved, a member that %s is blamed only for what is known',
+  (_, given, kinds, says) => {
+    const causes = findCauses(facts(given)).filter(({ group }) => group !== null)
+    expect(causes.map(({ kind }) => kind)).toEqual(kinds)
+    expect(describeAll(given)).toMatch(says)
+  },
+)
+
+test.each([
+  { history: 'that nobody has joined', hasNeverJoined: true, list: 'notes' },
+  { history: 'whose members have left', hasNeverJoined: false, list: 'causes' },
+] as const)(
+  "without a broker's timeline, a group $history has no members in the $list",
+  ({ hasNeverJoined, list }) => {
+    const given = takenOver(90, [], { ...empty, more: { hasNeverJoined, events: [] } })
+    expect(diagnose(facts(given))[list].map(({ text }) => text)).toContain(
+      'Group billing has no active members.',
+    )
+  },
+)
