@@ -41,6 +41,30 @@ test('the advice names the field and what would help', () => {
   ])
 })
 
+const zip = { properties: { zip: { type: 'string' } } }
+const closed = { additionalProperties: false }
+const tuple = { type: 'array', items: [{ type: 'string' }] }
+const longer = { ...tuple, items: [...tuple.items, { type: 'string' }] }
+
+test.each([
+  ['removed', { ...zip, ...closed }, closed, 'addr.zip'],
+  ['added', { properties: {} }, zip, 'addr.zip'],
+  ['added and required', closed, { ...zip, ...closed, required: ['zip'] }, 'addr.zip'],
+  ['made required', zip, { ...zip, required: ['zip'] }, 'addr.zip'],
+  ['added to a tuple', tuple, longer, 'addr[1]'],
+  [
+    'removed from a tuple',
+    { ...longer, additionalItems: false },
+    { ...tuple, additionalItems: false },
+    'addr[1]',
+  ],
+])('the advice names the inner field that was %s', (_, before, after, field) => {
+  const [old, schema] = [before, after].map((addr) => JSON.stringify({ properties: { addr } }))
+  expect(faultsBetween(old!, schema!).map(({ advice }) => advice)).toEqual([
+    expect.stringContaining(`Field \`${field}\` `),
+  ])
+})
+
 test('a limit with many digits is compared exactly', () => {
   const [lower, higher] = ['9007199254740992', '9007199254740993'].map(
     (max) => `{"maximum":${max}}`,

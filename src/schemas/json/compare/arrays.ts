@@ -68,11 +68,11 @@ function compareAdded(item: Node, writer: ArrayNode, step: Step, findings: Findi
     if (isCovered) findings.note('ITEM_ADDED_IS_COVERED_BY_PARTIALLY_OPEN_CONTENT_MODEL', path)
     else {
       const kind = 'ITEM_ADDED_NOT_COVERED_BY_PARTIALLY_OPEN_CONTENT_MODEL'
-      findings.refuse(kind, addedNotCovered, path)
+      findings.refuse(kind, addedNotCovered, step)
     }
   } else if (item.kind === 'any') {
     findings.note('ITEM_WITH_EMPTY_SCHEMA_ADDED_TO_OPEN_CONTENT_MODEL', path)
-  } else findings.refuse('ITEM_ADDED_TO_OPEN_CONTENT_MODEL', addedToOpen, path)
+  } else findings.refuse('ITEM_ADDED_TO_OPEN_CONTENT_MODEL', addedToOpen, step)
 }
 
 function compareRemoved(item: Node, reader: ArrayNode, step: Step, findings: Findings): void {
@@ -85,9 +85,9 @@ function compareRemoved(item: Node, reader: ArrayNode, step: Step, findings: Fin
     if (isCovered) findings.note('ITEM_REMOVED_IS_COVERED_BY_PARTIALLY_OPEN_CONTENT_MODEL', path)
     else {
       const kind = 'ITEM_REMOVED_NOT_COVERED_BY_PARTIALLY_OPEN_CONTENT_MODEL'
-      findings.refuse(kind, removedNotCovered, path)
+      findings.refuse(kind, removedNotCovered, step)
     }
   } else if (item.kind === 'never') {
     findings.note('ITEM_WITH_FALSE_REMOVED_FROM_CLOSED_CONTENT_MODEL', path)
-  } else findings.refuse('ITEM_REMOVED_FROM_CLOSED_CONTENT_MODEL', removedFromClosed, path)
+  } else findings.refuse('ITEM_REMOVED_FROM_CLOSED_CONTENT_MODEL', removedFromClosed, step)
 }

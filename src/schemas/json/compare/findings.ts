@@ -6,6 +6,8 @@ export interface Finding {
   readonly kind: string
   /** From the two nodes on, such as `required/a`. Empty: the nodes themselves. */
   readonly path: string
+  /** The inner field that it concerns. */
+  readonly field?: string
   /** Undefined if the reader can still read the writer's data. */
   readonly fault: Fault | undefined
 }
@@ -49,10 +51,11 @@ export class Findings {
     this.list.push({ kind, path, fault: undefined })
   }
 
-  refuse(kind: string, fault: Fault, path = ''): void {
+  refuse(kind: string, fault: Fault, at: Step | string = ''): void {
     const isAllowed = fault.isAllowedIfLenient === true && this.#comparison.isLenient
     if (!isAllowed) this.#isCompatible = false
-    this.list.push({ kind, path, fault: isAllowed ? undefined : fault })
+    const step = typeof at === 'string' ? { path: at } : at
+    this.list.push({ kind, ...step, fault: isAllowed ? undefined : fault })
   }
 
   spend(steps: number): void {

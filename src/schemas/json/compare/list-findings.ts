@@ -66,7 +66,7 @@ function listShortest(root: Pair, pairs: Pairs): PlacedFinding[] {
 }
 
 const placed = (finding: Finding, place: Step): PlacedFinding => {
-  const { path, field = '' } = joined(place, { path: finding.path })
+  const { path, field = '' } = joined(place, finding)
   return { ...finding, path, field }
 }
 

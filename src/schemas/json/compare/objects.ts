@@ -55,7 +55,7 @@ function compareRequired(writer: ObjectNode, reader: ObjectNode, findings: Findi
     if (!isRequired) findings.note('REQUIRED_ATTRIBUTE_REMOVED', path)
     else if (property.default !== undefined) {
       findings.note('REQUIRED_ATTRIBUTE_WITH_DEFAULT_ADDED', path)
-    } else findings.refuse('REQUIRED_ATTRIBUTE_ADDED', keywordAdded, path)
+    } else findings.refuse('REQUIRED_ATTRIBUTE_ADDED', keywordAdded, { path, field: name })
   }
 }
 
@@ -93,7 +93,7 @@ function compareAdded(
       return
     }
     const fault = isRequired && !hasDefault ? addedToOpen : ifStrict(addedToOpen)
-    findings.refuse(`${prefix}${addition}_ADDED_TO_OPEN_CONTENT_MODEL`, fault, path)
+    findings.refuse(`${prefix}${addition}_ADDED_TO_OPEN_CONTENT_MODEL`, fault, step)
     return
   }
   if (rule !== false) {
@@ -101,11 +101,11 @@ function compareAdded(
     if (isCovered) findings.note('PROPERTY_ADDED_IS_COVERED_BY_PARTIALLY_OPEN_CONTENT_MODEL', path)
     else {
       const kind = 'PROPERTY_ADDED_NOT_COVERED_BY_PARTIALLY_OPEN_CONTENT_MODEL'
-      findings.refuse(kind, ifStrict(addedNotCovered), path)
+      findings.refuse(kind, ifStrict(addedNotCovered), step)
     }
   }
   const kind = `${prefix}${addition}_ADDED_TO_UNOPEN_CONTENT_MODEL`
-  if (isRequired && !hasDefault) findings.refuse(kind, requiredAdded, path)
+  if (isRequired && !hasDefault) findings.refuse(kind, requiredAdded, step)
   else findings.note(kind, path)
 }
 
@@ -126,13 +126,13 @@ function compareRemoved(
       findings.note('PROPERTY_REMOVED_IS_COVERED_BY_PARTIALLY_OPEN_CONTENT_MODEL', path)
     } else {
       const kind = 'PROPERTY_REMOVED_NOT_COVERED_BY_PARTIALLY_OPEN_CONTENT_MODEL'
-      findings.refuse(kind, ifStrict(removedNotCovered), path)
+      findings.refuse(kind, ifStrict(removedNotCovered), step)
     }
   } else if (property.kind === 'never') {
     findings.note('PROPERTY_WITH_FALSE_REMOVED_FROM_CLOSED_CONTENT_MODEL', path)
   } else {
     const kind = 'PROPERTY_REMOVED_FROM_CLOSED_CONTENT_MODEL'
-    findings.refuse(kind, ifStrict(removedFromClosed), path)
+    findings.refuse(kind, ifStrict(removedFromClosed), step)
   }
 }
 
