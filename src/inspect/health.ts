@@ -180,7 +180,7 @@ export async function readAnswers(
     ])
     return {
       ...{ controllerId, listed, quorum, ends, addressNotes, uncleanTopics },
-      topics: topics.map((topic) => addReplication(topic, replication)),
+      topics: topics.map((topic) => dropAbsentLeaders(addReplication(topic, replication), brokers)),
     }
   } catch (error) {
     const unknown = toUnknown(error)
@@ -188,6 +188,15 @@ export async function readAnswers(
   } finally {
     cluster.close()
   }
+}
+
+/** Without a majority, the metadata can't change, and keeps naming leaders that are gone. */
+function dropAbsentLeaders(topic: TopicEvidence, brokers: readonly BrokerStatus[]): TopicEvidence {
+  const absent = isMajorityLost(brokers) ? listAbsent(brokers) : []
+  const partitions = topic.partitions.map((partition) =>
+    absent.some(({ id }) => id === partition.leader) ? { ...partition, leader: null } : partition,
+  )
+  return { ...topic, partitions }
 }
 
 function toUnknown(error: unknown): Unknown {

@@ -78,6 +78,17 @@ describe.skipIf(!hasTerminals)('the metadata quorum (needs `script` of util-linu
     expect(String(changes[0]!.stdout())).toMatch(/\nWrote 1 record to orders-0 at offset 1\.\n$/)
   })
 
+  test('brokers that are killed together lead nothing, and stop names the ones that it finds stopped', async () => {
+    const session = await startCluster(3)
+    await run(session, 'topics --create --topic spread --replica-assignment 1:2:3,2:3:1,3:1:2')
+    await run(session, 'jackdaw kill --hard 2 3')
+    const { health } = JSON.parse((await session.sh('jackdaw status --json')).stdout)
+    expect.soft(health.brokers).toMatchObject([{ leads: 2 }, { leads: 0 }, { leads: 0 }])
+    expect.soft(health.partitions).toMatchObject({ offline: 2 })
+    expect(await run(session, 'jackdaw stop 2')).toMatch(/^broker 2 isn't running in /)
+    expect(await run(session, 'jackdaw stop 2 3')).toMatch(/^brokers 2 and 3 aren't running in /)
+  })
+
   test('a controller that has yet to notice the loss gets no change, which a retry would find done', async () => {
     const session = await startCluster(3)
     await run(session, 'jackdaw topics create doomed grown -r 1')
