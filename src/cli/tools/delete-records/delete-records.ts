@@ -130,8 +130,12 @@ const explainFailure = (error: KafkaError): string =>
   isCompacted(error) ? 'the topic is compacted, and its cleanup.policy lacks delete' : error.message
 
 function adviseCompacted(topic: string, target: Target): string {
-  const words = ['topics', 'alter', topic, '--config', 'cleanup.policy=compact,delete']
-  return `With delete in the policy, retention applies too. To add it, run "${formatCommand(words, target.options)}".`
+  const setPolicy = (policy: string) =>
+    formatCommand(
+      ['topics', 'alter', topic, '--config', `cleanup.policy=${policy}`],
+      target.options,
+    )
+  return `To add delete, run "${setPolicy('compact,delete')}". Retention then applies too, so once the records are deleted, run "${setPolicy('compact')}".`
 }
 
 function shown(results: Results, target: Target): Shown {
