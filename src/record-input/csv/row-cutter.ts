@@ -223,7 +223,11 @@ export class RowCutter implements Cutter {
     const lines = text.split(this.#table.newline).slice(0, -1)
     // What is taken for the header may be a title, which `--skip-lines` has to get past.
     this.#line += this.#columns === null ? countLines(text, this.#table.newline) : lines.length
-    const unquoted = text.includes('"') ? listUnquoted(cells, text, this.#table) : null
+    const hasNulls =
+      this.#given.options.format === 'csv' && this.#given.createFormatter !== undefined
+    const mayHaveMarker = !this.#hasDoubtedMarker && text.includes(nullMarker)
+    const needsQuotes = (hasNulls || mayHaveMarker) && text.includes('"')
+    const unquoted = needsQuotes ? listUnquoted(cells, text, this.#table) : null
     for (let i = 1; this.#skipsSpaces && i < cells.length; i++) cells[i] = cells[i]!.trimStart()
     const width = measureWidth(cells)
     const isFull = cells.length >= (this.#columns?.names.length ?? 0) && /[^\n\r]/.test(text)
@@ -240,8 +244,8 @@ export class RowCutter implements Cutter {
     this.#lastRow = { line, firstCell: cells[0]! }
     const isBare = (wanted: string) => (cell: string, i: number) =>
       cell === wanted && (unquoted?.[i] ?? true)
-    if (!this.#hasDoubtedMarker && cells.some(isBare(nullMarker))) this.#doubtMarker(line)
-    const nulls = this.#given.options.format === 'csv' ? cells.map(isBare('')) : undefined
+    if (mayHaveMarker && cells.some(isBare(nullMarker))) this.#doubtMarker(line)
+    const nulls = hasNulls ? cells.map(isBare('')) : undefined
     this.#packer.add({ key: cells[keyColumn] ?? null, value: format(cells, nulls) }, line)
   }
 
