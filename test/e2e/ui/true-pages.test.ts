@@ -263,6 +263,7 @@ describe.skipIf(!hasBrowser)(`pages of the web UI${missingBrowser}`, () => {
       await own.page.clock.install()
       await own.open('/schemas/steady/new')
       const draft = own.page.getByLabel('New schema version')
+      await own.page.getByText('identical to version 1').waitFor()
       await draft.fill(defineRecord('a', 'b'))
       await own.button('Register …').click()
       let trials = 0
