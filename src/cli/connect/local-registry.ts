@@ -128,7 +128,8 @@ export async function chooseLocalRegistry(
   }
 
   const usual = await identify(usualRegistry)
-  const planned = findPlannedRegistry(host, home)?.url
+  // A running broker's file may have become malformed since its start.
+  const planned = orNull(() => findPlannedRegistry(host, home))?.url
   // Users may run Confluent's registry instead of the cluster's own, or on its port.
   const isReplaced = planned === undefined || (planned === usualRegistry && !isStopped(host, home))
   if (usual.make === 'other' && isReplaced) return { url: usualRegistry }
