@@ -3,7 +3,7 @@ import { smaller } from '../../base/bigint.ts'
 import { groupBy } from '../../base/group-by.ts'
 import type { TopicDescription } from '../../client/admin/describe-topics.ts'
 import { describeLogDirs } from '../../client/admin/log-dirs.ts'
-import type { IsolationLevel, OffsetSpec } from '../../client/admin/offsets.ts'
+import { type IsolationLevel, type OffsetSpec, toTimeSpec } from '../../client/admin/offsets.ts'
 import { findFirstRecords } from '../../client/admin/record-times.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { offsetsIn, type Range, without } from '../../client/offset-ranges.ts'
@@ -76,8 +76,8 @@ export async function readBounds(
   // it.
   const ends = await at('latest')
   const stableEnds = await readOffsets(cluster, { topic, partitions }, 'latest')
-  const starts = from === undefined ? begins : await at(BigInt(Math.floor(from)))
-  const stops = to === undefined ? ends : await at(BigInt(Math.floor(to)))
+  const starts = from === undefined ? begins : await at(toTimeSpec(from))
+  const stops = to === undefined ? ends : await at(toTimeSpec(to))
   return Promise.all(
     partitions.map(async (partition) => {
       const [begin, highWatermark] = [begins.get(partition)!, ends.get(partition)!]
@@ -172,7 +172,7 @@ export async function countOffsetsBefore(
   if (ranges.length === 0) return 0n
   const partitions = [...new Set(ranges.map(({ partition }) => partition))]
   const at = { topic: ranges[0]!.topic, partitions }
-  const found = await readOffsets(cluster, at, BigInt(Math.floor(time)))
+  const found = await readOffsets(cluster, at, toTimeSpec(time))
   let count = 0n
   for (const { partition, start, end } of ranges) {
     const offset = found.get(partition)!

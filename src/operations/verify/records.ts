@@ -1,7 +1,7 @@
 /** Compares the records of one partition on both sides. */
 import { smaller } from '../../base/bigint.ts'
 import { plural } from '../../base/format.ts'
-import { listOffsets, type OffsetSpec } from '../../client/admin/offsets.ts'
+import { listOffsets, type OffsetSpec, toTimeSpec } from '../../client/admin/offsets.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { orThrow } from '../../client/result.ts'
 import type { TopicPartition } from '../../client/topic-partition.ts'
@@ -148,8 +148,8 @@ async function selectSource({ sides, topic, partition, slice }: PartitionJob) {
     const offset = await findOffset(cluster, at, time < 0n ? 0n : time)
     return offset < 0n ? highWatermark : smaller(offset, highWatermark)
   }
-  const stop = slice.to === undefined ? highWatermark : await findTime(BigInt(Math.floor(slice.to)))
-  let start = slice.from === undefined ? span.start : await findTime(BigInt(Math.floor(slice.from)))
+  const stop = slice.to === undefined ? highWatermark : await findTime(toTimeSpec(slice.to))
+  let start = slice.from === undefined ? span.start : await findTime(toTimeSpec(slice.from))
   let firstOffset = start
   if (slice.last !== undefined) {
     const bounds = { count: slice.last, begin: span.start, end: span.end, isCommittedOnly: true }

@@ -3,6 +3,7 @@ import {
   type IsolationLevel,
   listOffsets,
   type OffsetSpec,
+  toTimeSpec,
 } from '../../../../client/admin/offsets.ts'
 import type { Cluster } from '../../../../client/cluster.ts'
 import type { TopicPartition } from '../../../../client/topic-partition.ts'
@@ -73,7 +74,7 @@ export async function findRanges(
   }
   /** Where no record is that recent yet, the result is the end of the log. */
   const lookUpTime = async (time: number) => {
-    const found = await lookUp(BigInt(Math.max(0, Math.floor(time))))
+    const found = await lookUp(toTimeSpec(time))
     return new Map([...found].map(([at, offset]) => [at, offset < 0n ? ends.get(at)! : offset]))
   }
 
