@@ -82,6 +82,17 @@ describe.concurrent('consume --exec', () => {
     },
   )
 
+  test('says that its program still runs if a second signal ends it', async ({ expect }) => {
+    const script = `process.on("SIGTERM", () => console.log("asked")); process.stdout.write("ready"); const { ppid } = process; setInterval(() => process.ppid === ppid || process.exit(), 20)`
+    const running = session.start(`exec ${consume('twice')} --exec node -e '${script}'`)
+    for (const sign of ['ready', 'asked']) {
+      await running.outputs((output) => output.includes(sign), 60_000)
+      running.child.kill('SIGTERM')
+    }
+    const { code, stderr } = await running.finished
+    expect([code, `${stderr}`]).toEqual([143, expect.stringContaining('node is still running')])
+  })
+
   test('is completed for consume, and leaves the later words to the shell', async ({ expect }) => {
     const complete = async (words: string) =>
       (await session.sh(`jackdaw complete -- jackdaw ${words}`)).stdout

@@ -101,7 +101,10 @@ async function consume(
       read.stop('stopped')
       load?.stop(received)
     },
-    () => verdict.reportCommitted(),
+    () => {
+      load?.reportAbandoned()
+      verdict.reportCommitted()
+    },
   )
   let thrown: unknown
   let failure: LoadFailure | null = null

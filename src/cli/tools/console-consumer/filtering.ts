@@ -20,8 +20,8 @@ import { matchKeys } from './select/conditions.ts'
 export interface Filtering {
   readonly tally: FilterTally
   readonly unsearched: UnsearchedRecords
-  /** Whether a record that a registry's failure leaves undecoded counts as unsearched. */
-  readonly needsDecoding: boolean
+  /** Whether a filter looks at the record's content. It then deals with a registry's failure. */
+  readonly needsDecoded: (record: RecordView) => boolean
   /** For a group, it throws at a record without an answer, which the group would otherwise commit. */
   readonly accepts: (decoded: RecordView) => boolean
 }
@@ -46,9 +46,12 @@ export function createFiltering(
   const needsDecoding = filters.some(({ option }) => filterTraits[option].readsContent)
   const period = filters.filter(({ option }) => option === 'from' || option === 'to')
 
+  const needsDecoded = (record: RecordView) =>
+    needsDecoding && period.every(({ test }) => test(record))
+
   function findFailure(record: RecordView): string | null {
-    const failure = needsDecoding ? (decoder?.findFailure?.(record) ?? null) : null
-    return failure !== null && period.every(({ test }) => test(record)) ? failure : null
+    const failure = decoder?.findFailure?.(record) ?? null
+    return failure !== null && needsDecoded(record) ? failure : null
   }
 
   const explain = (answer: Unanswered, record: RecordView) =>
@@ -66,7 +69,7 @@ export function createFiltering(
   return {
     tally,
     unsearched,
-    needsDecoding,
+    needsDecoded,
     accepts(record) {
       const answer = tally.accepts(record)
       const obstacle =

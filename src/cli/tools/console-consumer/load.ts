@@ -27,6 +27,7 @@ export class Load {
   readonly #program: readonly string[]
   readonly #invocation: Invocation
   readonly #stopping = new AbortController()
+  #isRunning = false
 
   constructor(program: readonly string[], invocation: Invocation) {
     this.#program = program
@@ -50,6 +51,14 @@ export class Load {
     this.#stopping.abort(signal)
   }
 
+  /** For a second signal, which ends this process without waiting for the program. */
+  reportAbandoned(): void {
+    if (!this.#isRunning) return
+    this.#invocation.presentation.warn(
+      `${this.#program[0]} is still running, but nothing will be committed`,
+    )
+  }
+
   /**
    * Call this when the read has ended. It doesn't poll, so the partitions stay with this member, and
    * another that joins waits for the commit.
@@ -64,14 +73,15 @@ export class Load {
       text: `${cause}, so ${groupId} has committed nothing, and the next run repeats the records`,
     })
     if (this.file.isBroken) return giveUp(1, `${name} wasn't started`)
-    const { code, obstacle } =
-      stop.aborted || recordCount === 0
-        ? { code: 0, obstacle: null }
-        : await runProgram(systemProcesses, this.#program, {
-            env: machine.env,
-            input: this.file.descriptor,
-            onStopSignal: (signal) => this.stop(signal),
-          })
+    this.#isRunning = !stop.aborted && recordCount > 0
+    const { code, obstacle } = this.#isRunning
+      ? await runProgram(systemProcesses, this.#program, {
+          env: machine.env,
+          input: this.file.descriptor,
+          onStopSignal: (signal) => this.stop(signal),
+        })
+      : { code: 0, obstacle: null }
+    this.#isRunning = false
     if (stop.aborted) return giveUp(toExitCode(stop.reason), `${stop.reason} ended the load`)
     if (obstacle !== null) {
       presentation.warn(obstacle, ...(/\s/.test(name) ? [shellHint] : []))

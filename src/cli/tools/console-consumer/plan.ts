@@ -120,6 +120,8 @@ export function planConsume(
   if (program !== null) {
     if (isReadOnly) throw rejectLoad(ownStart)
     for (const [name, value] of loadProperties) merged.set(name, value)
+    // A static member wouldn't leave the group, and so would block the next run.
+    merged.delete('group.instance.id')
   }
   const commits =
     program !== null || merged.get('enable.auto.commit')?.trim().toLowerCase() !== 'false'

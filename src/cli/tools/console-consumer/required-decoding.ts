@@ -9,17 +9,17 @@ import {
   type RecordDecoder,
   type RecordView,
 } from '../../../record-json/record-view.ts'
+import type { Filtering } from './filtering.ts'
 
 interface Rules {
   /** Whether a group would commit the record, and so has to stop before it. */
   readonly stops: boolean
-  /** False if a filter has dealt with the registry's failures. */
-  readonly checksRegistry: boolean
+  readonly filtering: Filtering | null
   /** Whether a value fails if its schema is unknown, or can't read it. */
   readonly checksValues: boolean
 }
 
-const valueHint = 'To print such values as bytes and go on, add --skip-message-on-error.'
+const valueHint = 'To take such values as bytes and go on, add --skip-message-on-error.'
 
 export class RequiredDecoding {
   readonly #decoder: RecordDecoder
@@ -32,17 +32,20 @@ export class RequiredDecoding {
     this.#rules = rules
   }
 
-  /** Call this for each record that is about to be printed. It's true unless it throws. */
-  accepts(decoded: RecordView): boolean {
-    const reason = this.#explain(decoded)
-    if (reason === null) return true
-    if (this.#rules.stops) {
+  /** Takes the place of the filters, because they may reject a record only for being undecoded. */
+  readonly accepts = (decoded: RecordView): boolean => {
+    const { filtering, stops } = this.#rules
+    const isAccepted = filtering?.accepts(decoded) ?? true
+    const isSearched = filtering?.needsDecoded(decoded) ?? false
+    const reason = isAccepted || isSearched ? this.#explain(decoded, isSearched) : null
+    if (reason === null) return isAccepted
+    if (stops) {
       const place = describePlace(toUnsearched(decoded, reason))
       const lines = `${place} couldn't be decoded: ${reason}`.split('\n')
       throw new UserError(lines.map(terminalText).join('\n'))
     }
     if (this.#undecodedCount++ === 0) this.#firstReason = reason
-    return true
+    return isAccepted
   }
 
   /** A message with a hint on a further line, or null if every record was decoded. */
@@ -51,10 +54,10 @@ export class RequiredDecoding {
     return `${plural(this.#undecodedCount, 'record')} couldn't be decoded: ${this.#firstReason}`
   }
 
-  #explain(decoded: RecordView): string | null {
-    const { checksRegistry, checksValues } = this.#rules
+  #explain(decoded: RecordView, isSearched: boolean): string | null {
+    const { checksValues } = this.#rules
     const failure = this.#decoder.findFailure?.(decoded) ?? null
-    if (failure !== null) return checksRegistry ? failure : null
+    if (failure !== null) return isSearched ? null : failure
     if (!checksValues || decoded.valueFormat !== undefined || !hasUndecodedValue(decoded))
       return null
     const problem = this.#decoder.problemOf(decoded, 'value')
