@@ -14,6 +14,12 @@ import { momentOf, reportMoment } from '../../time/moment.ts'
  * whoever reads the output. Any other time, and any in `groups reset`, is local.
  */
 export function resetTime(options: Options, machine: Machine): number {
+  const time = parseResetTime(options, machine)
+  // A broker reads a negative time as a special value, such as the end of the log.
+  return isKafkaScript(machine) ? time : Math.max(0, time)
+}
+
+function parseResetTime(options: Options, machine: Machine): number {
   const option = options.has('to-datetime') ? 'to-datetime' : 'by-duration'
   // If --to-datetime is repeated, Kafka's tool uses the first one.
   const text = options.all(option)[0]!

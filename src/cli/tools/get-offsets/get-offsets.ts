@@ -1,5 +1,5 @@
 import { describeTopics } from '../../../client/admin/describe-topics.ts'
-import { listOffsets, type OffsetSpec } from '../../../client/admin/offsets.ts'
+import { listOffsets, type OffsetSpec, toTimeSpec } from '../../../client/admin/offsets.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import { orThrow } from '../../../client/result.ts'
 import { comparePartitions, keyOf, type TopicPartition } from '../../../client/topic-partition.ts'
@@ -63,7 +63,7 @@ function specOf(text: string, machine: Machine): OffsetSpec {
   if (isKafkaScript(machine) && !applies('acceptMoreForms', machine)) throw malformedTime(text)
   const moment = momentOf(text, 'time', machine.clock.now())
   reportMoment(machine, 'time', text, moment)
-  return BigInt(moment)
+  return toTimeSpec(moment)
 }
 
 type Wanted = {
