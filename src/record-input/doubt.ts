@@ -1,5 +1,6 @@
 export type DoubtKind =
   | 'archive'
+  | 'blank row'
   | 'broken JSON'
   | 'CSV'
   | 'dash'

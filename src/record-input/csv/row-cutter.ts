@@ -230,8 +230,14 @@ export class RowCutter implements Cutter {
     const unquoted = needsQuotes ? listUnquoted(cells, text, this.#table) : null
     for (let i = 1; this.#skipsSpaces && i < cells.length; i++) cells[i] = cells[i]!.trimStart()
     const width = measureWidth(cells)
-    const isFull = cells.length >= (this.#columns?.names.length ?? 0) && /[^\n\r]/.test(text)
-    if (width === 0 && !(this.#isExact && isFull)) return
+    const columnCount = this.#columns?.names.length ?? 0
+    // In a table of one column, NULL is an empty line.
+    const isFull =
+      cells.length >= columnCount && (/[^\n\r]/.test(text) || (hasNulls && columnCount === 1))
+    if (width === 0 && !(this.#isExact && isFull)) {
+      if (hasNulls && isFull && columnCount > 0) this.#doubtBlank(line)
+      return
+    }
     if (this.#columns === null) {
       this.#columns = this.#nameColumns(this.#isExact ? cells : cells.slice(0, width))
       return
@@ -249,8 +255,22 @@ export class RowCutter implements Cutter {
     this.#packer.add({ key: cells[keyColumn] ?? null, value: format(cells, nulls) }, line)
   }
 
+  /** With it, `--delimiter` splits the rows as they are split now. */
+  get #delimiterOption(): string {
+    return describeDelimiter(this.#table.delimiter + (this.#skipsSpaces ? ' ' : ''))
+  }
+
+  /** A spreadsheet's filler looks just like a database's row of NULLs. */
+  #doubtBlank(line: number): void {
+    this.#given.onDoubt({
+      kind: 'blank row',
+      problem: `line ${line} has only empty cells, and such rows are skipped`,
+      advice: `If they are rows of NULLs, write the input with ${this.#delimiterOption} --skip-lines ${this.#table.firstLine - 1}.`,
+    })
+  }
+
   #doubtMarker(line: number): void {
-    const { table, options, createFormatter, onDoubt } = this.#given
+    const { options, createFormatter, onDoubt } = this.#given
     this.#hasDoubtedMarker = true
     const kind = 'null marker'
     const problem = `line ${line} has the cell ${nullMarker}, which is read as text, but means NULL in some database exports`
@@ -258,7 +278,7 @@ export class RowCutter implements Cutter {
       'To keep NULL, export CSV that has nothing in such cells, and read it with --input csv and --schema.'
     if (createFormatter === undefined || options.delimiter !== undefined)
       return onDoubt({ kind, problem, advice })
-    const both = `${advice} If it is text, add ${describeDelimiter(table.delimiter)}.`
+    const both = `${advice} If it is text, add ${this.#delimiterOption}.`
     onDoubt({ kind, level: 'refusal', line, problem, advice: both })
   }
 

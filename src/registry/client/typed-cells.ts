@@ -30,10 +30,14 @@ const formsByKind: readonly (readonly [test: Test, forms: Form[]])[] = [
   [() => true, [asString]],
 ]
 
+const nullChoice = emptyForms.indexOf(asNull)
+
+/** `isConditional` says that one cell may decide whether another can be null, as in a JSON Schema. */
 export function createTypedFormatter(
   names: readonly string[],
   codec: SchemaCodec,
   message: string | undefined,
+  { isConditional = false } = {},
 ): (cells: readonly string[], nulls?: readonly boolean[]) => string {
   const prefixes = names.map((name) => `${JSON.stringify(name)}:`)
   /** For each column and each kind of cell, the form that the encoder has accepted. */
@@ -43,7 +47,7 @@ export function createTypedFormatter(
       formsByKind.findIndex(([test]) => test(cells[i]!, nulls[i] === true)),
     )
     const listForms = (column: number) => formsByKind[kinds[column]!]![1]
-    const choices = kinds.map((kind, column) => accepted[column]![kind] ?? 0)
+    let choices = kinds.map((kind, column) => accepted[column]![kind] ?? 0)
     const format = () => {
       const members = prefixes.flatMap((prefix, column) => {
         const json = listForms(column)[choices[column]!]!(cells[column]!)
@@ -51,37 +55,47 @@ export function createTypedFormatter(
       })
       return `{${members.join(',')}}`
     }
-    if (kinds.every((kind, column) => accepted[column]![kind] !== undefined)) return format()
-    /** The columns that fit in none of their forms. */
-    const unfit = new Set<number>()
-    for (;;) {
-      const json = format()
-      try {
-        codec.encode(json, 'plain', message)
-      } catch (error) {
-        if (!(error instanceof DataError)) throw error
-        // The other columns still get their types, or a validator would blame them too.
-        const column = error
-          .listFields()
-          .map((field) => names.indexOf(field))
-          .find((index) => index >= 0 && !unfit.has(index))
-        // The caller's encoder reports why the row doesn't fit.
-        if (column === undefined) return json
-        const formCount = listForms(column).length
-        if (++choices[column]! < formCount) continue
-        choices[column] = Math.min(1, formCount - 1)
-        unfit.add(column)
-        continue
-      }
-      for (const [column, kind] of kinds.entries()) {
-        // Null is only tried in a row that fits, because an error about it may name no column.
-        if (nulls[column] && choices[column] === 0 && accepted[column]![kind] === undefined) {
-          choices[column] = emptyForms.indexOf(asNull)
-          if (!succeeds(() => codec.encode(format(), 'plain', message))) choices[column] = 0
+    const hasNull = nulls.includes(true)
+    const isKnown = kinds.every((kind, column) => accepted[column]![kind] !== undefined)
+    if (isKnown && !(isConditional && hasNull)) return format()
+
+    /** Advances the columns that the encoder blames, and returns whether the row then fits. */
+    const fitFrom = (choiceForNull: number): boolean => {
+      choices = kinds.map((kind, i) => (nulls[i] ? choiceForNull : (accepted[i]![kind] ?? 0)))
+      /** The columns that fit in none of their forms. */
+      const unfit = new Set<number>()
+      for (;;) {
+        try {
+          codec.encode(format(), 'plain', message)
+          return true
+        } catch (error) {
+          if (!(error instanceof DataError)) throw error
+          // The other columns still get their types, or a validator would blame them too.
+          const column = error
+            .listFields()
+            .map((field) => names.indexOf(field))
+            .find((index) => index >= 0 && !unfit.has(index))
+          if (column === undefined) return false
+          const formCount = listForms(column).length
+          if (++choices[column]! < formCount) continue
+          choices[column] = Math.min(1, formCount - 1)
+          unfit.add(column)
         }
-        accepted[column]![kind] = choices[column]
       }
-      return format()
     }
+    // Some nulls only fit together, such as those in the other fields of a Protobuf `oneof`.
+    const areAllNull =
+      hasNull && fitFrom(nullChoice) && choices.every((at, i) => !nulls[i] || at === nullChoice)
+    // The caller's encoder reports why the row doesn't fit.
+    if (!areAllNull && !fitFrom(0)) return format()
+    for (const [column, kind] of kinds.entries()) {
+      // One null is tried at a time, because an error about it may name no column.
+      if (nulls[column] && choices[column] === 0) {
+        choices[column] = nullChoice
+        if (!succeeds(() => codec.encode(format(), 'plain', message))) choices[column] = 0
+      }
+      accepted[column]![kind] = choices[column]
+    }
+    return format()
   }
 }

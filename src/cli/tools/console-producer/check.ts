@@ -78,17 +78,24 @@ async function checkSource(job: Job): Promise<CheckedSource> {
     suggest: (words) => suggest(words, invocation),
   })
   const needsKeys = looksUpKeys(job) && topic.isCompacted !== false
+  let hasRecord = false
   const head = new CheckedHead({ cutter, parts, readAt, draft }, (taken) => {
+    hasRecord ||= taken.slices.count > 0
     records.take(taken)
     if (needsKeys) tombstones.take(taken)
   })
   const { maxRequestSize } = producer.settings
   try {
-    const end = await input.handOver(limitHead(plan), (chunk) => head.push(chunk))
-    ensureReadable(end)
-    // If the whole input is known, a record that is too large is reported with its size.
-    if (end.isComplete) head.finish()
-    else cutter.ensureFits(plan.input.hasSchema ? job.recordBytesMax : maxRequestSize)
+    for (;;) {
+      const end = await input.handOver(limitHead(plan), (chunk) => head.push(chunk))
+      ensureReadable(end)
+      // If the whole input is known, a record that is too large is reported with its size.
+      if (end.isComplete) head.finish()
+      else cutter.ensureFits(plan.input.hasSchema ? job.recordBytesMax : maxRequestSize)
+      // A schema is only registered once a record has fitted it.
+      if (hasRecord || !plan.input.hasSchema || end.isComplete || end.cause) break
+      await input.hold(0)
+    }
   } catch (error) {
     // A misread row rarely fits its schema, and only the refusal says why.
     if (plan.input.hasSchema && isException(error)) doubts.settle()

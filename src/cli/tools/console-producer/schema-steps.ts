@@ -47,7 +47,11 @@ export function createSchemaSteps(
         ),
       ),
     createFormatter:
-      schema && ((names) => createTypedFormatter(names, schema.parsed.codec, message)),
+      schema &&
+      ((names) =>
+        createTypedFormatter(names, schema.parsed.codec, message, {
+          isConditional: schema.parsed.type === 'JSON',
+        })),
   }
 }
 
