@@ -225,7 +225,7 @@ describe.each(servers)('with %s', (name, isThere, startServer) => {
         expect(await ask(`--group ${group} ${limit}`)).toMatchObject({
           code: 1,
           stderr: expect.stringContaining(
-            `a lag of up to ${total}, and ${deleted} records were deleted`,
+            `a lag of up to ${total}, and up to ${deleted} records were deleted`,
           ),
         })
       }
