@@ -112,9 +112,9 @@ describe.skipIf(!hasTerminals)('jackdaw top (needs `script` of util-linux)', () 
     top.type('anna\tfragile\tfrom=Prague\r')
     await top.until('Produced to partition')
     await top.until(/anna +fragile/)
-    await session.sh(
-      'jackdaw console-consumer --topic parcels --group movers --from-beginning --max-messages 1',
-    )
+    // A member that leaves would renew the preview, which then refuses the confirmation.
+    const reset = 'jackdaw groups reset movers --topic parcels --to-latest --execute'
+    expect(await session.sh(reset)).toMatchObject({ code: 0 })
     top.type('2')
     await top.until('movers')
     top.type('\rr')
