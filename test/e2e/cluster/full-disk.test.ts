@@ -118,7 +118,9 @@ describe.runIf(canMount)('on a full disk', () => {
       stderr: expect.stringMatching(/is full\nFree some space/),
     })
     expect(await list()).toBe(before)
-    await run('rm "$JACKDAW_HOME/other" && jackdaw reset --yes')
+    expect(
+      await session.sh(inside('rm "$JACKDAW_HOME/other" && jackdaw reset --yes')),
+    ).toMatchObject({ code: 1, stdout: expect.stringContaining('removed the cluster') })
   })
 
   test('a start empties the trash, or says what to delete', async () => {

@@ -133,7 +133,8 @@ test.each([
   const spy = `NODE_OPTIONS="--require $PWD/spy.cjs"`
   await session.sh(`: > syncs; ${spy} jackdaw start ${options} && jackdaw topics create t -p 50`)
   await session.sh("seq 500 | sed 's/.*/&:x/' | jackdaw produce t -K:")
-  expect((await session.sh('jackdaw reset --yes')).code).toBe(0)
+  // A reset that leaves records fails.
+  expect((await session.sh('jackdaw reset --yes')).code).toBe(flushes)
   // A sync of the metadata log may be under way when the signal arrives.
   expect(Number(statSync(join(session.folder, 'syncs')).size >= 50)).toBe(flushes)
 })

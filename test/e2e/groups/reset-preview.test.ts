@@ -88,7 +88,8 @@ describe.skipIf(!hasTerminals)('a reset (needs `script` of util-linux)', () => {
 
   /** The records that the group would get next. */
   async function consume(topic: string): Promise<Set<string>> {
-    const settings = '--from-beginning -e --consumer-property enable.auto.commit=false'
+    const settings =
+      '-e --consumer-property enable.auto.commit=false --consumer-property auto.offset.reset=earliest'
     const { stdout } = await session.sh(
       `jackdaw consume ${topic} -g ${topic} ${settings} -f '%p:%o\\n'`,
     )

@@ -136,8 +136,11 @@ test('delete-records says how to empty a compacted topic', async () => {
   const purge = 'jackdaw delete-records --topic kept --yes --output table'
   const { code, stdout } = await session.sh(purge)
   expect([code, stdout]).toEqual([1, expect.stringContaining('the topic is compacted')])
-  await succeed(/"(jackdaw topics alter .*)"/.exec(stdout)![1]!)
+  const [allow, restore] = stdout.match(/(?<=")jackdaw topics alter [^"]*/g)!
+  await succeed(allow!)
   await session.until(purge, (text) => !text.includes('failed'))
+  await succeed(restore!)
+  expect(await succeed('jackdaw topics --describe --topic kept')).toMatch(/policy=compact(?!,d)/)
 })
 
 test("reset removes its cluster's files from the state directory, and no others", async () => {
