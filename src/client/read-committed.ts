@@ -1,5 +1,6 @@
 /** Reads the committed records of a range of offsets. */
 
+import { smaller } from '../base/bigint.ts'
 import { type IsolationLevel, listOffsets, type OffsetSpec } from './admin/offsets.ts'
 import type { Cluster } from './cluster.ts'
 import { Consumer } from './consumer.ts'
@@ -43,12 +44,29 @@ export async function findFirstRecord(
   return found
 }
 
-/** Calls `visit` at each record that still exists, until it returns false. */
-export const readRange = (
+/**
+ * Calls `visit` at each record that still exists, until it returns false. `onDeleted` gets each
+ * part of the range that was deleted before it was read.
+ */
+export function readRange(
   cluster: Cluster,
   range: PartitionRange,
   visit: RecordVisitor,
-): Promise<void> => visitRange(openConsumer(cluster, 'earliest'), range, visit)
+  onDeleted?: (part: PartitionRange) => void,
+): Promise<void> {
+  const consumer = openConsumer(cluster, 'earliest')
+  consumer.observe({
+    found({ lost, offset }) {
+      const end = smaller(offset, range.end)
+      if (lost !== null && lost < end) onDeleted?.({ ...range, start: lost, end })
+    },
+    committed() {},
+    deleted() {},
+    returned() {},
+    recreated() {},
+  })
+  return visitRange(consumer, range, visit)
+}
 
 export async function readOffsets(
   cluster: Cluster,

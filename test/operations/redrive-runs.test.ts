@@ -341,6 +341,31 @@ redriveTest(
   },
 )
 
+const deletedUnread = (count: string) => ({
+  error: `up to ${count} deleted from dlt during this run, before being read`,
+  isPermanent: true,
+})
+
+for (const [what, deletedEnd, given, outcome] of [
+  ['unsent letters fails it', 3n, {}, { sent: 1, ...deletedUnread('1 unsent dead letter was') }],
+  ['all letters fails it', 4n, {}, deletedUnread('2 unsent dead letters were')],
+  ['later letters counts only its own', 5n, {}, deletedUnread('2 unsent dead letters were')],
+  ['letters that were sent earlier is no loss', 2n, {}, { sent: 2 }],
+  ['letters leaves them out of a preview', 3n, { isDryRun: true }, { sent: 1 }],
+] as const) {
+  redriveTest(`during a run, a deletion of ${what}`, async ({ kafka, run }) => {
+    await kafka.write('dlt', [letter('a'), letter('b')])
+    expect(await run()).toEqual({ sent: 2 })
+    await kafka.write('dlt', [letter('c'), letter('d')])
+    // The first fetch reads the journal, once the ranges are fixed.
+    kafka.before('Fetch', async () => {
+      await kafka.write('dlt', [letter('e'), letter('f')])
+      await kafka.truncate('dlt', deletedEnd)
+    })
+    expect(await run(given)).toEqual(outcome)
+  })
+}
+
 redriveTest(
   "a journal that expires, is blocked or can't be parsed stops the run",
   async ({ kafka, run }) => {

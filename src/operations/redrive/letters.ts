@@ -3,7 +3,7 @@
 import { larger, smaller } from '../../base/bigint.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { readOffsets, readRange } from '../../client/read-committed.ts'
-import type { PartitionRange } from '../../client/read-range.ts'
+import type { PartitionRange, RecordVisitor } from '../../client/read-range.ts'
 import {
   type Failure,
   findHeaderText,
@@ -119,6 +119,7 @@ export async function readLetters(
   cluster: Cluster,
   ranges: readonly PartitionRange[],
   visit: (letters: Letter[]) => Promise<boolean>,
+  onDeleted?: (part: PartitionRange) => void,
 ): Promise<void> {
   for (const range of ranges) {
     const { topic, partition } = range
@@ -130,7 +131,7 @@ export async function readLetters(
       goesOn = await visit(chunk.splice(0))
       return goesOn
     }
-    await readRange(cluster, range, ({ cursor }, offset) => {
+    const collect: RecordVisitor = ({ cursor }, offset) => {
       const headers = recordHeaders(cursor)
       const content = copyContent({ key: recordKey(cursor), value: recordValue(cursor), headers })
       const timestamp = Number(cursor.timestamp())
@@ -145,7 +146,8 @@ export async function readLetters(
       })
       bytes += measureContent(content)
       return (chunk.length < chunkRecordsMax && bytes < chunkBytesMax) || flush()
-    })
+    }
+    await readRange(cluster, range, collect, onDeleted)
     if (chunk.length > 0) await flush()
     if (!goesOn) return
   }

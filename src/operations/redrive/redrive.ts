@@ -77,9 +77,9 @@ export type RedriveOptions = {
 
 export type RedriveResult = {
   readonly summary: Summary
-  /** What ended the run early. The summary has the records that were sent until then. */
+  /** Why the run is incomplete. The summary has the records that were sent. */
   readonly error: string | null
-  /** Whether the same run would end with the same error. */
+  /** Whether repeating the run wouldn't help. */
   readonly isPermanent: boolean
 }
 
@@ -132,8 +132,15 @@ class Redrive {
     try {
       await this.#prepare()
       if (this.#writer !== null) endPersistence = this.#cluster.outages.persist()
-      await readLetters(this.#cluster, this.#ranges, (letters) => this.#handle(letters))
-      return { summary, error: null, isPermanent: false }
+      const deleted: PartitionRange[] = []
+      await readLetters(
+        this.#cluster,
+        this.#ranges,
+        (letters) => this.#handle(letters),
+        (part) => deleted.push(part),
+      )
+      const error = this.#describeLoss(deleted)
+      return { summary, error, isPermanent: error !== null }
     } catch (error) {
       if (isFenced(error)) {
         const cause = `another redrive of ${this.#request.topic} has taken over`
@@ -155,6 +162,19 @@ class Redrive {
       this.#options.reporter?.progress(null)
       await this.#writer?.close()
     }
+  }
+
+  /** A preview only shows what is left, and `sendBack` reports the chosen letters that are gone. */
+  #describeLoss(deleted: readonly PartitionRange[]): string | null {
+    const { topic, isDryRun, records } = this.#request
+    if (isDryRun || records !== undefined) return null
+    let count = 0
+    for (const { partition, start, end } of deleted)
+      for (let offset = start; offset < end; offset++)
+        if (!this.#journal.has({ partition, offset })) count++
+    if (count === 0) return null
+    const letters = `${plural(count, 'unsent dead letter')} ${count === 1 ? 'was' : 'were'}`
+    return `up to ${letters} deleted from ${topic} during this run, before being read`
   }
 
   #describeDeletion(): string {
