@@ -347,13 +347,23 @@ const deletedUnread = (count: string) => ({
 })
 
 for (const [what, deletedEnd, given, outcome] of [
-  ['unsent letters fails it', 3n, {}, { sent: 1, ...deletedUnread('1 unsent dead letter was') }],
-  ['all letters fails it', 4n, {}, deletedUnread('2 unsent dead letters were')],
-  ['later letters counts only its own', 5n, {}, deletedUnread('2 unsent dead letters were')],
-  ['letters that were sent earlier is no loss', 2n, {}, { sent: 2 }],
-  ['letters leaves them out of a preview', 3n, { isDryRun: true }, { sent: 1 }],
+  [
+    'fails if an unsent letter is deleted',
+    3n,
+    {},
+    { sent: 1, ...deletedUnread('1 unsent dead letter was') },
+  ],
+  ['fails if all letters are deleted', 4n, {}, deletedUnread('2 unsent dead letters were')],
+  [
+    'ignores deleted letters that arrived after its start',
+    5n,
+    {},
+    deletedUnread('2 unsent dead letters were'),
+  ],
+  ['succeeds if only sent letters are deleted', 2n, {}, { sent: 2 }],
+  ['leaves deleted letters out of its preview', 3n, { isDryRun: true }, { sent: 1 }],
 ] as const) {
-  redriveTest(`during a run, a deletion of ${what}`, async ({ kafka, run }) => {
+  redriveTest(`a running redrive ${what}`, async ({ kafka, run }) => {
     await kafka.write('dlt', [letter('a'), letter('b')])
     expect(await run()).toEqual({ sent: 2 })
     await kafka.write('dlt', [letter('c'), letter('d')])
