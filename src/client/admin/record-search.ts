@@ -5,7 +5,7 @@
  * offsets in its batches. The responses so far predict how many bytes and offsets the next ones have.
  */
 import { larger, smaller } from '../../base/bigint.ts'
-import { bisect } from '../../base/bisect.ts'
+import { lastWhere } from '../../base/last-where.ts'
 import { groupBy } from '../../base/group-by.ts'
 import { fetch } from '../../protocol/apis/fetch.ts'
 import { RecordCursor } from '../../protocol/batch/cursor.ts'
@@ -107,12 +107,11 @@ export async function searchRecords<P extends RecordPosition>(
         parts.reduce((sum, part) => sum + part.bytesMax, 0),
       )
       if (bytes === 0 || (inFlight.length >= windowMin && bytesInFlight + bytes > bytesMax)) break
-      for (const { log, fetchOffset } of parts)
-        log.requested.splice(
-          bisect(log.requested, (offset) => offset >= fetchOffset),
-          0,
-          fetchOffset,
-        )
+      for (const { log, fetchOffset } of parts) {
+        const { requested } = log
+        const before = lastWhere(requested.length, (index) => requested[index]! < fetchOffset)
+        requested.splice(before + 1, 0, fetchOffset)
+      }
       bytesInFlight += bytes
       inFlight.push({ parts, bytes, response: send(parts, inFlight.length, leader) })
     }
@@ -146,7 +145,7 @@ const compareOffsets = (a: Search, b: Search): number => Number(a.offset - b.off
 
 /** The index of the first search at or after this offset. */
 const findIndex = ({ searches }: Log, start: bigint): number =>
-  bisect(searches, ({ offset }) => offset >= start)
+  lastWhere(searches.length, (index) => searches[index]!.offset < start) + 1
 
 function finish({ searches }: Log, search: Search, result: Result<FirstRecord>): void {
   if (search.result !== undefined) return

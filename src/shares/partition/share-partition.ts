@@ -1,3 +1,4 @@
+import { lastWhere } from '../../base/last-where.ts'
 import type { StateBatch } from '../state/batches.ts'
 
 /** The ids are those of the share state. `archiving` records wait for their dead letters. */
@@ -152,14 +153,7 @@ export function addMissing(partition: SharePartition, upTo: number, state: Recor
 
 /** The index of the range that has the offset, or the number of ranges if none has it. */
 export function rangeAt({ ranges }: SharePartition, offset: number): number {
-  let low = 0
-  let high = ranges.length
-  while (low < high) {
-    const middle = (low + high) >>> 1
-    if (ranges[middle]!.last < offset) low = middle + 1
-    else high = middle
-  }
-  return low
+  return lastWhere(ranges.length, (index) => ranges[index]!.last < offset) + 1
 }
 
 /** Makes a range begin at the offset, and returns its index. */

@@ -3,6 +3,7 @@
  * It holds one fetched run for each partition, and pauses the partition until that run is used up,
  * so memory doesn't grow with the number of records.
  */
+import { lastWhere } from '../../../base/last-where.ts'
 import type { RecordRun } from '../../../client/consumer/record-run.ts'
 import type { Consumer } from '../../../client/consumer.ts'
 import { comparePartitions, keyOf, type TopicPartition } from '../../../client/topic-partition.ts'
@@ -133,13 +134,8 @@ export class TailMerge implements RunSource<TailMerge> {
 
   #insert(head: Head): void {
     const heads = this.#heads
-    let [low, high] = [0, heads.length]
-    while (low < high) {
-      const middle = (low + high) >>> 1
-      if (isBefore(head, heads[middle]!)) low = middle + 1
-      else high = middle
-    }
-    heads.splice(low, 0, head)
+    const later = lastWhere(heads.length, (index) => isBefore(head, heads[index]!))
+    heads.splice(later + 1, 0, head)
   }
 
   get topic(): string {
