@@ -10,7 +10,10 @@ import type { Output } from './stdio.ts'
 export class SpoolFile implements Output {
   readonly isTerminal = false
   readonly isFile = true
-  /** Its position stays at the start of the file, because each write names its own. */
+  /**
+   * The reader inherits this descriptor, and with it the file position. Every write passes an
+   * explicit offset, which leaves that position at 0, so the reader starts at the first record.
+   */
   readonly descriptor: number
   /** Whether a write has failed, which may have left a part of a record. */
   isBroken = false

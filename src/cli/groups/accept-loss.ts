@@ -4,8 +4,9 @@ import { resetToEarliest } from '../../inspect/groups/reset-command.ts'
 import { type Call, suggest } from '../run/invocation.ts'
 
 /**
- * The reset past deleted records. Some clients don't commit until they get a record, so nothing
- * else may end the alarm.
+ * Suggests the reset that moves a group past records that were deleted before it read them. The
+ * loss is reported until the group commits again, and some clients only commit after they get a
+ * record, so on an idle partition this reset may be the only way to clear it.
  */
 export function adviseReset(
   group: Parameters<typeof resetToEarliest>[0],

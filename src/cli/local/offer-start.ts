@@ -29,7 +29,10 @@ export async function offerStart(
     : confirmAside(machine, question)
 }
 
-/** For a command that has made no offer, or in vain. Call it once `refused` has refused a connection. */
+/**
+ * Suggests "jackdaw start" if `refused`, an address that has just refused a connection, belongs to
+ * the stopped local cluster. This covers the commands for which `offerStart` didn't start it.
+ */
 export function suggestStart(
   refused: string,
   given: readonly string[],

@@ -5,8 +5,8 @@
  * offsets in its batches. The responses so far predict how many bytes and offsets the next ones have.
  */
 import { larger, smaller } from '../../base/bigint.ts'
-import { lastWhere } from '../../base/last-where.ts'
 import { groupBy } from '../../base/group-by.ts'
+import { lastWhere } from '../../base/last-where.ts'
 import { fetch } from '../../protocol/apis/fetch.ts'
 import { RecordCursor } from '../../protocol/batch/cursor.ts'
 import { baseOffsetOf, findNextOffset, sizeOf } from '../../protocol/batch/layout.ts'
@@ -62,7 +62,10 @@ interface Search {
   offset: bigint
   /** Grows if the batch didn't fit, or had nothing for a consumer. */
   bytesMin: number
-  /** How much of the log it has passed, whichever search's fetches have brought that. */
+  /**
+   * The estimated size of the records that it has skipped, for `passedBytesMax`. Searches share
+   * responses, so this includes records that were fetched for another one.
+   */
   passedBytes: number
   result?: Result<FirstRecord>
 }
