@@ -116,6 +116,13 @@ describe.skipIf(project.names.repository !== null)('before the owner is set', ()
     expect(findLines(new Map(pages), stale)).toEqual([])
   })
 
+  test("after the owner's command, no steps for earlier commits are left, and no link to them", () => {
+    const published = applyNames(files, names, project.version)
+    expect(published.get('docs/upgrading.md')).not.toMatch(/^#{2,} |^(-|\d+\.) |\]\(#/m)
+    expect(published.get('CHANGELOG.md')).not.toContain('upgrading.md')
+    expect(findLines(published, /\]\(\S*upgrading\.md#/)).toEqual([])
+  })
+
   test.each([
     ['npx -y jackdaw topics --list', 'npx -y @example/bird topics --list'],
     ['npm i -D vitest jackdaw && jackdaw start', 'npm i -D vitest @example/bird && jackdaw start'],

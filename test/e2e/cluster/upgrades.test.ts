@@ -12,7 +12,7 @@ const releases = readdirSync(folder, { withFileTypes: true })
   .filter((entry) => entry.isDirectory())
   .map(({ name }) => name)
 
-/** docs/upgrading.md names their replacements. */
+/** These were replaced before the first release. */
 const removedCommands =
   /^jackdaw (add-broker|remove-broker|registry|deliveries|given-up|client-config)( |$)/
 
