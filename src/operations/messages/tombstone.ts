@@ -124,6 +124,9 @@ async function runLookup(
 /**
  * Whether the topic has values, and all their keys begin with a zero byte, as those with a schema
  * do. A deleted value counts until compaction removes it. False for a user who may not read it.
+ *
+ * `KeyLookup` can't tell: it runs before the write, which may add plain keys, and it skips topics
+ * with one partition, and batches without the key.
  */
 export async function hasOnlyEncodedKeys(
   client: Cluster,

@@ -12,17 +12,12 @@ export class SchemaHints {
   readonly #job: Job
   /** At a terminal, the registry is asked while the records are sent. */
   #asking: ReturnType<typeof ask> | null = null
-  /** Null until the hints have been shown. */
-  #shownSides: readonly Side[] | null = null
+  #hasShown = false
 
   constructor(job: Job) {
     this.#job = job
     const sides = listTextSides(job)
     if (sides.length > 0 && shows('remarks', job.invocation.machine)) this.#asking = ask(job, sides)
-  }
-
-  get hasShownKey(): boolean {
-    return this.#shownSides?.includes('key') === true
   }
 
   /** Someone who types records should know before the end. */
@@ -32,18 +27,23 @@ export class SchemaHints {
     )
   }
 
-  /** A script only gets a hint if a tombstone may have had no value to delete. */
-  async show({ mayKeyBeAbsent }: { mayKeyBeAbsent: boolean }): Promise<void> {
+  /**
+   * Returns the sides that were text although the registry has a subject for them. In a script, it's
+   * only asked if a tombstone may have had no value to delete.
+   */
+  async finish({ mayKeyBeAbsent }: { mayKeyBeAbsent: boolean }): Promise<readonly Side[]> {
     if (mayKeyBeAbsent && listTextSides(this.#job, { hasTombstones: true }).includes('key'))
       this.#asking ??= ask(this.#job, ['key'])
-    if (this.#asking === null) return
+    if (this.#asking === null) return []
     const { lookup, describe } = await this.#asking
-    this.#print(await lookup.finish(), describe, this.#job.invocation.presentation.warn)
+    const sides = await lookup.finish()
+    this.#print(sides, describe, this.#job.invocation.presentation.warn)
+    return sides
   }
 
   #print(sides: readonly Side[], describe: (side: Side) => Parameters<Warn>, warn: Warn): void {
-    if (this.#shownSides !== null) return
-    this.#shownSides = sides
+    if (this.#hasShown) return
+    this.#hasShown = true
     for (const side of sides) warn(...describe(side))
   }
 }
