@@ -1,10 +1,13 @@
-/** In braces, YAML takes a word without a colon and a blank for a key whose value is null. */
+/**
+ * Finds typos such as `{partitions:3}`. YAML requires a blank after the colon, so it reads that as
+ * the key "partitions:3" with a null value, and reports no error.
+ */
 import { type Document, isPair, isScalar, visit } from 'yaml'
 
 /** The parts of a Kubernetes manifest that may hold anything. */
 const foreignKeys = ['labels', 'annotations', 'status']
 
-/** Finds the first such key of each mapping. */
+/** Finds the first key without a value in each mapping that is written in braces. */
 export function findBareKeys(
   document: Document,
   { isManifest }: { isManifest: boolean },
