@@ -216,7 +216,7 @@ export class RecordEncoder {
       const found = choice === 'file' ? schema : versions.find(({ guid }) => guid === origin.guid)
       if (found !== undefined) return found
       throw new RecordError(
-        `has a ${side} of schema ${origin.id}, which is not a version of ${subject}. Register that schema there, or convert the records with ${schemaOptions[side]} FILE`,
+        `has a ${side} of schema ${origin.id}, which was not a version of ${subject} when this write began. If it is one now, start again. Otherwise register that schema there, or convert the records with ${schemaOptions[side]} FILE`,
         { namesOption: true },
       )
     }
@@ -259,10 +259,12 @@ export class RecordEncoder {
     if (id === undefined) return false
     claimedIds?.add(Number(id))
     if (claimedIds !== undefined || versions.some((version) => version.id === id)) return true
-    const wanted =
-      choice === 'file' ? `the file of ${schemaOptions[side]}` : `a version of ${subject}`
+    const problem =
+      choice === 'file'
+        ? `is not the file of ${schemaOptions[side]}. Omit`
+        : `was not a version of ${subject} when this write began. If it is one now, start again. Otherwise omit`
     throw new RecordError(
-      `has a ${side} that is already encoded with schema ${id}, which is not ${wanted}. Omit the schema options to copy the bytes, or consume with --registry to decode them`,
+      `has a ${side} that is already encoded with schema ${id}, which ${problem} the schema options to copy the bytes, or consume with --registry to decode them`,
       { namesOption: choice === 'file' },
     )
   }
