@@ -29,6 +29,7 @@ export async function openDecoder(
       (await import('./local-registry.ts')).storesSchemas(options, machine),
     findLostPort: async () => (await import('./local-registry.ts')).findLostPort(options, machine),
     ...settings,
+    looksUpAllValues: options.registry !== undefined,
     clock: machine.clock,
     report,
   })

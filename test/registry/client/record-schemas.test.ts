@@ -134,6 +134,19 @@ test("keys that only resemble schema IDs don't keep a value from being decoded",
   expect(served.requests.length).toBeLessThan(110)
 })
 
+test.each([
+  { options: 'with --registry', title: 'Order v1' },
+  { options: 'without it', title: undefined },
+])('after 100 unknown IDs in values, a read $options decodes $title', async ({ title }) => {
+  const { id } = register(avro)
+  const machine = scriptedMachine({ env: { SCHEMA_REGISTRY_URL: served.url } })
+  const decoder = await openDecoder(title ? { registry: served.url } : {}, machine, () => {})
+  for (let number = 0; number < 120; number++)
+    await decoder.decode(recordOf({ value: framed(1000 + number, Buffer.alloc(3)) }))
+  const decoded = await decoder.decode(recordOf({ value: framed(id, dataOf(avro, order)) }))
+  expect(decoded.schema?.title).toBe(title)
+})
+
 test('records that name no schema cause no request', async () => {
   const { decoder } = await newDecoder()
   const values = [null, '', '{}', '\0', '\0\0\0\0\0long', '\0\xff\xff\xff\xff1']
