@@ -6,10 +6,27 @@ import { type RecordDecoder, type RecordView, withParts } from './record-view.ts
 export type Formats = {
   readonly key?: PartFormat | undefined
   readonly value?: PartFormat | undefined
+  /** Whether a misfit may end the read, so that it's never printed. */
+  readonly areRequired?: boolean
 }
 
 const readers = { key: recordKey, value: recordValue }
 type Side = keyof typeof readers
+
+const describeMisfit = (side: Side, { length }: Uint8Array, formatName: string): string =>
+  `${side} (${plural(length, 'byte')}) isn't a valid ${formatName}`
+
+/** The first part of this result of `decode` that neither its format nor a registry has decoded. */
+export function findMisfit({ formatNames }: RecordDecoder, decoded: RecordView) {
+  for (const side of ['value', 'key'] as const) {
+    const name = formatNames?.[side]
+    const isDecoded = decoded[`${side}Format`] ?? decoded[side === 'key' ? 'keySchema' : 'schema']
+    // A string keeps its bytes in any case.
+    const bytes = isDecoded || !name || name === 'string' ? null : readers[side](decoded.cursor)
+    if (bytes !== null) return { side, problem: describeMisfit(side, bytes, name!) }
+  }
+  return null
+}
 
 /**
  * Decodes keys and values with the formats that the user chose. A part that has no format, or
@@ -28,7 +45,7 @@ export function withFormats(
     if (format === undefined || bytes === null) return {}
     const text = format.decode(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length))
     if (text !== null) return { text }
-    return { problem: `${side} (${plural(bytes.length, 'byte')}) isn't a valid ${format.name}` }
+    return { problem: describeMisfit(side, bytes, format.name) }
   }
 
   function decodeOrReport(side: Side, record: RecordView): string | undefined {
@@ -36,7 +53,8 @@ export function withFormats(
     if (problem !== undefined && !reported.has(side)) {
       reported.add(side)
       const place = `${record.topic} ${record.partition}:${record.cursor.offset()}`
-      report(`${place}: the ${problem}; such ${side}s are printed undecoded`)
+      const fate = formats.areRequired ? '' : `; such ${side}s are printed undecoded`
+      report(`${place}: the ${problem}${fate}`)
     }
     return text
   }

@@ -4,6 +4,7 @@ import { plural } from '../../../base/format.ts'
 import { terminalText } from '../../../base/terminal-text.ts'
 import { UserError } from '../../../base/user-error.ts'
 import { describePlace, toUnsearched } from '../../../inspect/messages/unsearched.ts'
+import { findMisfit } from '../../../record-json/format-decoder.ts'
 import {
   hasUndecodedValue,
   type RecordDecoder,
@@ -17,9 +18,12 @@ interface Rules {
   readonly filtering: Filtering | null
   /** Whether a value fails if its schema is unknown, or can't read it. */
   readonly checksValues: boolean
+  /** Whether a printed record fails if its key or value doesn't fit its format. */
+  readonly checksFormats: boolean
 }
 
-const valueHint = 'To take such values as bytes and go on, add --skip-message-on-error.'
+const adviseSkipping = (side: string) =>
+  `To take such ${side}s as bytes and go on, add --skip-message-on-error.`
 
 export class RequiredDecoding {
   readonly #decoder: RecordDecoder
@@ -37,7 +41,7 @@ export class RequiredDecoding {
     const { filtering, stops } = this.#rules
     const isAccepted = filtering?.accepts(decoded) ?? true
     const isSearched = filtering?.needsDecoded(decoded) ?? false
-    const reason = isAccepted || isSearched ? this.#explain(decoded, isSearched) : null
+    const reason = isAccepted || isSearched ? this.#explain(decoded, isAccepted, isSearched) : null
     if (reason === null) return isAccepted
     if (stops) {
       const place = describePlace(toUnsearched(decoded, reason))
@@ -54,13 +58,15 @@ export class RequiredDecoding {
     return `${plural(this.#undecodedCount, 'record')} couldn't be decoded: ${this.#firstReason}`
   }
 
-  #explain(decoded: RecordView, isSearched: boolean): string | null {
-    const { checksValues } = this.#rules
+  #explain(decoded: RecordView, isAccepted: boolean, isSearched: boolean): string | null {
+    const { checksValues, checksFormats } = this.#rules
     const failure = this.#decoder.findFailure?.(decoded) ?? null
     if (failure !== null) return isSearched ? null : failure
+    const misfit = checksFormats && isAccepted ? findMisfit(this.#decoder, decoded) : null
+    if (misfit !== null) return `the ${misfit.problem}\n${adviseSkipping(misfit.side)}`
     if (!checksValues || decoded.valueFormat !== undefined || !hasUndecodedValue(decoded))
       return null
     const problem = this.#decoder.problemOf(decoded, 'value')
-    return problem && `${problem.replace(/^The/, 'the')}\n${valueHint}`
+    return problem && `${problem.replace(/^The/, 'the')}\n${adviseSkipping('value')}`
   }
 }

@@ -82,20 +82,22 @@ export async function schemasFor(
     (form === 'pretty' || registry !== undefined || printsFormats(options))
   const areFiltered = findFilter(options, 'readsContent') !== undefined
   if (!arePrinted && !areFiltered) return null
-  const formats = await loadToolFormats(options)
+  const areRequired =
+    follows('requireDecoding', machine) &&
+    arePrinted &&
+    (registry !== undefined || form !== 'pretty')
+  const checksFormats = areRequired && form !== 'pretty' && !options.has('skip-message-on-error')
+  const loaded = await loadToolFormats(options)
+  const formats = loaded && { ...loaded, areRequired: checksFormats }
   const report = (reason: string) =>
     machine.stderr.write(`${commandName(tool, machine)}: ${terminalText(reason)}\n`)
   for (const warning of listFormatWarnings(formats)) report(warning)
   if (isPlain) {
     const { withFormats } = await import('../../../record-json/format-decoder.ts')
-    return formats && { decoder: withFormats(null, formats, report), arePrinted }
+    return formats && { decoder: withFormats(null, formats, report), arePrinted, areRequired }
   }
   const { openDecoder } = await import('../../connect/record-decoder.ts')
   const from = { ...readTargetOptions(options), ...(properties && { properties }) }
-  const areRequired =
-    follows('requireDecoding', machine) &&
-    arePrinted &&
-    (registry !== undefined || form !== 'pretty')
   const patience = areRequired ? { timeoutMs: requiredRegistryTimeoutMs } : {}
   const decoder = await openDecoder(from, machine, report, formats, patience)
   return { decoder, arePrinted, areRequired, use: { awaitsRetry: areFiltered || areRequired } }
