@@ -1,13 +1,16 @@
 import { crc32 } from '../base/checksum.ts'
+import { UserError } from '../base/user-error.ts'
 import { alternatingBuffers, type ReadAt } from './stdio.ts'
 
 /**
- * The first chunks of a file, which are read again instead of being held. Their checksums ensure
+ * Consecutive chunks of a file, which are read again instead of being held. Their checksums ensure
  * that they come back as they were, or not at all.
  */
 export class FileChunks implements Iterable<Uint8Array> {
   readonly #readAt: ReadAt
   readonly #chunks: { readonly size: number; readonly checksum: number }[] = []
+  #start = 0
+  #sizeMax = 0
 
   /** Null unless the file starts with this chunk. It doesn't if a byte-order mark was removed. */
   static open(readAt: ReadAt, first: Uint8Array): FileChunks | null {
@@ -25,18 +28,24 @@ export class FileChunks implements Iterable<Uint8Array> {
     this.#readAt = readAt
   }
 
+  /** Leaves out a chunk that precedes all added ones. */
+  skip(chunk: Uint8Array): void {
+    this.#start += chunk.length
+  }
+
   add(chunk: Uint8Array): void {
+    this.#sizeMax = Math.max(this.#sizeMax, chunk.length)
     this.#chunks.push({ size: chunk.length, checksum: crc32(chunk) })
   }
 
   /** A chunk stays valid until two more have been read. Throws at the first that has changed. */
   *[Symbol.iterator](): Generator<Uint8Array> {
-    const room = alternatingBuffers(Math.max(...this.#chunks.map(({ size }) => size)))
-    let offset = 0
+    const room = alternatingBuffers(this.#sizeMax)
+    let offset = this.#start
     for (const { size, checksum } of this.#chunks) {
       const chunk = room().subarray(0, size)
       if (this.#readAt(chunk, offset) < size || crc32(chunk) !== checksum)
-        throw new Error('The input file was changed or truncated while it was being read')
+        throw new UserError('The input file was changed or truncated while it was being read')
       offset += size
       yield chunk
     }

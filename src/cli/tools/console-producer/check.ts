@@ -60,7 +60,7 @@ export async function check(job: Job): Promise<Checked> {
   return { ...checked, isEmpty, createTopic, planCreation }
 }
 
-/** Parses as much of the input as can be held back. */
+/** Parses as much of the input as can be held back, and all of a dump that can be read again. */
 async function checkSource(job: Job): Promise<CheckedSource> {
   const { plan, invocation, source, producer, doubts, readAt, draft } = job
   const { input, cutter, parts } = source
@@ -79,19 +79,28 @@ async function checkSource(job: Job): Promise<CheckedSource> {
   })
   const needsKeys = looksUpKeys(job) && topic.isCompacted !== false
   let hasRecord = false
-  const head = new CheckedHead({ cutter, parts, readAt, draft }, (taken) => {
+  const isCheap = job.reading.meaning === 'value'
+  const head = new CheckedHead({ cutter, parts, readAt, isCheap, draft }, (taken) => {
     hasRecord ||= taken.slices.count > 0
     records.take(taken)
     if (needsKeys) tombstones.take(taken)
   })
-  const { maxRequestSize } = producer.settings
+  const bytesMax = plan.input.hasSchema ? job.recordBytesMax : producer.settings.maxRequestSize
+  const isPaced = plan.isSync || plan.rate !== undefined
   try {
     for (;;) {
-      const end = await input.handOver(limitHead(plan), (chunk) => head.push(chunk))
+      let end = await input.handOver(limitHead(plan), (chunk) => head.push(chunk))
+      // A dump is ordered by partition, so its head doesn't show how many the topic needs.
+      if (!end.isComplete && !isPaced && records.highestPartition >= 0 && head.stopHolding()) {
+        end = await input.handOver(Infinity, (chunk) => {
+          cutter.ensureFits(bytesMax)
+          head.push(chunk)
+        })
+      }
       ensureReadable(end)
       // If the whole input is known, a record that is too large is reported with its size.
       if (end.isComplete) head.finish()
-      else cutter.ensureFits(plan.input.hasSchema ? job.recordBytesMax : maxRequestSize)
+      else cutter.ensureFits(bytesMax)
       // A schema is only registered once a record has fitted it.
       if (hasRecord || !plan.input.hasSchema || end.isComplete || end.cause) break
       await input.hold(0)

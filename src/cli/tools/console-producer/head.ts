@@ -15,6 +15,8 @@ interface Setup {
   readonly cutter: Cutter
   readonly parts: Parts
   readonly readAt?: ReadAt | undefined
+  /** Whether the records are cheaper to read again than to hold. */
+  readonly isCheap?: boolean
   readonly draft?: Pick<Draft, 'needsRegistration'> | undefined
 }
 
@@ -22,14 +24,17 @@ interface Setup {
  * Holds the records that the check has made, so that they aren't parsed twice. Records can be many
  * times larger than their input, so once the memory is needed for the rest of the head, it holds
  * that rest as it came, with a cutter that starts there. It does the same from the first chunk that
- * needs a registered schema. With `readAt`, it holds nothing, and reads the file again.
+ * needs a registered schema. With `readAt`, it can check more than it holds, and read the file again.
  */
 export class CheckedHead {
   readonly groups: HeldGroup[] = []
   readonly #chunks: Uint8Array[] = []
   readonly #readAt: ReadAt | undefined
   readonly #draft: Setup['draft']
+  readonly #isCheap: boolean
   #file: FileChunks | null = null
+  /** Whether further chunks go to `#file`. */
+  #rereads = false
   readonly #cutter: Cutter
   readonly #parts: Parts
   readonly #check: (taken: Taken) => void
@@ -42,7 +47,7 @@ export class CheckedHead {
   #isFinished = false
 
   constructor(
-    { cutter, parts, readAt, draft }: Setup,
+    { cutter, parts, readAt, isCheap = false, draft }: Setup,
     check: (taken: Taken) => void,
     bytesMax = memoryBytesMax,
   ) {
@@ -50,13 +55,20 @@ export class CheckedHead {
     this.#cutter = cutter
     this.#parts = parts
     this.#readAt = readAt
+    this.#isCheap = isCheap
     this.#draft = draft
     this.#check = check
   }
 
   /** The input that follows `groups`. */
   get chunks(): Iterable<Uint8Array> {
-    return this.#file ?? this.#chunks
+    return this.#rereads ? concat(this.#chunks, this.#file!) : this.#chunks
+  }
+
+  /** Holds nothing more, because the rest can be read again. False if it can't. */
+  stopHolding(): boolean {
+    this.#rereads = this.#file !== null
+    return this.#rereads
   }
 
   /** Whether this is the whole input. */
@@ -74,7 +86,9 @@ export class CheckedHead {
   push(chunk: Uint8Array): void {
     const restBytes = Math.max(heldBytesMax - this.#inputBytes, 0)
     if (this.#inputBytes === 0 && this.#readAt) this.#file = FileChunks.open(this.#readAt, chunk)
-    if (this.#file !== null || this.#slabs.size + restBytes > this.#bytesMax)
+    if (this.#isCheap) this.stopHolding()
+    if (!this.#rereads) this.#file?.skip(chunk)
+    if (this.#rereads || this.#slabs.size + restBytes > this.#bytesMax)
       this.#fork ??= this.#cutter.clone()
     if (this.#fork !== null) this.#keep(chunk)
     this.#inputBytes += chunk.length
@@ -90,13 +104,13 @@ export class CheckedHead {
   *replay(): Generator<Taken> {
     for (const group of this.groups) yield group.take(0, group.count)
     const cutter = this.#fork?.clone() ?? packedCutter
-    for (const chunk of this.#chunks)
+    for (const chunk of this.chunks)
       for (const lines of cutter.push(Buffer.from(chunk))) yield this.#parts.take(lines)
     for (const lines of this.#isFinished ? finishCutter(cutter) : []) yield this.#parts.take(lines)
   }
 
   #keep(chunk: Uint8Array): void {
-    if (this.#file !== null) this.#file.add(chunk)
+    if (this.#rereads) this.#file!.add(chunk)
     else if (chunk.length > 0) this.#chunks.push(this.#slabs.copy(chunk))
     this.#forkBytes += chunk.length
   }
@@ -119,6 +133,11 @@ export class CheckedHead {
     this.#check(taken)
     if (this.#fork === null) this.groups.push(holdGroup(taken, lines.numbers, bytes, this.#slabs))
   }
+}
+
+function* concat<T>(first: Iterable<T>, second: Iterable<T>): Generator<T> {
+  yield* first
+  yield* second
 }
 
 const finishCutter = (cutter: Cutter): CutLines[] => [cutter.finish() ?? []].flat()

@@ -21,7 +21,7 @@ export interface OpenInput {
   readonly reading: Reading
   /** Text is in UTF-8. Values that are known as a whole are packed records. */
   readonly input: Input
-  /** Set if `input` is a file whose lines are cheaper to read again than to hold. */
+  /** Set if `input` is a large file of records or plain lines, which needs no converting. */
   readonly readAt?: ReadAt | undefined
 }
 
@@ -85,9 +85,7 @@ export class InputReader {
     if (!plan.checksInput) return { reading: reading!, input: text }
     const input = new LookAhead(this.#skipLines(text), clock, isFile)
     reading ??= await this.#sample(input, recordBytesMax)
-    return readAt && isPlainLines(reading, plan.input)
-      ? { reading, input, readAt }
-      : { reading, input }
+    return { reading, input, ...(readAt && canReread(reading, plan.input) && { readAt }) }
   }
 
   async #sample(
@@ -182,10 +180,11 @@ function unlessRejected(choose: () => Reading | null): Reading | null {
   }
 }
 
-/** Whether the records are just parts of the file's lines. */
-function isPlainLines(reading: Reading, options: InputOptions): boolean {
+/** Whether the file has whole records, or bare values that are just parts of its lines. */
+function canReread(reading: Reading, options: InputOptions): boolean {
   const { encoding = 'utf-8', skipLines = 0, hasSchema, keyFormat, valueFormat } = options
   const isDecoded = !/^(utf-?8|bytes)$/i.test(encoding) || skipLines > 0
+  if (reading.meaning !== 'value') return !isDecoded
   const isEncoded = hasSchema || (keyFormat ?? valueFormat) !== undefined
   if (isDecoded || isEncoded || reading.key.kind === 'field') return false
   return reading.framing === 'keyed lines' || isValuePerLine(reading)
