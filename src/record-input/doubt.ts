@@ -2,6 +2,7 @@ export type DoubtKind =
   | 'archive'
   | 'blank row'
   | 'broken JSON'
+  | 'bytes'
   | 'CSV'
   | 'dash'
   | 'delimiter'
@@ -16,6 +17,7 @@ export type DoubtKind =
   | 'no records'
   | 'no value'
   | 'null marker'
+  | 'null row'
   | 'own JSON'
   | 'pair'
   | 'repeated header'
@@ -60,6 +62,17 @@ export interface Refusal {
   readonly line: number
   /** Whether the lines would be stored as they are. That is no reason to end a flowing input. */
   readonly isLossless?: boolean
+}
+
+/** A doubt about a cell of a table. With a schema it's a refusal, unless `--delimiter` confirms it. */
+export interface CellDoubt {
+  readonly kind: DoubtKind
+  /** Continues "line 3 has". */
+  readonly finding: string
+  /** How to export such cells so that they keep their meaning. */
+  readonly advice: string
+  /** When to confirm the reading, such as "If it is text". */
+  readonly condition: string
 }
 
 export type OnDoubt = (doubt: Doubt) => void

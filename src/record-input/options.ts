@@ -32,6 +32,8 @@ export interface InputOptions extends TableOptions {
   readonly replacesInvalidText?: boolean
   /** Whether a flowing input goes on after a line that is too large, or isn't UTF-8. */
   readonly outlastsBadLines?: boolean
+  /** Whether the write goes on after a refusal, as that of `console-producer` does in a script. */
+  readonly onlyWarns?: boolean
   /** The key of bare values that have no other. */
   readonly fixedKey?: string | undefined
   readonly headers?: readonly Header[]

@@ -6,7 +6,7 @@ import { refused } from '../compat/tool-error.ts'
 import { readKcatJson } from '../record-json/kcat-json.ts'
 import { BadLines } from './bad-lines.ts'
 import { convertParts } from './converted-parts.ts'
-import type { CreateFormatter } from './csv/row-cutter.ts'
+import type { CreateChecks, CreateFormatter } from './csv/row-cutter.ts'
 import { createCutter } from './cutters.ts'
 import type { IsFlowing, OnDoubt } from './doubt.ts'
 import { EncodingAdvice } from './encodings.ts'
@@ -36,6 +36,7 @@ export interface SchemaSteps {
   /** Encodes keys and values that are text. */
   readonly stage: Stage
   readonly createFormatter: CreateFormatter | undefined
+  readonly createChecks?: CreateChecks | undefined
 }
 
 export interface ParserSetup {
@@ -115,6 +116,7 @@ async function loadCutter(setup: ParserSetup, badLines: BadLines | undefined): P
     table,
     options,
     createFormatter: schema?.createFormatter,
+    createChecks: schema?.createChecks,
     onDoubt,
     advice,
   })

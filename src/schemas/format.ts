@@ -97,6 +97,8 @@ export interface SchemaCodec {
   isCanonical?(data: Uint8Array): boolean
   /** Whether the schema describes this member of a value, rather than merely allowing it. */
   declares(member: string, message?: string): boolean
+  /** Undefined unless this member of a value is bytes or a time, alone or in a union with null. */
+  describeMember?(member: string, message?: string): MemberType | undefined
   /** JSON Schema only: whether it describes nothing but objects, whatever else it allows. */
   describesObject?(): boolean
   /** An unchecked value in the plain form, for `createExample`. Undefined if there is none. */
@@ -108,6 +110,17 @@ export interface SchemaCodec {
   /** Protobuf only: the full name of the message in this data. Call it after a plain `decode`. */
   findMessage?(data: Uint8Array): string
 }
+
+/** The types whose plain JSON also accepts text or numbers that were meant otherwise. */
+export type MemberType =
+  | { readonly kind: 'bytes'; readonly encoding: 'latin1' | 'base64' }
+  | {
+      readonly kind: 'time'
+      /** How to write a value without any doubt. */
+      readonly form: string
+      /** What a number is read as. Undefined if that is probably what it means. */
+      describeDoubtful(number: number): string | undefined
+    }
 
 /** A text is not a schema. The message is Confluent's where clients may show it. */
 export class SchemaError extends Error {

@@ -51,8 +51,6 @@ export async function parse(
   const onDoubt = ({ kind, problem, advice, level }: Doubt) => {
     if (level === 'hint' || level === 'remark' || kinds.has(kind)) return
     kinds.add(kind)
-    // Only a schema raises this one, and a stand-in for one keeps rows from the engine.
-    if (kind === 'blank row') return
     parsed.doubts.push(problem)
     if (advice !== undefined) parsed.advice ??= advice
   }

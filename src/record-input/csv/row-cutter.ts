@@ -5,7 +5,7 @@
 import { isUtf8 } from 'node:buffer'
 import { plural } from '../../base/format.ts'
 import { loadRows, packRows, type RowLayout } from '../../protocol/batch/engine/engine.ts'
-import type { OnDoubt } from '../doubt.ts'
+import type { CellDoubt, OnDoubt } from '../doubt.ts'
 import { type EncodingAdvice, findInvalidLine } from '../encodings.ts'
 import { rejectWithAdvice } from '../input-error.ts'
 import { listFieldPaths, suggestField } from '../key-field.ts'
@@ -19,14 +19,25 @@ import { countLines } from './skip-lines.ts'
 import { isExact, isSpaced, measureWidth, type Table } from './table.ts'
 
 /** Turns a row into JSON. `nulls` marks the cells that are CSV's notation for NULL. */
-type Formatter = (cells: readonly string[], nulls?: readonly boolean[]) => string
+export type Formatter = (cells: readonly string[], nulls?: readonly boolean[]) => string
 export type CreateFormatter = (names: readonly string[]) => Formatter
+
+/** What a schema knows about a row. The lists of booleans mark some of its cells. */
+export interface CellChecks {
+  /** Whether the row fits with null in each of these cells. */
+  fitsNulls(cells: readonly string[], nulls: readonly boolean[]): boolean
+  /** Whether one of the marked cells would become null if it were NULL too. */
+  allowsNull(cells: readonly string[], marked: readonly boolean[], nulls?: boolean[]): boolean
+  doubtCells(cells: readonly string[], onDoubt: (doubt: CellDoubt) => void): void
+}
+export type CreateChecks = (names: readonly string[], format: Formatter) => CellChecks
 
 export interface RowOptions {
   readonly table: Table
   readonly options: InputOptions
   /** The default makes a string of every cell. */
   readonly createFormatter?: CreateFormatter | undefined
+  readonly createChecks?: CreateChecks | undefined
   readonly onDoubt: OnDoubt
   readonly advice: EncodingAdvice
 }
@@ -47,12 +58,16 @@ const reparsesMax = 32
 const quote = 0x22
 /** NULL in the exports of MariaDB and ClickHouse, and in Postgres's text format. */
 const nullMarker = '\\N'
+/** NULL in the output of `duckdb -csv` and `mariadb -B`. */
+const nullWord = 'NULL'
 const quotingAdvice = 'Enclose the whole field in quotes, and write each quote inside it as "".'
 
 interface Columns {
   readonly names: readonly string[]
   readonly keyColumn: number
   readonly format: Formatter
+  /** Undefined without a schema. */
+  readonly checks: CellChecks | undefined
   /** Null if the engine can't take any row. */
   readonly layout: RowLayout | null
 }
@@ -70,6 +85,8 @@ export class RowCutter implements Cutter {
   #columns: Columns | null = null
   #lastRow = { line: 0, firstCell: '' }
   #hasDoubtedMarker = false
+  /** A spreadsheet may end with a million rows of the same filler. */
+  #lastBlank = { text: '', mayBeData: false }
 
   constructor(given: RowOptions) {
     const { table, options } = given
@@ -223,21 +240,18 @@ export class RowCutter implements Cutter {
     const lines = text.split(this.#table.newline).slice(0, -1)
     // What is taken for the header may be a title, which `--skip-lines` has to get past.
     this.#line += this.#columns === null ? countLines(text, this.#table.newline) : lines.length
-    const hasNulls =
-      this.#given.options.format === 'csv' && this.#given.createFormatter !== undefined
+    const checks = this.#columns?.checks
+    const hasNulls = this.#given.options.format === 'csv' && checks !== undefined
     const mayHaveMarker = !this.#hasDoubtedMarker && text.includes(nullMarker)
-    const needsQuotes = (hasNulls || mayHaveMarker) && text.includes('"')
+    const mayHaveWord = !this.#hasDoubtedMarker && checks !== undefined && text.includes(nullWord)
+    const width = measureWidth(cells)
+    const needsQuotes =
+      (hasNulls || mayHaveMarker || mayHaveWord || width === 0) && text.includes('"')
     const unquoted = needsQuotes ? listUnquoted(cells, text, this.#table) : null
     for (let i = 1; this.#skipsSpaces && i < cells.length; i++) cells[i] = cells[i]!.trimStart()
-    const width = measureWidth(cells)
-    const columnCount = this.#columns?.names.length ?? 0
-    // In a table of one column, NULL is an empty line.
-    const isFull =
-      cells.length >= columnCount && (/[^\n\r]/.test(text) || (hasNulls && columnCount === 1))
-    if (width === 0 && !(this.#isExact && isFull)) {
-      if (hasNulls && isFull && columnCount > 0) this.#doubtBlank(line)
-      return
-    }
+    const markBare = (wanted: string) =>
+      cells.map((cell, i) => cell === wanted && (unquoted?.[i] ?? true))
+    if (width === 0 && !this.#keepsBlank(cells, markBare(''), text, line)) return
     if (this.#columns === null) {
       this.#columns = this.#nameColumns(this.#isExact ? cells : cells.slice(0, width))
       return
@@ -248,42 +262,79 @@ export class RowCutter implements Cutter {
     if (this.#skipsHeader(cells, names, line)) return
     if (lines.length > 1 && names.length > 1) this.#doubtSwallowed(lines, line)
     this.#lastRow = { line, firstCell: cells[0]! }
-    const isBare = (wanted: string) => (cell: string, i: number) =>
-      cell === wanted && (unquoted?.[i] ?? true)
-    if (mayHaveMarker && cells.some(isBare(nullMarker))) this.#doubtMarker(line)
-    const nulls = hasNulls ? cells.map(isBare('')) : undefined
+    const nulls = hasNulls ? markBare('') : undefined
+    if (mayHaveMarker && markBare(nullMarker).includes(true)) this.#doubtMarker(nullMarker, line)
+    else if (mayHaveWord && checks.allowsNull(cells, markBare(nullWord), nulls))
+      this.#doubtMarker(nullWord, line)
+    checks?.doubtCells(cells, (doubt) => this.#doubtCell(doubt, line))
     this.#packer.add({ key: cells[keyColumn] ?? null, value: format(cells, nulls) }, line)
   }
 
-  /** With it, `--delimiter` splits the rows as they are split now. */
+  /** The option that splits the rows just as they are split now, such as `--delimiter ', '`. */
   get #delimiterOption(): string {
     return describeDelimiter(this.#table.delimiter + (this.#skipsSpaces ? ' ' : ''))
   }
 
-  /** A spreadsheet's filler looks just like a database's row of NULLs. */
-  #doubtBlank(line: number): void {
-    this.#given.onDoubt({
-      kind: 'blank row',
-      problem: `line ${line} has only empty cells, and such rows are skipped`,
-      advice: `If they are rows of NULLs, write the input with ${this.#delimiterOption} --skip-lines ${this.#table.firstLine - 1}.`,
+  /**
+   * Whether a row of blank cells becomes a record. A spreadsheet's filler looks just like a
+   * database's row of NULLs, which is an empty line if the table has one column.
+   */
+  #keepsBlank(cells: string[], nulls: boolean[], text: string, line: number): boolean {
+    const { options, onDoubt } = this.#given
+    const { names = [], checks } = this.#columns ?? {}
+    if (cells.length < names.length) return false
+    const isEmptyLine = !/[^\n\r]/.test(text)
+    if (this.#isExact && !isEmptyLine) return true
+    if (checks === undefined) return false
+    if (text !== this.#lastBlank.text)
+      this.#lastBlank = { text, mayBeData: checks.fitsNulls(cells, nulls) }
+    const { mayBeData } = this.#lastBlank
+    const isSettled = options.delimiter !== undefined || options.onlyWarns
+    if (mayBeData && isSettled && this.#isExact) return true
+    const delimiter = this.#delimiterOption
+    const skip = options.columns ? '' : ` --skip-lines ${this.#table.firstLine - 1}`
+    const keeping = `If they are rows of NULLs, write the input with ${delimiter}${skip}.`
+    if (!mayBeData || isSettled) {
+      const problem = `line ${line} has only empty cells, and such rows are skipped`
+      // No option keeps an empty line that can't be NULL.
+      onDoubt({
+        kind: 'blank row',
+        problem,
+        advice: mayBeData || !isEmptyLine ? keeping : undefined,
+      })
+      return false
+    }
+    const hasOption = (options.columns ?? options.skipLines) !== undefined
+    onDoubt({
+      kind: 'null row',
+      level: 'refusal',
+      line,
+      problem: `line ${line} has only empty cells, and such rows may be data or filler`,
+      advice: `${keeping} To skip them, ${hasOption ? 'remove them from the input' : `only add ${delimiter}`}.`,
     })
+    // A write only stops at a line that has become a record.
+    return true
   }
 
-  #doubtMarker(line: number): void {
-    const { options, createFormatter, onDoubt } = this.#given
+  #doubtMarker(marker: string, line: number): void {
     this.#hasDoubtedMarker = true
-    const kind = 'null marker'
-    const problem = `line ${line} has the cell ${nullMarker}, which is read as text, but means NULL in some database exports`
+    const finding = `the cell ${marker}, which is read as text, but means NULL in some database exports`
     const advice =
       'To keep NULL, export CSV that has nothing in such cells, and read it with --input csv and --schema.'
+    this.#doubtCell({ kind: 'null marker', finding, advice, condition: 'If it is text' }, line)
+  }
+
+  #doubtCell({ kind, finding, advice, condition }: CellDoubt, line: number): void {
+    const { options, createFormatter, onDoubt } = this.#given
+    const problem = `line ${line} has ${finding}`
     if (createFormatter === undefined || options.delimiter !== undefined)
       return onDoubt({ kind, problem, advice })
-    const both = `${advice} If it is text, add ${this.#delimiterOption}.`
+    const both = `${advice} ${condition}, add ${this.#delimiterOption}.`
     onDoubt({ kind, level: 'refusal', line, problem, advice: both })
   }
 
   #nameColumns(names: readonly string[]): Columns {
-    const { options, createFormatter = formatStrings } = this.#given
+    const { options, createFormatter = formatStrings, createChecks } = this.#given
     const { delimiter, newline, firstLine, rows } = this.#table
     const seen = new Set<string>()
     const twice = names.find((name) => seen.size === seen.add(name).size)
@@ -299,7 +350,8 @@ export class RowCutter implements Cutter {
     const keyColumn = options.key.kind === 'field' ? findColumn(names, options.key.name) : -1
     const isUsual = /^[^\n\r"\\\P{ASCII}]$/u.test(delimiter) && newline === '\n'
     const layout = isUsual && !this.#skipsSpaces ? layOutRows(names, delimiter, keyColumn) : null
-    return { names, keyColumn, format: createFormatter(names), layout }
+    const format = createFormatter(names)
+    return { names, keyColumn, format, checks: createChecks?.(names, format), layout }
   }
 
   #rejectRagged(count: number, line: number, text: string): Error {

@@ -90,8 +90,14 @@ interface Row {
 }
 
 /** `text` must not end within a line. Null if it has no row. */
-function findTable(text: string, options: TableOptions, rowsMax = sampleRows): Table | null {
-  const { delimiter, columns, skipLines } = options
+function findTable(
+  text: string,
+  options: TableOptions & Pick<InputOptions, 'hasSchema'>,
+  rowsMax = sampleRows,
+): Table | null {
+  const { delimiter, columns, skipLines, hasSchema } = options
+  // In a table of one column, an empty line may be a row.
+  const mayStartWithNull = hasSchema && columns?.length === 1 && /^\r*[\r\n]/.test(text)
   const declared = skipLines === undefined ? /^"?sep=(.)"?(?=[\r\n])/.exec(text) : null
   const candidates = delimiter === undefined ? (declared?.slice(1) ?? delimiters) : [delimiter]
   const newline = findNewline(text)
@@ -101,6 +107,7 @@ function findTable(text: string, options: TableOptions, rowsMax = sampleRows): T
     const rows = splitRows(text, candidate, newline, rowsMax).slice(declared === null ? 0 : 1)
     const filled = rows.filter(({ width }) => width > 0)
     const isStated = (columns ?? skipLines) !== undefined
+    if (mayStartWithNull) rows.unshift({ line: 1, cells: [''], width: 0, isQuoted: false })
     const first = isExact(options) ? rows[0] : isStated ? filled[0] : findHeader(rows, filled)
     if (first === undefined) return null
     const titleCount = Math.max(filled.indexOf(first), 0)

@@ -4,7 +4,7 @@
  */
 import { succeeds } from '../../base/or-null.ts'
 import { isJson } from '../../record-json/json-text.ts'
-import { DataError, type SchemaCodec } from '../../schemas/format.ts'
+import { DataError, type MemberType, type SchemaCodec } from '../../schemas/format.ts'
 
 /** Returns the JSON of a cell. Null leaves the member out, so that it gets its default. */
 type Form = (cell: string) => string | null
@@ -16,6 +16,13 @@ const asBoolean: Form = (cell) => String(/[t1]/i.test(cell))
 const asNull: Form = () => 'null'
 const emptyForms = [asString, asNull, () => null]
 
+export const isNumberCell = (cell: string): boolean =>
+  /^\s*[-+]?(\d+(\.\d+)?|\.\d+)(e[-+]?\d+)?\s*$/i.test(cell)
+
+/** Postgres's notation for bytes. */
+export const isHexCell = (cell: string): boolean =>
+  cell.length % 2 === 0 && /^\\x[\da-fA-F]*$/.test(cell)
+
 type Test = (cell: string, isNull: boolean) => boolean
 
 /** A string comes first, so that `007` stays as it is wherever the schema allows that. */
@@ -24,7 +31,7 @@ const formsByKind: readonly (readonly [test: Test, forms: Form[]])[] = [
   [(cell) => cell === '', emptyForms],
   [(cell) => cell === 't' || cell === 'f', [asString, asBoolean]],
   [(cell) => cell === '0' || cell === '1', [asString, asNumber, asBoolean]],
-  [(cell) => /^\s*[-+]?(\d+(\.\d+)?|\.\d+)(e[-+]?\d+)?\s*$/i.test(cell), [asString, asNumber]],
+  [isNumberCell, [asString, asNumber]],
   [(cell) => /^\s*(true|false)\s*$/i.test(cell), [asString, asBoolean]],
   [(cell) => /^[[{]/.test(cell) && isJson(cell), [asString, (cell) => cell]],
   [() => true, [asString]],
@@ -42,6 +49,12 @@ export function createTypedFormatter(
   const prefixes = names.map((name) => `${JSON.stringify(name)}:`)
   /** For each column and each kind of cell, the form that the encoder has accepted. */
   const accepted = names.map((): (number | undefined)[] => [])
+  const types = names.map((name) => codec.describeMember?.(name, message))
+  /** Gives bytes the notation of the schema's JSON. */
+  const respell = (cell: string, type: MemberType | undefined) =>
+    type?.kind === 'bytes' && isHexCell(cell)
+      ? Buffer.from(cell.slice(2), 'hex').toString(type.encoding)
+      : cell
   return (cells, nulls = []) => {
     const kinds = names.map((_, i) =>
       formsByKind.findIndex(([test]) => test(cells[i]!, nulls[i] === true)),
@@ -50,7 +63,7 @@ export function createTypedFormatter(
     let choices = kinds.map((kind, column) => accepted[column]![kind] ?? 0)
     const format = () => {
       const members = prefixes.flatMap((prefix, column) => {
-        const json = listForms(column)[choices[column]!]!(cells[column]!)
+        const json = listForms(column)[choices[column]!]!(respell(cells[column]!, types[column]))
         return json === null ? [] : prefix + json
       })
       return `{${members.join(',')}}`

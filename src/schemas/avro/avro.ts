@@ -6,6 +6,7 @@ import {
   DataError,
   type Difference,
   type JsonForm,
+  type MemberType,
   type ParseOptions,
   type Schema,
   type SchemaCodec,
@@ -21,6 +22,7 @@ import { draftExample } from './example.ts'
 import { normalizedJson } from './normalize.ts'
 import { type KnownTypes, parseType } from './parse.ts'
 import { typeText } from './print.ts'
+import { describeDoubtful, describeReadable, readableType } from './readable.ts'
 import { type AvroType, isNamed } from './types.ts'
 
 export const avro: SchemaFormat = {
@@ -135,6 +137,22 @@ class AvroCodec implements SchemaCodec {
     )
   }
 
+  describeMember(member: string): MemberType | undefined {
+    const root = withoutNull(this.#root)
+    const field = root.kind === 'record' ? root.fields.find(({ name }) => name === member) : null
+    if (!field) return undefined
+    const type = withoutNull(field.type)
+    const readable = readableType(type)
+    if (type.kind === 'bytes' || type.kind === 'fixed')
+      return readable ? undefined : { kind: 'bytes', encoding: 'latin1' }
+    if (readable === undefined || type.kind === 'record') return undefined
+    return {
+      kind: 'time',
+      form: describeReadable(readable),
+      describeDoubtful: (number) => describeDoubtful(readable, number),
+    }
+  }
+
   #reader(form: JsonForm): ReadJson {
     let read = this.#readers.get(form)
     if (read === undefined) {
@@ -143,6 +161,12 @@ class AvroCodec implements SchemaCodec {
     }
     return read
   }
+}
+
+/** The only branch of a union that isn't null. Any other type is returned itself. */
+function withoutNull(type: AvroType): AvroType {
+  const others = type.kind === 'union' ? type.branches.filter(({ kind }) => kind !== 'null') : []
+  return others.length === 1 ? others[0]! : type
 }
 
 /** The bytes of a record have no length in front if the whole schema is `bytes`. */

@@ -147,6 +147,17 @@ export function describeImplausible(type: ReadableType, number: number): string 
   return year < 10_000 ? dateText(Math.floor(ms / dayMs)) : `a day in the year ${Math.floor(year)}`
 }
 
+/**
+ * The same for a number in a table. Spreadsheets count days from 1900, and `1830` may be 18:30, so
+ * no number for a date or a time of day can be trusted.
+ */
+export function describeDoubtful(type: ReadableType, number: number): string | undefined {
+  const implausible = describeImplausible(type, number)
+  if (implausible || !['date', 'time'].includes(type.name) || !Number.isInteger(number))
+    return implausible
+  return /^"(.*)"$/.exec(readableText(type, number))?.[1] ?? `a ${type.name} that is out of range`
+}
+
 function dateText(days: number): string | undefined {
   return isoText(days * dayMs)?.replace(/T.*/, '')
 }

@@ -17,6 +17,7 @@ import { RecordEncoder, RecordError } from '../../../registry/client/encode-reco
 import type { Targets } from '../../../registry/client/targets.ts'
 import { createTypedFormatter } from '../../../registry/client/typed-cells.ts'
 import { type ImplausibleDate, watchDates } from '../../../schemas/avro/encode.ts'
+import { createCellChecks } from './cell-checks.ts'
 
 export function createSchemaSteps(
   targets: Targets,
@@ -24,6 +25,7 @@ export function createSchemaSteps(
   advice = new EncodingAdvice(),
 ): SchemaSteps & { readonly encoder: RecordEncoder } {
   const { schema, message } = targets.value
+  const isConditional = schema?.parsed.type === 'JSON'
   const encoder = new RecordEncoder(targets)
   const packer = new RecordPacker()
   const encode = (line: number, work: () => WrittenRecord): WrittenRecord => {
@@ -48,10 +50,11 @@ export function createSchemaSteps(
       ),
     createFormatter:
       schema &&
-      ((names) =>
-        createTypedFormatter(names, schema.parsed.codec, message, {
-          isConditional: schema.parsed.type === 'JSON',
-        })),
+      ((names) => createTypedFormatter(names, schema.parsed.codec, message, { isConditional })),
+    createChecks:
+      schema &&
+      ((names, format) =>
+        createCellChecks(names, format, schema.parsed.codec, { message, isConditional })),
   }
 }
 

@@ -1,4 +1,4 @@
-import { DataError, type JsonForm, type SchemaCodec } from '../../format.ts'
+import { DataError, type JsonForm, type MemberType, type SchemaCodec } from '../../format.ts'
 import { type JsonValue, parseJson } from '../../json-value.ts'
 import { refusing } from '../../refusing.ts'
 import { type Names, within } from '../names.ts'
@@ -81,6 +81,14 @@ export class ProtobufCodec implements SchemaCodec {
 
   declares(member: string, message = this.firstMessage ?? ''): boolean {
     return this.#types.plain.find(message)?.byName.has(member) ?? false
+  }
+
+  describeMember(member: string, message = this.firstMessage ?? ''): MemberType | undefined {
+    const field = this.#types.plain.find(message)?.byName.get(member)
+    if (field === undefined || field.isRepeated || field.isMap) return undefined
+    const name = field.kind === 'message' ? field.message().fullName : field.kind
+    const isBytes = name === 'bytes' || name === 'google.protobuf.BytesValue'
+    return isBytes ? { kind: 'bytes', encoding: 'base64' } : undefined
   }
 
   listMessages(): string[] {
