@@ -86,7 +86,8 @@ export function createTypedFormatter(
           // The other columns still get their types, or a validator would blame them too.
           const column = error
             .listFields()
-            .map((field) => names.indexOf(field))
+            // Protobuf blames `a.fields` for a string in place of the `Struct` named `a`.
+            .map((field) => names.indexOf(names.includes(field) ? field : field.split('.')[0]!))
             .find((index) => index >= 0 && !unfit.has(index))
           if (column === undefined) return false
           const formCount = listForms(column).length
