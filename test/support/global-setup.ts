@@ -3,8 +3,10 @@ import { mkdirSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { runAsMacOs } from '../macos/simulation.ts'
 import { scratchFolder, setCertificatesAside } from './project.ts'
+import { startWatchdog } from './watchdog.ts'
 
 export function setup(): void {
+  startWatchdog()
   // Clusters reserve their ports there.
   process.env.XDG_STATE_HOME = join(scratchFolder(), 'state')
   setCertificatesAside()
