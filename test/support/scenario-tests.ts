@@ -2,6 +2,7 @@
 
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { describeLanes } from './lanes.ts'
+import { runsAll } from './level.ts'
 import { replay, type Tools } from './replay-transcript.ts'
 import { type OwnedCluster, report, type Scenario, type Stage, stageKey } from './scenarios.ts'
 import type { Verdict } from './session-results.ts'
@@ -59,6 +60,19 @@ export function testScenarios(
   if (fresh.length > 0) {
     describe.concurrent('on a cluster of its own', () => testInLanes(fresh, 2, checkAlone))
   }
+}
+
+/**
+ * Leaves the sessions that another file plays too to `npm run test:all`, and declares a skipped test
+ * in their place.
+ */
+export function withoutRepeats(
+  scenarios: readonly Scenario[],
+  isRepeat: (scenario: Scenario) => boolean,
+): readonly Scenario[] {
+  const repeats = runsAll ? [] : scenarios.filter(isRepeat)
+  if (repeats.length > 0) test(`${repeats.length} of its sessions`, ({ skip }) => skip('a repeat'))
+  return scenarios.filter((scenario) => !repeats.includes(scenario))
 }
 
 /** Runs several scenarios at once, because they wait more than they work. */

@@ -1,6 +1,7 @@
 /**
  * Runs the recorded sessions of the main tools through the launchers of `jackdaw shims`, with
  * terminals as stdout and stderr. Where Kafka's tool fails, ours may print a hint instead.
+ * `reference.test.ts` and `kafka.test.ts` play all of them in a pipe, so CI only plays a sample here.
  */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -10,7 +11,7 @@ import { jackdawCommand, noCluster } from '../support/jackdaw-cluster.ts'
 import { runChecked } from '../support/processes.ts'
 import { projectRoot, which } from '../support/project.ts'
 import type { Tools } from '../support/replay-transcript.ts'
-import { testScenarios } from '../support/scenario-tests.ts'
+import { testScenarios, withoutRepeats } from '../support/scenario-tests.ts'
 import { type Scenario, scenariosIn } from '../support/scenarios.ts'
 import { asAnsweredBy } from '../support/tools-and-brokers.ts'
 import { transcriptsFolder } from '../support/transcripts-main.ts'
@@ -21,6 +22,20 @@ const toolNames = [
   'console-consumer',
   'consumer-groups',
   'get-offsets',
+]
+
+/** The everyday output of each tool, which Jackdaw's own names would lay out for a terminal. */
+const sample = [
+  'kafka-topics/create-with-config',
+  'kafka-topics/delete',
+  'kafka-topics/list-empty-cluster',
+  'kafka-console-producer/parse-key',
+  'kafka-console-consumer/group',
+  'kafka-console-consumer/interrupt',
+  'kafka-consumer-groups/describe-active',
+  'kafka-consumer-groups/list',
+  'kafka-consumer-groups/reset-execute',
+  'kafka-get-offsets/filters',
 ]
 
 const ownTimes = /--to-datetime (yesterday|20\d\d-01-01(T00:00:00)?) |--by-duration 1d /
@@ -70,8 +85,10 @@ describe.skipIf(process.platform !== 'linux' || which('python3') === null)('at a
     env: noCluster,
   })
   const patterns = toolNames.map((tool) => `kafka-${tool}/*`)
-  const play = (scenarios: readonly Scenario[]) =>
-    testScenarios(scenarios.map(adaptToTerminal), undefined, tools)
+  const play = (scenarios: readonly Scenario[]) => {
+    const chosen = withoutRepeats(scenarios, ({ name }) => !sample.includes(name))
+    testScenarios(chosen.map(adaptToTerminal), undefined, tools)
+  }
   describe('the reference', () => play(scenariosIn(transcriptsFolder, patterns)))
   describe('further sessions', () =>
     play(scenariosIn(join(projectRoot, 'test', 'transcripts', 'kafka'), patterns)))
