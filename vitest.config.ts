@@ -5,7 +5,7 @@ import { workerCount } from './test/support/workers.ts'
 
 /** Short files with long runs. Vitest starts the largest files first, so these would end last. */
 const longRunning = [
-  /transcripts\/(kafka|reference|at-terminal)\.test\.ts$/,
+  /transcripts\/(kafka|reference)\.test\.ts$/,
   /e2e\/.*\/(clients|connected-writers|guesses|pages|slow|upgrades|verdicts)\.test\.ts$/,
   /sim\/world\/(deletions|transactions)\.test\.ts$/,
   /cli\/simulated\/\w+\.test\.ts$/,

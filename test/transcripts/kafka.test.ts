@@ -2,12 +2,13 @@
  * More sessions of Apache Kafka's tools, recorded with `npm run transcripts -- --record` (see
  * test/kafka/transcripts/README.md).
  */
-import { join } from 'node:path'
 import { describe } from 'vitest'
-import { projectRoot } from '../support/project.ts'
-import { testScenarios } from '../support/scenario-tests.ts'
+import { testScenarios, withoutRepeats } from '../support/scenario-tests.ts'
 import { scenariosIn } from '../support/scenarios.ts'
+import { furtherFolder, simulatedSessions } from './simulated-sessions.ts'
+
+const simulated = new Set(simulatedSessions.map(({ name }) => name))
 
 describe('recorded', () => {
-  testScenarios(scenariosIn(join(projectRoot, 'test', 'transcripts', 'kafka')))
+  testScenarios(withoutRepeats(scenariosIn(furtherFolder), ({ name }) => simulated.has(name)))
 })

@@ -2,17 +2,13 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import type { Signal } from '../../../src/cli/run/machine.ts'
 import { escapeLine } from '../../support/compare-output.ts'
-import { noCluster } from '../../support/jackdaw-cluster.ts'
-import type { Command, Finished, Running, StartOptions } from '../../support/processes.ts'
+import type { Finished } from '../../support/processes.ts'
 import { projectRoot } from '../../support/project.ts'
 import { rewritten } from '../../support/record-transcript.ts'
-import { type ReplayCluster, replay } from '../../support/replay-transcript.ts'
 import { report, scenariosIn } from '../../support/scenarios.ts'
-import { asAnsweredBy, isToDiffer } from '../../support/tools-and-brokers.ts'
-import { SimulatedCluster } from './cluster.ts'
-import { Process } from './process.ts'
+import { isToDiffer } from '../../support/tools-and-brokers.ts'
+import { replaySimulated } from './replay.ts'
 import { updateLines } from './update-lines.ts'
 
 const mainTools = [
@@ -43,34 +39,6 @@ const scenarios = [
   ...own,
 ].filter((scenario) => !isToDiffer(scenario, 'jackdaw') && !thoroughOnly.includes(scenario.name))
 
-function launch(cluster: SimulatedCluster, command: Command, options: StartOptions = {}): Running {
-  const { stdin = '', keepStdinOpen, timeoutMs } = options
-  process.chdir(command.cwd!)
-  const running = new Process(cluster, {
-    words: [command.command.replace(/^kafka-/, ''), ...command.args],
-    env: noCluster,
-    input: { kind: 'pipe', pieces: [Buffer.from(stdin), keepStdinOpen ? Infinity : 0] },
-  })
-  const [stdout, stderr] = [() => running.read('stdout'), () => running.read('stderr')]
-  return {
-    child: { kill: (signal: Signal) => running.signal(signal) } as unknown as Running['child'],
-    stdout,
-    stderr,
-    get finished() {
-      return cluster
-        .until(() => running.code !== null, timeoutMs)
-        .then((hasEnded) => {
-          running.exit(137)
-          return { code: running.code!, stdout: stdout(), stderr: stderr(), timedOut: !hasEnded }
-        })
-    },
-    async outputs(isReady, waitMs) {
-      const read = () => `${stdout()}\n${stderr()}`
-      expect(await cluster.until(() => isReady(read()), waitMs), read()).toBe(true)
-    },
-  }
-}
-
 function updateAnswer({ stdout, stderr, code }: Finished, oldLines: readonly string[]): string[] {
   const update = (mark: string, output: Buffer) => {
     const expected = oldLines.filter((line) => line[0] === mark).map((line) => line.slice(2))
@@ -84,24 +52,9 @@ function updateAnswer({ stdout, stderr, code }: Finished, oldLines: readonly str
 }
 
 test.for(scenarios)('$name: $transcript.title', async (scenario) => {
-  const { transcript } = asAnsweredBy({ tools: 'jackdaw', broker: 'jackdaw' }, scenario)
-  const cluster = await SimulatedCluster.start(transcript.cluster, transcript.config)
-  const stage: ReplayCluster = {
-    bootstrap: cluster.bootstrap,
-    startBroker: (id) => cluster.control('start', id),
-    stopBroker: (id) => cluster.control('stop', id),
-    simulation: {
-      start: (command, options) => launch(cluster, command, options),
-      pause: (ms) => cluster.sleep(ms),
-      now: () => cluster.time.now,
-    },
-  }
   const answers = new Map<number, Finished>()
-  const differences = await replay(
-    transcript,
-    (command, args) => ({ command, args }),
-    stage,
-    (line, finished) => answers.set(line, finished),
+  const differences = await replaySimulated(scenario, (line, finished) =>
+    answers.set(line, finished),
   )
   const isRecordable = own.includes(scenario) && differences.every(({ line }) => answers.has(line))
   if (process.env.JACKDAW_RECORD === '1' && isRecordable && answers.size > 0) {
