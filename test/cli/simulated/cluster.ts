@@ -33,6 +33,8 @@ const defaults = {
   'metadata.log.max.record.bytes.between.snapshots': '20971520',
 }
 
+type OnEnd = (cleanUp: () => Promise<void>) => void
+
 const stepsPerTurn = 1024
 const hasImmediate = () => process.getActiveResourcesInfo().includes('Immediate')
 
@@ -49,10 +51,10 @@ export class SimulatedCluster {
   #importCount = 0
   #isOver = false
 
-  /** Call it in a test. The clock starts at 2027-01-15T08:00:00Z. */
-  static async start(count: number, config: Record<string, string>): Promise<SimulatedCluster> {
+  /** Call it in a test, or pass `onEnd`. The clock starts at 2027-01-15T08:00:00Z. */
+  static async start(count: number, config: Record<string, string>, onEnd: OnEnd = onTestFinished): Promise<SimulatedCluster> {
     const cluster = new SimulatedCluster(count, config)
-    cluster.#replaceSystem()
+    cluster.#replaceSystem(onEnd)
     for (const broker of cluster.brokers) broker.start()
     await cluster.until(() => cluster.brokers.every(({ isReady }) => isReady))
     return cluster
@@ -115,7 +117,7 @@ export class SimulatedCluster {
     )
   }
 
-  #replaceSystem(): void {
+  #replaceSystem(onEnd: OnEnd): void {
     const [realHost, realFolder] = [Object.getOwnPropertyDescriptors(systemHost), process.cwd()]
     Object.defineProperties(systemHost, {
       clock: { get: () => this.client },
@@ -136,7 +138,7 @@ export class SimulatedCluster {
     })
     vi.stubEnv('TZ', 'UTC')
     process.chdir(this.folder)
-    onTestFinished(async () => {
+    onEnd(async () => {
       // A cancelled test goes on. Its commands must stand still before the real system returns.
       this.#isOver = true
       do await nextTurn()

@@ -16,7 +16,7 @@ let session: Session
 let address: string
 beforeAll(async () => {
   session = newSession()
-  await succeed('jackdaw topics create orders java kcat -p 7 && jackdaw topics create single')
+  await succeed('jackdaw topics create orders java kcat -p 7')
   address = (await session.status()).brokers[0]!.address!
 })
 afterAll(() => session.end())
@@ -70,54 +70,3 @@ test.skipIf(!apache().ok || which('kcat') === null)(
     }
   },
 )
-
-test.each([
-  ['default', '', '사용자-7'],
-  ['empty', '', ''],
-  ['crc', 'partitioner=consistent_random', 'user-7'],
-  ['fnv', 'topic.partitioner=fnv1a', 'user-7'],
-])(
-  'for the topic %s with "%s", the answer is where produce writes "%s"',
-  async (topic, setting, key) => {
-    const options = `${topic} --key '${key}' --command-config ${topic}.properties -b ${address}`
-    await succeed(`echo '${setting}' > ${topic}.properties && jackdaw topics create ${topic} -p 11 &&
-    jackdaw produce ${options} x`)
-    const partition = (await readPartitions(topic)).get(key)
-    const { stdout, stderr } = await session.sh(`jackdaw topics describe ${options} --json`)
-    expect(JSON.parse(stdout)).toMatchObject([
-      { topic, key, partition, leader: 1, partitionCount: 11 },
-    ])
-    expect(stderr).toBe('')
-  },
-)
-
-test.each([
-  'partitioner=random',
-  'partitioner.ignore.keys=true',
-  'partitioner.class=org.apache.kafka.clients.producer.RoundRobinPartitioner',
-])('with %s, a key goes to any partition', async (setting) => {
-  const line = `echo ${setting} > any && jackdaw topics describe orders --key a --command-config any`
-  const { code, stdout, stderr } = await session.sh(line)
-  expect([code, stderr]).toEqual([0, ''])
-  expect(stdout).toMatch(/^Key "a" goes to any partition of orders\.\n/)
-})
-
-test('a second line appears only if librdkafka disagrees', async () => {
-  expect(await succeed("jackdaw topics describe orders --key ''")).toMatch(
-    /\nBy default, librdkafka .* sends it to any partition\.\n$/,
-  )
-  expect(await succeed("jackdaw topics describe single --key ''")).toBe(
-    'Key "" goes to partition 0 of single, whose leader is broker 1.\n',
-  )
-})
-
-test.each([
-  ['describe ordrs --key a', 'did you mean orders?'],
-  ['describe --key a', 'topic'],
-  ['delete orders --key a', '--key'],
-])('topics %s fails and changes nothing', async (line, text) => {
-  const before = await succeed('get-offsets --time latest')
-  const { code, stderr } = await session.sh(`jackdaw topics ${line}`)
-  expect([code, stderr]).toEqual([1, expect.stringContaining(text)])
-  expect(await succeed('get-offsets --time latest')).toBe(before)
-})

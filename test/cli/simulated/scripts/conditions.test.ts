@@ -1,22 +1,17 @@
-/** Times and amounts in the conditions of `find` and `redrive`. The simulated tables cover `consume`. */
+/** Times and amounts in the conditions of `find` and `redrive`. `conditions.txt` covers `consume`. */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterAll, beforeAll, expect, test } from 'vitest'
-import { newSession, type Session } from '../session.ts'
-
-let session: Session
+import { expect, test } from 'vitest'
+import { Script } from './script.ts'
 
 async function produce(topic: string, values: object[]): Promise<void> {
   const lines = values.map((value) => `${JSON.stringify(value)}\n`)
-  writeFileSync(join(session.folder, 'input'), lines.join(''))
-  expect(await session.sh(`jackdaw produce ${topic} < input`)).toMatchObject({ code: 0 })
+  writeFileSync(join(script.folder, 'input'), lines.join(''))
+  expect(await script.sh(`jackdaw produce ${topic} < input`)).toMatchObject({ code: 0 })
 }
 
-beforeAll(async () => {
-  session = newSession()
-  await session.sh(
-    'jackdaw start && jackdaw topics create times amounts dead early large sums naive days -p 1',
-  )
+const script: Script = new Script(async () => {
+  await script.sh('jackdaw topics create times amounts dead early large sums naive days -p 1')
   await produce('times', [{ at: '2020-01-04T10:30:00+02:00' }, { at: '2020-01-04T05:30:00-05:00' }])
   await produce('amounts', [
     { n: '1500', type: 'sale' },
@@ -26,9 +21,7 @@ beforeAll(async () => {
   ])
 })
 
-afterAll(() => session.end())
-
-const find = (line: string) => session.sh(`jackdaw find ${line} --oldest`)
+const find = (line: string) => script.sh(`jackdaw find ${line} --oldest`)
 const listOffsets = (stdout: string) => stdout.match(/(?<="offset":)\d+/g)?.join()
 
 test.each([
@@ -58,7 +51,7 @@ test.each([
   ['consume times -e', 1],
   ['redrive times --send-to early --execute', 1],
 ])("%s fails for a time that it can't read, and selects nothing", async (command, expected) => {
-  const { code, stdout, stderr } = await session.sh(`jackdaw ${command} --where '$.at>last week'`)
+  const { code, stdout, stderr } = await script.sh(`jackdaw ${command} --where '$.at>last week'`)
   expect([code, stderr]).toEqual([expected, expect.stringContaining("can't be read as one")])
   expect(stdout).not.toMatch(/2020-|Sent [1-9]/)
 })
@@ -83,7 +76,7 @@ test.each(['find times', 'consume times -e'])(
   '%s reads a time without a zone as --from does',
   async (command) => {
     const line = `TZ=Asia/Kolkata jackdaw ${command} --where '$.at>=2020-01-04 14:10'`
-    expect(listOffsets((await session.sh(line)).stdout)).toBe('1')
+    expect(listOffsets((await script.sh(line)).stdout)).toBe('1')
   },
 )
 
@@ -92,7 +85,7 @@ test.each(['find naive', 'consume naive -e', 'redrive naive --send-to early'])(
   async (command) => {
     await produce('naive', [{ at: '2020-01-04T08:50:00' }, { at: '2020-01-04T09:50:00' }])
     const line = `TZ=Asia/Kolkata jackdaw ${command} --where '$.at<1h' --where '$.at<2h'`
-    const { code, stderr } = await session.sh(line)
+    const { code, stderr } = await script.sh(line)
     expect([code, stderr.match(/was read as local time/g)?.length]).toEqual([0, 1])
   },
 )
@@ -106,27 +99,27 @@ test('find names the range for a day, although its midnight matches', async () =
 })
 
 test('redrive compares times as times', async () => {
-  await session.sh(
+  await script.sh(
     "jackdaw redrive times --send-to early --where '$.at<2020-01-04T09:00Z' --execute",
   )
-  const { stdout } = await session.sh('jackdaw consume early -e -q --output plain')
+  const { stdout } = await script.sh('jackdaw consume early -e -q --output plain')
   expect(stdout).toBe('{"at":"2020-01-04T10:30:00+02:00"}\n')
 })
 
 test('redrive stops at an amount with two answers, and says what it has sent', async () => {
   await produce('dead', [...Array(1200).fill({ n: '1500' }), { n: '12,000' }, { n: '1500' }])
-  const { code, stdout, stderr } = await session.sh(
+  const { code, stdout, stderr } = await script.sh(
     "jackdaw redrive dead --send-to large --where '$.n>1000' --execute",
   )
   expect([code, stderr]).toEqual([1, expect.stringContaining('"12,000" at offset 1200')])
-  const sent = Number((await session.sh('jackdaw consume large -e -q | wc -l')).stdout)
+  const sent = Number((await script.sh('jackdaw consume large -e -q | wc -l')).stdout)
   expect(sent).toBeGreaterThan(0)
   expect(sent).toBeLessThanOrEqual(1200)
   expect(stdout).toContain(`Sent ${sent.toLocaleString('en-US')} `)
   const advised = /both ways, use this condition:\n +(.+)\n/.exec(stderr)?.[1]
-  const again = await session.sh(
+  const again = await script.sh(
     `jackdaw redrive dead --send-to large --where '${advised}' --execute`,
   )
   expect(again.code, again.stderr).toBe(0)
-  expect(Number((await session.sh('jackdaw consume large -e -q | wc -l')).stdout)).toBe(1201)
+  expect(Number((await script.sh('jackdaw consume large -e -q | wc -l')).stdout)).toBe(1201)
 })

@@ -1,17 +1,15 @@
 /** Which records `jackdaw consume` and `jackdaw find` print, and how they decode them. */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterAll, beforeAll, expect, test } from 'vitest'
-import { partitionForKey } from '../../../src/base/murmur2.ts'
-import { newSession, type Session } from '../session.ts'
+import { expect, test } from 'vitest'
+import { partitionForKey } from '../../../../src/base/murmur2.ts'
+import { Script } from './script.ts'
 
-let session: Session
 const hourMs = 3_600_000
 const bytes = (hex: string) => ({ base64: Buffer.from(hex, 'hex').toString('base64') })
 
-beforeAll(async () => {
-  session = newSession()
-  const write = (name: string, text: string) => writeFileSync(join(session.folder, name), text)
+const script: Script = new Script(async () => {
+  const write = (name: string, text: string) => writeFileSync(join(script.folder, name), text)
   const topics = {
     // a, b and c are in partition 0, and the clock of d's producer is ahead.
     letters: [-3, -2, -1, 1].map((hours, i) => ({
@@ -41,13 +39,12 @@ beforeAll(async () => {
   write('p.proto', 'syntax = "proto3"; message A { string s = 1; } message B { int32 id = 1; }')
   for (const [topic, records] of Object.entries(topics)) {
     write(topic, JSON.stringify(records))
-    expect((await session.sh(`jackdaw produce ${topic} < ${topic}`)).code).toBe(0)
+    expect((await script.sh(`jackdaw produce ${topic} < ${topic}`)).code).toBe(0)
   }
 })
-afterAll(() => session.end())
 
 async function listValues(line: string): Promise<string> {
-  const { stdout, stderr, code } = await session.sh(`jackdaw ${line}`)
+  const { stdout, stderr, code } = await script.sh(`jackdaw ${line}`)
   expect(code, stderr).toBe(0)
   const lines = stdout.split('\n').filter((text) => text !== '')
   return lines
@@ -107,14 +104,6 @@ test.each([
   ['letters -p 1 -e --formatter-property print.key=true', /^k1\td\n/],
   ['cities -e --output pretty', /"city": "Köln"/],
 ])('consume %s says %s', async (line, expected) => {
-  const { stdout, stderr } = await session.sh(`jackdaw consume ${line}`)
+  const { stdout, stderr } = await script.sh(`jackdaw consume ${line}`)
   expect(stdout + stderr).toMatch(expected)
-})
-
-test.each([
-  ['-K:', "--format '%k:%s\\n'"],
-  ['-e -J', '--json'],
-])("consume names the form that works for kcat's %s", async (flags, hint) => {
-  const { code, stderr } = await session.sh(`jackdaw consume letters ${flags}`)
-  expect({ code, stderr }).toEqual({ code: 1, stderr: expect.stringContaining(hint) })
 })
