@@ -3,6 +3,7 @@ import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { newSession, type Session } from '../session.ts'
+import { untilEnd } from '../waits.ts'
 
 let session: Session
 beforeAll(async () => {
@@ -162,7 +163,7 @@ test.each(['apply', 'start --apply'])(
     )
     await sh('jackdaw fail Produce --drop-response --times 100000')
     const running = session.start(`exec jackdaw ${words} half.yaml`)
-    await session.until(`get-offsets --topic ${topic}`, (text) => /:[12]$/m.test(text))
+    await untilEnd(session, topic, 1, 2)
     running.child.kill('SIGINT')
     const stderr = `${(await running.finished).stderr}`
     await sh('jackdaw fail --end')

@@ -7,6 +7,7 @@ import { Consumer } from '../../../src/client/consumer.ts'
 import { orThrow } from '../../../src/client/result.ts'
 import { writeRecords } from '../../../src/client/write-records.ts'
 import type { Session } from '../session.ts'
+import { untilStable } from '../waits.ts'
 
 export const long = 'prod.eu-west-1.checkout.order-line-items.enriched.v2'
 
@@ -139,10 +140,7 @@ export async function openShop(session: Session, { groups, agesMs = {} }: ShopOp
           members.push(runMember(group, `${group}-${index + 1}`, Object.keys(lags)))
       }
       for (const [group, { members: size }] of liveGroups) {
-        await session.until(
-          `jackdaw lag ${group} --state --json`,
-          (json) => json.includes('"state":"Stable"') && json.includes(`"memberCount":${size}`),
-        )
+        await untilStable(session, group, size)
       }
     },
     async close() {

@@ -2,9 +2,12 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
+import { describeGroups } from '../../../src/client/admin/describe-groups.ts'
+import { orThrow } from '../../../src/client/result.ts'
 import { end, type Running } from '../../support/processes.ts'
 import { atTerminal, hasTerminals } from '../../support/terminal.ts'
 import { newSession, type Session } from '../session.ts'
+import { untilCluster } from '../waits.ts'
 
 let session: Session
 const startMs = Date.now() - 3 * 3_600_000
@@ -96,9 +99,10 @@ test('a read without a terminal says that other members have the partitions', as
   const join = 'jackdaw consume shared -g crew --command-property group.protocol=consumer'
   await startRead(`${join} --from-beginning`).outputs((output) => output.includes('only'), 60_000)
   const quiet = startRead(`${join} --quiet`)
-  await session.until('consumer-groups --describe --group crew --state', (stdout) =>
-    /\s2\s*$/.test(stdout),
-  )
+  await untilCluster(session, async (cluster) => {
+    const crew = (await describeGroups(cluster, ['crew'])).get('crew')!
+    expect(orThrow(crew).members).toHaveLength(2)
+  })
   await startRead(`${join} --to end`).outputs(
     (output) => output.startsWith('waiting for partitions: group crew has'),
     60_000,

@@ -7,6 +7,7 @@ import { end } from '../../support/processes.ts'
 import { isWrite, startRecordingProxy } from '../../support/recording-proxy.ts'
 import { until } from '../../support/until.ts'
 import { newSession, type Session } from '../session.ts'
+import { untilLeaderless, untilStable } from '../waits.ts'
 
 let session: Session
 let proxy: Awaited<ReturnType<typeof startRecordingProxy>>
@@ -162,9 +163,7 @@ test('a gate counts a topic that a member subscribes to but has not been assigne
     'exec console-consumer --topic unnoticed --group early --command-property allow.auto.create.topics=false --command-property retry.backoff.ms=600000 --command-property retry.backoff.max.ms=600000',
   )
   onTestFinished(async () => void (await end(member, 'SIGKILL')))
-  await session.until('consumer-groups --describe --group early --state', (text) =>
-    text.includes('Stable'),
-  )
+  await untilStable(session, 'early', 1)
   await run('seq 7 | jackdaw produce unnoticed')
   expect(await session.sh('jackdaw lag early --max-lag 0')).toMatchObject({
     code: 1,
@@ -178,7 +177,7 @@ test('consume and find name a partition that has no leader', async () => {
   await cluster.sh(
     'jackdaw start --brokers 3 --no-registry && topics --create --topic t --replica-assignment 1,3 && jackdaw stop 3',
   )
-  await cluster.until('topics --describe --topic t', (text) => text.includes('Leader: none'))
+  await untilLeaderless(cluster, 't')
   const { code, stderr } = await cluster.sh(
     'jackdaw consume t --to end --command-property default.api.timeout.ms=3000',
   )

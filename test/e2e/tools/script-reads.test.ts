@@ -10,6 +10,7 @@ import { runsAll } from '../../support/level.ts'
 import { freePorts } from '../../support/ports.ts'
 import { which } from '../../support/project.ts'
 import { newSession, type Session } from '../session.ts'
+import { untilLeaderless } from '../waits.ts'
 
 let session: Session
 let address: string
@@ -164,7 +165,7 @@ test('a deadline before the read begins names a partition without a leader', asy
   onTestFinished(() => own.end())
   await own.sh('jackdaw start --brokers 3 --no-registry')
   await own.sh('topics --create --topic t --replica-assignment 1,3 && jackdaw stop 3')
-  await own.until('topics --describe --topic t', (stdout) => stdout.includes('Leader: none'))
+  await untilLeaderless(own, 't')
   expect(await own.sh('jackdaw consume t --to end --timeout 3s')).toMatchObject({
     code: 1,
     stderr: expect.stringContaining('partition 1 of t has no leader'),

@@ -6,6 +6,7 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vit
 import { optionalRows } from '../../support/optional-rows.ts'
 import { atTerminal, hasTerminals } from '../../support/terminal.ts'
 import { newSession, type Session } from '../session.ts'
+import { untilEnd } from '../waits.ts'
 
 let session: Session
 let address: string
@@ -181,7 +182,7 @@ test('a transaction marker is not an unread record', async () => {
   await run(
     `jackdaw producer-perf-test --topic marked --num-records 3 --record-size 5 --throughput -1 --transactional-id t --transaction-duration-ms 60000`,
   )
-  await session.until('jackdaw get-offsets --topic marked', (text) => text.includes(':0:4'))
+  await untilEnd(session, 'marked', 4)
   const codes = []
   for (const offset of [3, 2]) {
     await run(`jackdaw groups reset at${offset} --topic marked --to-offset ${offset} --yes`)

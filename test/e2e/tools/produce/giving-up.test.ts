@@ -6,6 +6,7 @@ import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { end } from '../../../support/processes.ts'
 import { until } from '../../../support/until.ts'
 import { newSession, type Session } from '../../session.ts'
+import { untilEnd } from '../../waits.ts'
 
 const overrides = [
   'auto.create.topics.enable=false',
@@ -57,7 +58,7 @@ test('a write ends after its broker is killed, and another one waits for the res
   const doomed = start(
     `{ echo first; read _; yes ${'x'.repeat(100)}; } | console-producer --topic orders ${impatient}`,
   )
-  await session.until('get-offsets --topic orders', (ends) => ends === 'orders:0:1\n')
+  await untilEnd(session, 'orders', 1)
   await run('jackdaw kill 1')
   doomed.child.stdin!.write('\n')
   const patient = start(`seq 1000 | jackdaw produce late -b ${address} --max-block-ms 200000`)
