@@ -65,7 +65,10 @@ export const areas: readonly Area[] = [
     sources: ['src/operations/copy/', 'src/client/offset-ranges', 'src/client/read-committed'],
     tests: ['test/operations/copy/', 'test/migration/', 'test/e2e/operations/copy'],
   },
-  { sources: ['src/operations/redrive/'], tests: ['test/e2e/operations/redrive'] },
+  {
+    sources: ['src/operations/redrive/'],
+    tests: ['test/cli/simulated/scripts/redrive', 'test/e2e/operations/redrive'],
+  },
 ]
 
 export const findArea = (file: string): Area | undefined =>
