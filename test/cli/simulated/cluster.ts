@@ -52,7 +52,11 @@ export class SimulatedCluster {
   #isOver = false
 
   /** Call it in a test, or pass `onEnd`. The clock starts at 2027-01-15T08:00:00Z. */
-  static async start(count: number, config: Record<string, string>, onEnd: OnEnd = onTestFinished): Promise<SimulatedCluster> {
+  static async start(
+    count: number,
+    config: Record<string, string>,
+    onEnd: OnEnd = onTestFinished,
+  ): Promise<SimulatedCluster> {
     const cluster = new SimulatedCluster(count, config)
     cluster.#replaceSystem(onEnd)
     for (const broker of cluster.brokers) broker.start()
