@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /** A short chaos test. `npm run chaos` runs it for any time. */
 import { describe, expect, test } from 'vitest'
 import { chaos, judged } from './chaos.ts'

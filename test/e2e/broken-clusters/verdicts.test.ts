@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /**
  * Every way to break a local cluster, on every screen that judges it. Where an independent client
  * can't write, read and commit, none gives an all-clear. Where nothing is broken, all of them do.

@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /**
  * `jackdaw start` with a damaged data directory. Either it exits with 1, names the file and a
  * solution in one line, and leaves every file as it was; or the broker runs and logs the damage.

@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /**
  * A throttled reassignment copies at its limit on the leader and on the follower, and does not slow
  * down other partitions (KIP-73).

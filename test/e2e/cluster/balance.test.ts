@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /** `jackdaw broker balance`, and the advice of `broker add` that leads to it. */
 import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest'
 import { end } from '../../support/processes.ts'

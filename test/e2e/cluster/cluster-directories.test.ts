@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /**
  * Homes that were moved or copied, and users and shells that differ from the one that started the
  * broker.

@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /** A copy of a cluster directory runs beside its original, and never reaches it. */
 import { appendFileSync } from 'node:fs'
 import { join } from 'node:path'

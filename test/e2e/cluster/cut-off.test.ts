@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /** During a network partition, connections stay open and requests get no answer. */
 import { expect, onTestFinished, test } from 'vitest'
 import { parseBootstrap } from '../../../src/client/bootstrap.ts'

@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /** Real brokers on a small file system, which is mounted in a namespace of the test's own. */
 import { spawnSync } from 'node:child_process'
 import { mkdirSync } from 'node:fs'

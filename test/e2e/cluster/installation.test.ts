@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /** A cluster's surroundings: its path, its log file, and the installation that it runs from. */
 import {
   cpSync,

@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /**
  * `jackdaw shims --kafka-home` serves programs that start an installed Kafka themselves. Each test
  * repeats the steps of the program in its title.

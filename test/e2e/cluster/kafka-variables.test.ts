@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /** `jackdaw broker` with the variables of container images, as compose files set them. */
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { freePorts } from '../../support/ports.ts'

@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /** A cluster that was stopped or asleep for longer than its retention. */
 import { renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

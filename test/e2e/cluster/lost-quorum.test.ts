@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /** Real brokers of which no majority can vote. Each test follows the advice that it gets. */
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { newSession, type Session } from '../session.ts'

@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /** The note that the last writes may be missing, after the machine has restarted under a broker. */
 
 import { once } from 'node:events'

@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /** The macOS code paths: simulated on Linux, and for real on a Mac. */
 import { once } from 'node:events'
 import { readFileSync, rmSync, writeFileSync } from 'node:fs'

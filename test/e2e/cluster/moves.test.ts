@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /** `broker remove`, `broker balance` and `topics alter -r`, while other moves run or can't. */
 import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest'
 import { end } from '../../support/processes.ts'

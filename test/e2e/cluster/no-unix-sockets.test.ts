@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /** A sandbox in which creating a Unix socket fails, but TCP works. */
 import { spawnSync } from 'node:child_process'
 import { once } from 'node:events'

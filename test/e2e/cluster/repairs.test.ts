@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /**
  * Repairs of a cluster in which a broker is down. None may need that broker, or lose its records.
  */

@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /** Cluster directories that are deleted, moved or restored while their broker runs. */
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -1,3 +1,4 @@
+// @module-tag slow-file
 import { cpSync } from 'node:fs'
 import { join } from 'node:path'
 import kafkajs from 'kafkajs'

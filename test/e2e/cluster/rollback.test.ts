@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /** `checkpoint` and `rollback`, with clients that stay connected. */
 
 import { existsSync } from 'node:fs'

@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /** What a suite from Compose or Testcontainers needs: fixed ports, and to hear what is ignored. */
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { startKafka } from '../../../src/library/kafka.ts'

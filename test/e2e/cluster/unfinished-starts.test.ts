@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /** What a start leaves behind when it is interrupted, or when one of its brokers fails. */
 import { appendFileSync, existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /** Brokers that the process table doesn't show, or shows wrongly. */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

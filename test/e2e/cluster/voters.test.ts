@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /** A cluster that began with one broker outlives that broker, once it has grown. */
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

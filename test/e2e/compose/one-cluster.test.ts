@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /** Three containers with the same settings never form two clusters, also after one loses its disk. */
 import { beforeEach, expect, onTestFinished, test, vi } from 'vitest'
 import { ComposeNetwork, composeObstacle } from '../../support/compose-network.ts'

@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /**
  * kcat writes and reads through each advertised listener of each block. JACKDAW_BROKER=apache runs
  * the same blocks on Apache Kafka, and JACKDAW_BIN=DIRECTORY on another build of Jackdaw.

@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /** A container's records are in the directory that its settings name, and outlive the container. */
 import { mkdtempSync, rmSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'

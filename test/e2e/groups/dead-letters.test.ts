@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /**
  * Dead-letter topics of share groups (KIP-1191), with three brokers. The tests build on each other.
  */

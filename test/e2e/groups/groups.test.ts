@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /**
  * Consumers of other client libraries join, leave and die while records flow. The group reads every
  * record, and reads none twice without need. `npm run test:all` sends 100,000 records and changes

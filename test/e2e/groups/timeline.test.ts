@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /**
  * The history of a group is kept when its coordinator is killed, starts again or moves to another
  * broker.

@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /** An idempotent producer writes to a partition that doesn't know it, or no longer does. */
 import { describe, expect, type TestContext, test } from 'vitest'
 import { changeFaults, faultOf } from '../../../src/client/admin/faults.ts'

@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /**
  * Jackdaw and Apache Kafka serve one directory in turn. Each has all records that the other
  * acknowledged, after a stop and after a kill.

@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /** The web UI changes a real Apache Kafka through a profile. */
 import { onTestFinished, test } from 'vitest'
 import { startApacheKafka } from '../../support/apache-cluster.ts'

@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /**
  * `jackdaw drill --save` and `--compare` with planted changes in a Python service. The inputs that
  * each change affects are computed here, from the input alone. `npm run test:all` runs all of

@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /**
  * `jackdaw graduate` moves a cluster to other nodes and back, while clients go on.
  * The old broker and the new node are each killed once. `npm run test:all` kills them in each

@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /** The schema registry that every new cluster has. */
 import { readFileSync, statSync, writeFileSync } from 'node:fs'
 import http from 'node:http'

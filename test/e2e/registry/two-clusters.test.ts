@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /**
  * Two clusters have different schemas under the ID 1. The first has port 8081, so the test has a
  * network of its own. Its steps build on each other.

@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /**
  * Brokers with an authorizer: which users may do what, also after Kafka has served the directory.
  */

@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /** Our authorizer and Apache Kafka's class get the same random entries and questions. */
 import { join } from 'node:path'
 import fc from 'fast-check'

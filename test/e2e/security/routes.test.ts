@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /** Three brokers that advertise names which don't resolve here, reached by each kind of route. */
 
 import { readFileSync, writeFileSync } from 'node:fs'

@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /** Commands save their compiled code in dist/compiled. The tests use a copy of the package. */
 import {
   chownSync,

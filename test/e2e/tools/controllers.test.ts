@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /** Tools with `--bootstrap-controller` ask our controllers and those of Apache Kafka. */
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'

@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /**
  * dump-log and Apache Kafka's tool read the same files: every record that Kafka has a schema for,
  * every format, and broken files.

@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /** Waits and warnings around a lost majority, and the healthy clusters that look like one. */
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { startBrokerProxy } from '../../support/broker-proxy.ts'

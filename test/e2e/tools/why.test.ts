@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /** `jackdaw why` names the true cause first, for clients that get nothing. */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'

@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /** An open tab, while something else takes the place of its cluster. */
 import { connect, createServer, type Socket } from 'node:net'
 import { join } from 'node:path'

@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /** Two local clusters, each with its own registry and a subject `orders-value` with the ID 1. */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /** The web UI's views of groups and configs show what belongs to their subject, and keep it fresh. */
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'

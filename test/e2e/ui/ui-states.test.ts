@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /** Transactions, offline partitions and the keyboard in the web UI. */
 import kafkajs from 'kafkajs'
 import type { Browser, Page } from 'playwright-core'

@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /** `broker remove` beside a stopped, paused or cut-off broker, and what a removal can leave behind. */
 import { expect, onTestFinished, test } from 'vitest'
 import { end } from '../../../support/processes.ts'

@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /** A change to the cluster finishes, or says what it has left. */
 
 import { writeFileSync } from 'node:fs'

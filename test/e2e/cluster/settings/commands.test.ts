@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /** What the commands say and keep when a cluster changes, and when several of them run at once. */
 import { existsSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /** A cluster with a history must be like one that began with its size and its settings. */
 import kafkajs from 'kafkajs'
 import { expect, test, vi } from 'vitest'

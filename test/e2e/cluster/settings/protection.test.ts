@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /** Only `jackdaw start` drops protection that an override gave. */
 import { appendFileSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
