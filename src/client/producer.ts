@@ -97,7 +97,7 @@ export class Producer {
   /** Resolves when there is room for more records. */
   room(): Promise<void> {
     const room = this.#buffer.room()
-    this.#sender.wakeUp()
+    this.#sender.awaitRoom()
     return room
   }
 
@@ -123,7 +123,12 @@ export class Producer {
     this.#sender.abort(error)
   }
 
-  /** Sends all records, and resolves when each is delivered or has failed. */
+  /** Keeps a `LiveFeed` from waiting longer than `delivery.timeout.ms` for what it has got. */
+  interrupt(): void {
+    this.#sender.interrupt()
+  }
+
+  /** Sends all records, and resolves when each is delivered or has failed. It ends a `LiveFeed`. */
   flush(): Promise<void> {
     return this.#sender.flush()
   }

@@ -31,7 +31,7 @@ interface ProducerEvents extends Partial<Pick<ProducerSettings, 'onDelivered' | 
 
 /**
  * Creates a producer from properties. It does not connect yet. `sized` says which buffer sizes the
- * user has set. The others are increased for pipes.
+ * user has set. The others are increased for pipes. `isFeed` says that the input can't be read again.
  */
 export async function openProducer(
   {
@@ -42,7 +42,7 @@ export async function openProducer(
   }: { tool: string; server: Server; options: Options; machine: Machine },
   properties: ReadonlyMap<string, string>,
   { onWarning, ...events }: ProducerEvents,
-  { sized = { batch: true, memory: true }, hasDefaultRetries = false } = {},
+  { sized = { batch: true, memory: true }, hasDefaultRetries = false, isFeed = false } = {},
 ): Promise<OpenProducer> {
   ensureAddressText(server)
   ensureWritable(server, 'nothing was written')
@@ -61,6 +61,8 @@ export async function openProducer(
     ...producerOptions(configs, { sized }),
     isLocal: server.kind === 'local',
     awaitsFailover: hasDefaultRetries,
+    feedMemory:
+      isFeed && !configs.has('delivery.timeout.ms') ? Number(configs.get('buffer.memory')) : null,
     transactionalId: configs.get('transactional.id'),
     transactionTimeoutMs: configs.get('transaction.timeout.ms'),
     ...events,

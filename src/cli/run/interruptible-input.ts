@@ -93,13 +93,6 @@ export class InterruptibleInput implements Input {
     return this.#input.sizeBytes !== undefined
   }
 
-  /** Pauses a pipe, and keeps it from reusing the memory of its chunks from now on. */
-  keepChunks(): void {
-    if (!this.#isReading || this.#ending !== null) return
-    this.#input.drain?.()
-    this.pause()
-  }
-
   bookmark(): ReadAt | null {
     return this.#input.bookmark?.() ?? null
   }

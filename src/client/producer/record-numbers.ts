@@ -3,6 +3,9 @@ import type { RecordRange } from './settings.ts'
 /** With `order`, the numbers are `first` plus each of its elements, which ascend. */
 type Run = { readonly first: number; count: number; readonly order?: Int32Array }
 
+/** A shorter array takes more memory than the ranges of its elements. */
+const orderLengthMin = 4
+
 /**
  * The numbers of a batch's records. Keyed records are scattered over the partitions, so their
  * ranges would take an object each. They are only listed for a caller that asks.
@@ -20,7 +23,8 @@ export class RecordNumbers {
 
   /** `order` must not change afterwards. */
   addOrder(first: number, order: Int32Array): void {
-    if (order.length > 0) this.#runs.push({ first, count: order.length, order })
+    if (order.length >= orderLengthMin) this.#runs.push({ first, count: order.length, order })
+    else for (const index of order) addRange(this.#runs, first + index, 1)
   }
 
   get highest(): number {

@@ -29,8 +29,7 @@ export class ReplicaShortage {
     this.#hasAcknowledgement = true
     if (this.#since.size === 0) return
     for (const short of this.#since.keys()) {
-      const isIdle = short.waiting.length + short.inFlight.length === 0
-      if (short === queue || isIdle) this.#since.delete(short)
+      if (short === queue || !short.isWaiting) this.#since.delete(short)
     }
     this.#hasWarned &&= this.#since.size > 0
   }
@@ -55,8 +54,9 @@ export class ReplicaShortage {
 
   #warn(topic: string): void {
     this.#hasWarned = true
-    const limit = `${durationText(this.#settings.deliveryTimeoutMs)} (delivery.timeout.ms)`
-    const text = `${topic} has too few in-sync replicas (min.insync.replicas), so its records wait for up to ${limit}`
+    const { feedMemory, deliveryTimeoutMs } = this.#settings
+    const limit = `for up to ${durationText(deliveryTimeoutMs)} (delivery.timeout.ms)`
+    const text = `${topic} has too few in-sync replicas (min.insync.replicas), so its records wait ${feedMemory === null ? limit : 'in memory'}`
     this.#cluster.settings.warn(text)
   }
 }

@@ -19,12 +19,14 @@ export type ProducerSettings = {
   stickyBytes: number
   lingerMs: number
   bufferMemory: number
+  /** Set for a `LiveFeed`: the size to which the buffer grows in an outage. Not one of Kafka's. */
+  feedMemory: number | null
   maxRequestSize: number
   maxInFlight: number
   retries: number
   /**
    * Attempts that fail during a failover don't count towards `retries`, and neither do those that
-   * `ReplicaShortage` excuses. Not one of Kafka's.
+   * `ReplicaShortage` or `LiveFeed` excuses. Not one of Kafka's.
    */
   awaitsFailover: boolean
   requestTimeoutMs: number
@@ -73,6 +75,8 @@ export type Delivery = {
   readonly baseOffset: bigint
   /** With acks = 0, a batch counts as delivered once it's sent, whatever its fate. */
   readonly fate: RecordFate
+  /** Whether a `LiveFeed` has waited so long that the leader may have appended the batch twice. */
+  readonly mayRepeat: boolean
   readonly count: number
   /** The highest of its records' numbers. */
   readonly highestNumber: number
@@ -98,6 +102,8 @@ export type DeliveryFailure = {
   readonly count: number
   readonly error: KafkaError
   readonly fate: Unconfirmed['fate']
+  /** What ran out, if an outage has failed records that were fine themselves. */
+  readonly exhausted?: 'time' | 'retries' | undefined
   records(): Iterable<FailedRecord>
 }
 
@@ -122,6 +128,7 @@ export function producerSettings(
     stickyBytes: Math.max(batchSize, 1),
     lingerMs: 5,
     bufferMemory: 32 * 1024 * 1024,
+    feedMemory: null,
     maxRequestSize: 1024 * 1024,
     maxInFlight: 5,
     retries: 2 ** 31 - 1,

@@ -96,7 +96,7 @@ export const consoleProducerDeclaration = {
     {
       name: 'max-memory-bytes',
       description:
-        'Size of the buffer for unsent records, in bytes. By default it has 2 to 6 MiB, and 32 MiB more of a stream can wait during an outage.',
+        'Size of the buffer for unsent records, in bytes. By default it has 2 to 6 MiB, and grows to 32 MiB for a pipe during an outage.',
       argument: { type: 'Long', name: 'total memory in bytes' },
     },
     {

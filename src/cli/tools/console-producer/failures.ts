@@ -76,7 +76,7 @@ export class Failures {
   /** The first error, for `--sync`. */
   first: Failure | null = null
   /** Called for each batch that has failed. */
-  onFailure = (_partition: number, _error: KafkaError): void => {}
+  onFailure = (_failure: DeliveryFailure): void => {}
   readonly #machine: Machine
   readonly #style: FailureStyle
   readonly #setting: Setting
@@ -97,8 +97,9 @@ export class Failures {
     return this.count === 0 || isKafkaScript(this.#machine) ? 0 : 1
   }
 
-  take({ topic, partition, records, ranges, count, fate, error: cause }: DeliveryFailure): void {
-    this.onFailure(partition, cause)
+  take(failure: DeliveryFailure): void {
+    const { topic, records, ranges, count, fate } = failure
+    this.onFailure(failure)
     this.#setting.ledger.noteFailure({ fate, count, ranges })
     for (const { number, keySize, valueSize, isBystander, ...failed } of records()) {
       const error = isBystander ? kafkaException(failed.error.message) : failed.error
@@ -169,7 +170,7 @@ export class Failures {
   }
 
   /** Such as `lines 3 to 7`. There must be at least one batch. */
-  formatLines(batches: readonly Unconfirmed[]): string {
+  formatLines(batches: readonly Pick<Unconfirmed, 'listRanges'>[]): string {
     const lines = new LineSet(rangesMax.unconfirmed)
     for (const batch of batches) {
       for (const { first, count } of batch.listRanges())

@@ -21,7 +21,7 @@ export class WriteLedger {
   /** Whether the user has been told of trouble with the cluster, and may take the write for lost. */
   hasWarned = false
   /** Called for each acknowledged batch. */
-  onAcknowledged = (_partition: number): void => {}
+  onAcknowledged = (_delivery: Delivery): void => {}
   readonly #topic: string
   readonly #listUnconfirmed: () => readonly Unconfirmed[]
   readonly #settled = { acknowledged: 0, refused: 0, unknown: 0, 'not sent': 0 }
@@ -41,7 +41,7 @@ export class WriteLedger {
     this.#settled[delivery.fate] += delivery.count
     this.#lastDelivery = delivery
     this.#reachedCount = Math.max(this.#reachedCount, delivery.highestNumber + 1)
-    if (delivery.fate === 'acknowledged') this.onAcknowledged(delivery.partition)
+    if (delivery.fate === 'acknowledged') this.onAcknowledged(delivery)
   }
 
   noteFailure({ fate, count, ranges = [] }: Loss): void {

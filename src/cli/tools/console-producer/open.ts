@@ -9,7 +9,7 @@ import { ensureNoTransactions, openProducer } from '../../connect/producer.ts'
 import { userOf } from '../../connect/write-refusal.ts'
 import { shows } from '../../output/display.ts'
 import type { Progress } from '../../output/progress.ts'
-import { isOwnCommand } from '../../run/audience.ts'
+import { isKafkaScript, isOwnCommand } from '../../run/audience.ts'
 import { type Invocation, suggest } from '../../run/invocation.ts'
 import type { ConsoleProducerOption } from './declaration.ts'
 import { Doubts } from './doubts.ts'
@@ -43,8 +43,6 @@ export interface Job {
   /** Whether the records have schema IDs. */
   readonly hasSchema: boolean
   readonly recordBytesMax: number
-  /** Whether the user has set `buffer.memory`. */
-  readonly isBufferSized: boolean
   readonly readRules: () => Promise<TopicRules>
 }
 
@@ -66,7 +64,7 @@ export async function open(
   const ledger: WriteLedger = new WriteLedger(topic, () => producer.listUnconfirmed())
   const display: Job['display'] = { progress: null }
   const clearProgress = () => display.progress?.clear()
-  const sized = sizedBy(options)
+  const isFeed = plan.isFeed && !isKafkaScript(machine)
   const { producer, configs } = await openProducer(
     { tool, server, options, machine },
     readProperties(),
@@ -78,7 +76,7 @@ export async function open(
         clearProgress()
       },
     },
-    { sized, hasDefaultRetries: !setsRetries(options, server) },
+    { sized: sizedBy(options), hasDefaultRetries: !setsRetries(options, server), isFeed },
   )
   ensureNoTransactions(configs)
   const wait = new FirstWait(producer, topic, invocation)
@@ -97,7 +95,7 @@ export async function open(
   const { raise: onDoubt, isFlowing } = doubts
   const setup = { reading, options: request, topic, onDoubt, isFlowing, lineParts }
   const hasSchema = request.hasSchema === true || lineReader.ensurePaired !== undefined
-  const job = { plan, invocation, wait, recordBytesMax, hasSchema, isBufferSized: sized.memory }
+  const job = { plan, invocation, wait, recordBytesMax, hasSchema }
   const { parser, draft } = request.hasSchema
     ? await (await import('./schema-source.ts')).createSchemaParser(setup, job)
     : { parser: await createParser(setup), draft: undefined }

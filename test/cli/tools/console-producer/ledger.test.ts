@@ -54,7 +54,13 @@ test.each([
     const batch = { topic: 't', partition: 0, count: 1, ranges: [{ first, count: 1 }] }
     if (mark !== '+') ledger.noteFailure({ ...batch, fate: mark === '?' ? 'unknown' : 'refused' })
     else
-      ledger.noteDelivery({ ...batch, fate: 'acknowledged', baseOffset: 0n, highestNumber: first })
+      ledger.noteDelivery({
+        ...batch,
+        fate: 'acknowledged',
+        baseOffset: 0n,
+        mayRepeat: false,
+        highestNumber: first,
+      })
   }
   expect(ledger.describeResumption()).toBe(sentence)
 })

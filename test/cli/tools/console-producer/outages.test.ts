@@ -5,7 +5,18 @@ import { pause } from '../../../../src/host/clock.ts'
 import { createTopics } from '../../../../src/protocol/apis/create-topics.ts'
 import { describeConfigs } from '../../../../src/protocol/apis/describe-configs.ts'
 import { metadata } from '../../../../src/protocol/apis/metadata.ts'
-import { code, type ErrorName } from '../../../../src/protocol/errors.ts'
+import {
+  type Break,
+  countTo,
+  denyTopic,
+  expectAccounted,
+  expectResumable,
+  kill,
+  refuseWith,
+  removeTopic,
+  silence,
+  writeThrough,
+} from './faults.ts'
 import {
   type Command,
   deliveryTimeoutMs,
@@ -13,48 +24,15 @@ import {
   lineGapMs,
   maxBlockMs,
   Stage,
+  stallMs,
 } from './simulated-command.ts'
-
-/** Breaks the cluster, and returns the function that repairs it. */
-type Break = (stage: Stage) => () => void
-
-const kill: Break = (stage) => stage.kill()
-const silence: Break = (stage) => {
-  stage.isSilent = true
-  return () => {
-    stage.isSilent = false
-    stage.broker.dropAll()
-  }
-}
-const removeTopic: Break = ({ cluster }) => {
-  cluster.topics.delete('t')
-  return () => cluster.addTopic('t', [1])
-}
-const denyTopic: Break = ({ broker }) => {
-  let isDenied = true
-  const denial = { errorCode: code('TOPIC_AUTHORIZATION_FAILED'), partitions: [] }
-  broker.edit(metadata, ({ topics }) => {
-    if (isDenied) for (const topic of topics) Object.assign(topic, denial)
-  })
-  return () => {
-    isDenied = false
-  }
-}
-const refuseWith =
-  (error: ErrorName): Break =>
-  ({ cluster }) => {
-    cluster.produceFault = () => ({ kind: 'error', error })
-    return () => {
-      cluster.produceFault = () => null
-    }
-  }
 
 const inputs: InputKind[] = ['file', 'pipe', 'slow stream', 'typed']
 const commands = inputs.flatMap((input) =>
   ['', '--rate 50', '--sync', '--schema latest'].map((options) => ({ input, options })),
 )
+const ownTimeout = `--command-property delivery.timeout.ms=${deliveryTimeoutMs}`
 const isSlow = (input: InputKind) => input === 'slow stream' || input === 'typed'
-const countTo = (count: number) => Array.from({ length: count }, (_, index) => index + 1)
 
 /** The checks hold a stream for half a second. */
 const measureInputMs = ({ input }: Command): number => (input === 'slow stream' ? 500 : 0)
@@ -85,39 +63,6 @@ async function write(command: Command, { fail, isMidway = false, repairMs }: Out
   expect(brokeAtMs, `the write reaches the fault\n${result.stderr}`).not.toBeNaN()
   const { stored, broker } = stage
   return { ...result, stored, waitedMs: result.endMs - brokeAtMs, requests: broker.requests }
-}
-
-/** Compares the closing line and the named lines with what the broker has stored. */
-function expectAccounted({ stderr, stored }: { stderr: string; stored: number[] }, count: number) {
-  const read = (pattern: RegExp) => Number(pattern.exec(stderr)?.[1]?.replaceAll(',', '') ?? 0)
-  const written = read(/^Wrote (?:at least )?([\d,]+) of/m)
-  const unknown = read(/([\d,]+) more may have been stored/)
-  const taken = read(/^Wrote .* of ([\d,]+) records/m)
-  expect(written, stderr).toBeGreaterThan(0)
-  expect(new Set(stored).size).toBe(stored.length)
-  expect(stored.length).toBeGreaterThanOrEqual(written)
-  expect(stored.length).toBeLessThanOrEqual(written + unknown)
-  expect(Math.max(...stored)).toBeLessThanOrEqual(taken)
-  if (taken < count) expect(stderr).toContain("Any later input wasn't sent.")
-  const listNamed = (outcome: string) =>
-    [...stderr.matchAll(new RegExp(`^(?:line|record)s? (.*?) (?:was|were) not ${outcome}`, 'gm'))]
-      .flatMap(([, ranges]) => [...ranges!.matchAll(/(\d+)(?: to (\d+))?/g)])
-      .flatMap(([, first, last = first]) => countTo(Number(last)).slice(Number(first) - 1))
-  expectResumable({ stderr, stored })
-  const [lost, doubtful] = [listNamed('delivered'), listNamed('acknowledged')]
-  expect(lost.filter((line) => stored.includes(line))).toEqual([])
-  const named = new Set([...stored, ...lost, ...doubtful])
-  return { unnamed: countTo(taken).filter((line) => !named.has(line)) }
-}
-
-/** Checks the advice on where to resume, if there is any, and returns its two numbers. */
-function expectResumable({ stderr, stored }: { stderr: string; stored: number[] }) {
-  const intact = Number(/Everything up to record (\d+) was stored/.exec(stderr)?.[1] ?? 0)
-  const last = /othing after (?:record (\d+)|it)/.exec(stderr)
-  const reached = last === null ? Number.POSITIVE_INFINITY : Number(last[1] ?? intact)
-  expect(stored.toSorted((a, b) => a - b).slice(0, intact)).toEqual(countTo(intact))
-  expect(stored.filter((line) => line > reached)).toEqual([])
-  return { intact, reached }
 }
 
 describe.each([
@@ -204,19 +149,25 @@ describe.each([
         const result = await write({ ...row, count }, { fail, isMidway: true })
         expect(result.code).toBe(1)
         expect(result.waitedMs).toBeGreaterThan(deliveryTimeoutMs - 1500)
-        expect(result.waitedMs).toBeLessThan(deliveryTimeoutMs + 3500)
+        const isFeed = row.input === 'pipe' && !/--rate|--sync/.test(row.options)
+        expect(result.waitedMs).toBeLessThan(deliveryTimeoutMs + (isFeed ? stallMs + 500 : 3500))
         expect(expectAccounted(result, count).unnamed).toEqual([])
       }
     },
   )
 
-  test.each(commands.filter(outlasts))('$input input with $options outlasts it', async (row) => {
-    const outage = { fail, isMidway: true, repairMs: 3 * deliveryTimeoutMs }
-    const result = await write({ ...row, count: 40 }, outage)
-    expect(result.code).toBe(1)
-    expect(result.stored.slice(-10)).toEqual(countTo(40).slice(-10))
-    expect(expectAccounted(result, 40).unnamed).toEqual([])
-  })
+  test.each(commands.filter(outlasts))(
+    '$input input with $options outlasts it, and loses what has expired',
+    async (row) => {
+      const outage = { fail, isMidway: true, repairMs: 3 * deliveryTimeoutMs }
+      // Only a timeout of the user's makes a feed's lines expire.
+      const options = row.input === 'typed' ? row.options : `${row.options} ${ownTimeout}`
+      const result = await write({ ...row, options, count: 40 }, outage)
+      expect(result.code).toBe(1)
+      expect(result.stored.slice(-10)).toEqual(countTo(40).slice(-10))
+      expect(expectAccounted(result, 40).unnamed).toEqual([])
+    },
+  )
 
   test.each(commands)(
     '$input input with $options arrives once if it returns in time',
@@ -267,6 +218,7 @@ describe('a write that has begun', () => {
       linesPerChunk: 3,
       gapMs: 20_000,
       bufferBytes: 200,
+      options: ownTimeout,
     } as const
     const result = await write(command, { fail: kill, isMidway: true, repairMs: 35_000 })
     expect(result.stored.at(-1)).toBe(12)
@@ -350,19 +302,9 @@ describe('with the default buffer', () => {
   /** 500 kB a second, which is more than twice what expires from the buffer. */
   const stream = { ...sizes, input: 'slow stream', linesPerChunk: 10, gapMs: 200 } as const
   const gaveUp = 'no record has got through for 10s'
+  /** How long that stream takes to fill 2 MiB. */
+  const fillMs = 4200
   const oneWaitMs = deliveryTimeoutMs + 3500
-
-  /** Each outage is a fault, its start, and its end if it has one. */
-  async function writeThrough(command: Command, ...outages: [Break, number, number?][]) {
-    const stage = await Stage.start()
-    for (const [fail, fromMs, toMs] of outages) {
-      stage.after(fromMs, () => {
-        const repair = fail(stage)
-        if (toMs !== undefined) stage.after(toMs - fromMs, repair)
-      })
-    }
-    return { ...(await stage.run(command)), stored: stage.stored, readCount: stage.readCount }
-  }
 
   describe('a stream that overflows it', () => {
     test.each([
@@ -372,9 +314,7 @@ describe('with the default buffer', () => {
     ])('outlasts a broker that is $name, and keeps the lines that wait', async ({ fail }) => {
       const result = await writeThrough({ ...stream, count: 2500 }, [fail, 5000, 40_000])
       expect(result.stderr).not.toContain(gaveUp)
-      // Three buffers have expired, and the lines behind them have waited.
-      expect(result.stored.slice(-1400)).toEqual(countTo(2500).slice(-1400))
-      expect(expectAccounted(result, 2500).unnamed).toEqual([])
+      expect(result).toMatchObject({ code: 0, stored: countTo(2500) })
     })
 
     test('keeps lines that arrive one by one', async () => {
@@ -382,25 +322,27 @@ describe('with the default buffer', () => {
       const findArrivalMs = (line: number) =>
         line <= 300 ? line * 20 : line < 6000 ? 6000 : 30_000
       const result = await writeThrough({ ...command, findArrivalMs }, [kill, 5000, 24_000])
-      expect(result.stored.slice(-1000)).toEqual(countTo(6000).slice(-1000))
-      expect(expectAccounted(result, 6000).unnamed).toEqual([])
+      expect(result).toMatchObject({ code: 0, stored: countTo(6000) })
     })
 
     test('gives up once 32 MiB are waiting', async () => {
       const result = await writeThrough({ ...stream, count: 100_000 }, [kill, 5000])
       expect(result.stderr).toContain(gaveUp)
-      const taken = Number(/ of ([\d,]+) records/.exec(result.stderr)![1]!.replace(',', ''))
-      // Its last chance may take another buffer.
-      expect(result.readCount - taken).toBeGreaterThanOrEqual(countLines(32 - 2))
-      expect(result.readCount - taken).toBeLessThan(countLines(33))
+      const waitingCount = result.readCount - result.stored.length
+      expect(waitingCount).toBeGreaterThanOrEqual(countLines(32))
+      expect(waitingCount).toBeLessThan(countLines(33))
+      // The stream fills the memory in 67 seconds.
+      expect(result.endMs).toBeGreaterThan(5000 + 65_000 + deliveryTimeoutMs)
+      expect(result.endMs).toBeLessThan(5000 + 69_000 + deliveryTimeoutMs)
       expect(expectAccounted(result, 100_000).unnamed).toEqual([])
     })
 
-    test('gives up if it ends during the outage', async () => {
+    test('gives up one timeout after it ends during the outage', async () => {
       const result = await writeThrough({ ...stream, count: 1500 }, [kill, 5000])
-      expect(result.stderr).toContain(gaveUp)
-      expect(result.endMs).toBeGreaterThan(30_000)
-      expect(result.endMs).toBeLessThan(33_500)
+      expect(result.code).toBe(1)
+      expect(result.endMs).toBeGreaterThanOrEqual(30_000 + deliveryTimeoutMs)
+      expect(result.endMs).toBeLessThan(30_500 + deliveryTimeoutMs)
+      expect(expectAccounted(result, 1500).unnamed).toEqual([])
     })
 
     test('is stored if it ends just as the broker returns', async () => {
@@ -415,7 +357,7 @@ describe('with the default buffer', () => {
       expect(result.stored.slice(-600)).toEqual(countTo(1200).slice(-600))
     })
 
-    test('stops reading ahead at an acknowledgement', async () => {
+    test('returns to the small buffer at an acknowledgement', async () => {
       const stage = await Stage.start()
       stage.after(5000, () => stage.after(15_000, stage.kill()))
       stage.after(29_000, () => stage.after(5000, stage.kill()))
@@ -442,14 +384,15 @@ describe('with the default buffer', () => {
     })
 
     test.each([
-      '--max-memory-bytes 2097152',
-      '--command-property buffer.memory=2097152',
-      '--rate 1000',
-      '--sync',
-    ])('waits only once with %s', async (options) => {
+      ['--max-memory-bytes 2097152', fillMs],
+      ['--command-property buffer.memory=2097152', fillMs],
+      [ownTimeout, 0],
+      ['--rate 1000', 0],
+      ['--sync', 0],
+    ])('waits only once with %s', async (options, beforeMs) => {
       const result = await writeThrough({ ...stream, count: 100_000, options }, [kill, 5000])
       expect(result.code).toBe(1)
-      expect(result.endMs).toBeLessThan(5000 + oneWaitMs)
+      expect(result.endMs).toBeLessThan(5000 + beforeMs + oneWaitMs)
     })
   })
 
@@ -467,8 +410,11 @@ describe('with the default buffer', () => {
       return null
     }
     const { stderr, endMs } = await stage.run(command)
-    expect(stderr).toContain(gaveUp)
-    expect(endMs).toBeLessThan(oneWaitMs)
+    // A pipe that fits into the memory has no rest to give up.
+    expect(stderr).toContain(
+      input === 'pipe' && row.mebibytes < 32 ? 'Everything up to record' : gaveUp,
+    )
+    expect(endMs).toBeLessThan(input === 'pipe' ? stallMs + deliveryTimeoutMs + 500 : oneWaitMs)
     expect(stage.readCount).toBeLessThanOrEqual(countLines(row.readMebibytes))
   })
 
@@ -487,7 +433,7 @@ describe('with the default buffer', () => {
       ...stream,
       count: 2000,
       findArrivalMs,
-      options: '--command-property retries=3',
+      options: `--command-property retries=3 ${ownTimeout}`,
     }
     const refuse = refuseWith('NOT_ENOUGH_REPLICAS')
     const result = await writeThrough(command, [refuse, 2500, 10_000], [refuse, 29_000, 36_000])
@@ -501,8 +447,7 @@ describe('with the default buffer', () => {
     (error) => {
       const refuse = refuseWith(error)
       const command = { ...stream, lineBytes: 100, count: 1500 }
-      const shortage =
-        't has too few in-sync replicas (min.insync.replicas), so its records wait for up to 10s'
+      const shortage = 't has too few in-sync replicas (min.insync.replicas), so its records wait'
       const countWarnings = (stderr: string) => stderr.split(shortage).length - 1
 
       test.each(['', '--rate 100', '--sync'])(
@@ -515,6 +460,8 @@ describe('with the default buffer', () => {
           )
           expect(result).toMatchObject({ code: 0, stored: countTo(1500) })
           expect(countWarnings(result.stderr)).toBe(2)
+          expect(result.stderr).toContain(`${shortage} ${options ? 'for up to 10s' : 'in memory'}`)
+          expect(result.stderr).not.toContain("isn't taking records")
         },
       )
 
@@ -593,7 +540,7 @@ describe('with the default buffer', () => {
       { count: 30, end: '\n' },
     ])('says where to resume after a pause only if its last lines failed: $count', async (row) => {
       const findArrivalMs = (line: number) => (line <= 10 ? 0 : line <= 20 ? 6000 : 40_000)
-      const command = { ...stream, count: row.count, findArrivalMs }
+      const command = { ...stream, count: row.count, findArrivalMs, options: ownTimeout }
       const { stderr } = await writeThrough(command, [kill, 5000, 30_000])
       expect(stderr.split('10 were not sent.').at(-1)).toBe(row.end)
     })

@@ -10,6 +10,7 @@ import type { Net } from '../../../../src/host/net.ts'
 import type { Input } from '../../../../src/host/stdio.ts'
 import { createTopics } from '../../../../src/protocol/apis/create-topics.ts'
 import { describeConfigs } from '../../../../src/protocol/apis/describe-configs.ts'
+import { producerConfigs } from '../../../../src/protocol/configs/producer.ts'
 import { SchemaRegistry } from '../../../../src/registry/client/schema-registry.ts'
 import { ScriptedCluster } from '../../../client/support/scripted-cluster.ts'
 import { SeededRandom } from '../../../sim/random.ts'
@@ -17,6 +18,8 @@ import { scriptedMachine } from '../../machine.ts'
 
 export const maxBlockMs = 4000
 export const deliveryTimeoutMs = 10_000
+/** How long a pipe's batch waits before the buffer grows. */
+export const stallMs = 5000
 /** The time between the lines of a slow stream, and between typed lines. */
 export const lineGapMs = 1000
 
@@ -25,8 +28,9 @@ const stepMs = 100
 /** More turns of the event loop than any step needs. */
 const turnsMax = 10_000
 const hasImmediate = () => process.getActiveResourcesInfo().includes('Immediate')
-const runMsMax = 300_000
-const limits = `--command-property max.block.ms=${maxBlockMs} --command-property delivery.timeout.ms=${deliveryTimeoutMs}`
+const limits = `--command-property max.block.ms=${maxBlockMs}`
+const timeoutConfig = producerConfigs['delivery.timeout.ms']
+const realTimeoutMs = timeoutConfig.default
 
 export type InputKind = 'file' | 'pipe' | 'slow stream' | 'typed'
 
@@ -50,6 +54,8 @@ export interface Command {
   /** Runs `console-producer` instead of `jackdaw produce`. */
   readonly isKafkaTool?: boolean
   readonly machine?: Partial<Machine>
+  /** The test fails if the command is still running then. */
+  readonly runMsMax?: number
 }
 
 const formatLine = (number: number, bytes = 98): string =>
@@ -127,7 +133,7 @@ export class Stage {
   async run(command: Command): Promise<{ code: number; stderr: string; endMs: number }> {
     const { clock } = this.cluster
     this.#replaceHost()
-    const { topic = 't', bufferBytes = 4000, options = '' } = command
+    const { topic = 't', bufferBytes = 4000, options = '', runMsMax = 300_000 } = command
     const sizes = bufferBytes === null ? '' : `--max-memory-bytes ${bufferBytes} --batch-size 1000`
     const words = `--bootstrap-server /scripted.sock --topic ${topic} ${sizes} ${limits} ${options}`
     const { err, ...base } = scriptedMachine({
@@ -193,7 +199,10 @@ export class Stage {
     }
     Object.assign(systemHost, { net: { connect }, clock, random: new SeededRandom(1) })
     stubRegistry()
+    // A timeout on the command line would turn off a feed's patience.
+    Object.assign(timeoutConfig, { default: deliveryTimeoutMs })
     onTestFinished(() => {
+      Object.assign(timeoutConfig, { default: realTimeoutMs })
       Object.assign(systemHost, realHost)
       vi.restoreAllMocks()
     })
