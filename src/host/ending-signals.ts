@@ -10,6 +10,9 @@ const signalExitCode = 128
 const passiveListeners = new WeakSet<object>()
 let ignoresHangUp = false
 
+/** Whether `ignoreHangUpUnderNohup` has found `nohup`. */
+export const isIgnoringHangUp = (): boolean => ignoresHangUp
+
 export const listEndingSignals = (): EndingSignal[] =>
   ignoresHangUp ? ['SIGINT', 'SIGTERM'] : ['SIGHUP', 'SIGINT', 'SIGTERM']
 

@@ -3,6 +3,7 @@ import { closeSync, existsSync, openSync, readFileSync, readlinkSync } from 'nod
 import type { Socket } from 'node:net'
 import tty from 'node:tty'
 import { orNull } from '../base/or-null.ts'
+import { isIgnoringHangUp } from './ending-signals.ts'
 import { type Settings, withoutInherited } from './inherited-descriptors.ts'
 import { dropLocalPreloads } from './node-options.ts'
 import { isWindows } from './platform.ts'
@@ -130,17 +131,29 @@ async function startForeground(command: Foreground): Promise<DetachedProcess> {
   const { file, args, env, borrowsTerminal = false, onStopSignal } = command
   const takeTerminalBack = borrowsTerminal ? lendTerminal(isInForeground) : () => {}
   const isAtTerminal = tty.isatty(0)
+  // A shell sends SIGHUP to its job's whole process group, and a Node.js program wouldn't inherit
+  // that it's ignored. So under `nohup`, a user's program gets a session of its own.
+  const detached = borrowsTerminal && isIgnoringHangUp()
+  const handOn = (name: NodeJS.Signals) => {
+    if (!detached) child.kill(name)
+    else if (child.pid !== undefined && (child.exitCode ?? child.signalCode) === null)
+      orNull(() => process.kill(-child.pid!, name))
+  }
   for (const name of handedOn) {
+    if (detached && name === 'SIGHUP') continue
     // A terminal sends these signals to both processes. A second one would stop the command at
     // once.
     const isSentTwice = isAtTerminal && (name === 'SIGINT' || name === 'SIGQUIT')
     process.on(name, () => {
       if (!name.startsWith('SIGUSR')) onStopSignal?.(name)
-      if (!isSentTwice) child.kill(name)
+      if (!isSentTwice) handOn(name)
     })
   }
   // Only now: a signal without a handler would end this process and leave the command running.
-  const child = spawn(file, args, { env, stdio: toStdio(command) }).once('exit', takeTerminalBack)
+  const child = spawn(file, args, { env, detached, stdio: toStdio(command) }).once(
+    'exit',
+    takeTerminalBack,
+  )
   return whenSpawned(child)
 }
 

@@ -43,6 +43,20 @@ describe('on SIGHUP', () => {
     expect(await runUnderNohup(command, `${untilDelivered}; kill $!`)).toContain('code 143')
   })
 
+  // A shell that is hung up signals the job's whole process group.
+  test.skipIf(!hasTerminals).each([
+    { group: 'finishes', next: 'touch finishes', code: 0, unread: '' },
+    { group: 'terminated', next: 'kill $!', code: 143, unread: 'first\n' },
+  ])('a load under nohup outlasts it, and $group', async ({ group, next, code, unread }) => {
+    const program = `console.log("ready"); setInterval(() => fs.existsSync("${group}") && process.exit(), 20)`
+    const read = `jackdaw consume t -g ${group} -q --output plain`
+    const load = `nohup ${read} --exec sh -c 'node -e "$0"; exit' '${program}' 0>/dev/null >out &`
+    const script = `set -m; ${load} ${hangUp.replace('$!', '-- -$!')}; ${untilDelivered}; ${next}; ${printCode}; cat <&6`
+    writeFileSync(join(session.folder, 'script'), script)
+    expect((await atTerminal(session, 'bash script')).text).toContain(`code ${code}`)
+    expect((await session.sh(`${read} --to end`)).stdout).toBe(unread)
+  })
+
   test.skipIf(!hasTerminals)('"nohup jackdaw run" passes it on', async () => {
     const command = "jackdaw run -- sh -c 'echo ready; exec sleep 600'"
     expect(await runUnderNohup(command)).toContain('code 129')
