@@ -36,7 +36,7 @@ type Use = {
   /** Properties that both the user's and the cluster profile's override. */
   readonly defaults?: readonly (readonly [string, string])[]
   /** The settings that no property of Kafka's stands for. */
-  readonly own?: Pick<ConsumerOptions, 'onDeletion' | 'isOnlyMember' | 'readsLag'>
+  readonly own?: Pick<ConsumerOptions, 'onDeletion' | 'isOnlyMember' | 'readsLag' | 'joinTimeoutMs'>
 }
 
 /** Creates a consumer from properties. It does not connect yet. */

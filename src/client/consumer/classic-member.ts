@@ -162,6 +162,7 @@ export class ClassicMember implements Membership {
       groupInstanceId: this.#settings.groupInstanceId,
       sessionTimeoutMs: this.#settings.sessionTimeoutMs,
       rebalanceTimeoutMs: this.#settings.maxPollIntervalMs,
+      waitMs: this.#settings.joinTimeoutMs ?? this.#settings.maxPollIntervalMs,
       assignors: this.#assignors,
       topics: this.#topics,
       owned: this.#callbacks.owned(),

@@ -26,6 +26,8 @@ export type Joining = {
   readonly groupInstanceId: string | null
   readonly sessionTimeoutMs: number
   readonly rebalanceTimeoutMs: number
+  /** How long this member lets the coordinator hold a request. */
+  readonly waitMs: number
   readonly assignors: readonly Assignor[]
   readonly topics: readonly string[]
   readonly owned: readonly TopicPartition[]
@@ -88,7 +90,7 @@ async function sendJoinGroup(connection: Connection, joining: Joining): Promise<
         })),
         reason: joining.reason,
       },
-      { timeoutMs: joining.rebalanceTimeoutMs + marginMs, waitMs: joining.rebalanceTimeoutMs },
+      { timeoutMs: joining.waitMs + marginMs, waitMs: joining.waitMs },
     )
     // The response to the first request only gives a member id (KIP-394).
     if (response.errorCode !== code('MEMBER_ID_REQUIRED')) {
@@ -172,7 +174,7 @@ async function sync(
       protocolName,
       assignments,
     },
-    { timeoutMs: joining.rebalanceTimeoutMs + marginMs, waitMs: joining.rebalanceTimeoutMs },
+    { timeoutMs: joining.waitMs + marginMs, waitMs: joining.waitMs },
   )
   ensureNone(response.errorCode)
   return flat(decodeAssignment(response.assignment).assignedPartitions)

@@ -47,6 +47,8 @@ export type ConsumerSettings = {
   sessionTimeoutMs: number
   heartbeatIntervalMs: number
   maxPollIntervalMs: number
+  /** How long to wait for a rebalance before looking for the coordinator again. Null for `maxPollIntervalMs`. */
+  joinTimeoutMs: number | null
   defaultApiTimeoutMs: number
 }
 
@@ -82,6 +84,7 @@ export function consumerSettings(
     sessionTimeoutMs: 45_000,
     heartbeatIntervalMs: 3000,
     maxPollIntervalMs: 300_000,
+    joinTimeoutMs: null,
     defaultApiTimeoutMs,
     ...options,
   }

@@ -3,6 +3,7 @@ import { listLeaderless } from '../../../client/unavailable.ts'
 import { within } from '../../../client/within.ts'
 import { isException } from '../../../compat/exceptions.ts'
 import { ToolError } from '../../../compat/tool-error.ts'
+import type { Cancel } from '../../../host/clock.ts'
 import { systemRandom } from '../../../host/random.ts'
 import { filterNames, filterTraits } from '../../../inspect/messages/filter-options.ts'
 import type { PatternGuard } from '../../../inspect/messages/pattern-guard.ts'
@@ -19,9 +20,9 @@ import {
   consoleConsumerDeclaration,
   consumeDeclaration,
 } from './declaration.ts'
-import type { Load, LoadFailure } from './load.ts'
+import type { Load } from './load.ts'
 import { type ConsumePlan, planConsume } from './plan.ts'
-import { loadPrinting, open, prepare, reports } from './prepare.ts'
+import { loadPrinting, open, prepare, type Read, reports } from './prepare.ts'
 import { Verdict } from './verdict.ts'
 
 export const tool = consumerWith(consoleConsumerDeclaration)
@@ -74,25 +75,8 @@ async function consume(
   { guard, load }: { guard: PatternGuard | null; load: Load | null },
   invocation: Invocation<ConsoleConsumerOption>,
 ): Promise<number> {
-  const printing = await asUncaught(() => loadPrinting(plan, invocation))
-  const opened = await open(plan, invocation)
   const { machine, presentation } = invocation
-  const { clock } = machine
-  const { deadlineMs } = plan
-  const beganAt = clock.monotonic()
-  const preparing = prepare(plan, { ...printing, ...opened, guard, load }, invocation)
-  if (deadlineMs !== undefined && !(await within(clock, deadlineMs, preparing)).ended) {
-    const text = `timed out after ${durationText(deadlineMs)}, before the read could begin`
-    const [cause] = listLeaderless(opened.consumer.cluster.cache)
-    throw new ToolError(cause === undefined ? text : `${text}: ${cause.message}`)
-  }
-  const read = await preparing
-  const cancelDeadline =
-    deadlineMs === undefined
-      ? () => {}
-      : clock.schedule(Math.max(0, beganAt + deadlineMs - clock.monotonic()), () =>
-          read.stop('deadline'),
-        )
+  const { read, cancelDeadline } = await prepareInTime(plan, { guard, load }, invocation)
   const verdict = new Verdict(read, plan, invocation)
   let signal = null as Signal | null
   machine.onSignal(
@@ -106,28 +90,54 @@ async function consume(
       verdict.reportCommitted()
     },
   )
-  let thrown: unknown
-  let failure: LoadFailure | null = null
-  try {
-    // Always wait for the read to end: until then, the position may be past what stdout has
-    // accepted.
-    await verdict.judgeEnding(await read.run().finally(cancelDeadline))
-  } catch (error) {
-    if (!isOwnCommand(machine)) throw error
-    thrown = error
-  } finally {
-    failure = (await load?.finish(read.consumer, read.consumption.writtenCount)) ?? null
-    await read.close()
-    if (failure === null) verdict.judgeCommits()
-    read.summarize()
-  }
-  // The runner would report it after the closing line, which has to come last.
-  const readCode =
-    thrown === undefined ? verdict.exitCode : reportError(thrown, { tool: consumeTool, machine })
-  const code = signal === null ? (failure?.code ?? readCode) : exitCodeOf[signal]
+  // Always wait for the read to end: until then, the position may be past what stdout has accepted.
+  const fault = await read
+    .run()
+    .finally(cancelDeadline)
+    .then((ending) => verdict.judgeEnding(ending))
+    .then(
+      () => null,
+      (error: unknown) => ({ error }),
+    )
+  // The records before a fault are loaded and committed too.
+  const failure = (await load?.finish(read.consumer, read.consumption.writtenCount)) ?? null
+  await read.close()
+  if (failure === null) verdict.judgeCommits()
+  read.summarize()
+  if (fault !== null && !isOwnCommand(machine)) throw fault.error
+
+  // Each step overrides the code of the one before. The runner would report a fault after the
+  // closing line, which has to come last.
+  let code =
+    fault === null ? verdict.exitCode : reportError(fault.error, { tool: consumeTool, machine })
+  if (failure !== null) code = failure.code
+  if (signal !== null) code = exitCodeOf[signal]
   if (failure !== null) presentation.warn(failure.text)
   else if (code !== 0) verdict.reportCommitted()
   return code
+}
+
+/** `--timeout` limits the preparation, and what is left of it stops the read. */
+async function prepareInTime(
+  plan: ConsumePlan,
+  parts: { guard: PatternGuard | null; load: Load | null },
+  invocation: Invocation<ConsoleConsumerOption>,
+): Promise<{ read: Read; cancelDeadline: Cancel }> {
+  const printing = await asUncaught(() => loadPrinting(plan, invocation))
+  const opened = await open(plan, invocation)
+  const { clock } = invocation.machine
+  const { deadlineMs } = plan
+  const beganAt = clock.monotonic()
+  const preparing = prepare(plan, { ...printing, ...opened, ...parts }, invocation)
+  if (deadlineMs === undefined) return { read: await preparing, cancelDeadline: () => {} }
+  if (!(await within(clock, deadlineMs, preparing)).ended) {
+    const text = `timed out after ${durationText(deadlineMs)}, before the read could begin`
+    const [cause] = listLeaderless(opened.consumer.cluster.cache)
+    throw new ToolError(cause === undefined ? text : `${text}: ${cause.message}`)
+  }
+  const read = await preparing
+  const leftMs = Math.max(0, beganAt + deadlineMs - clock.monotonic())
+  return { read, cancelDeadline: clock.schedule(leftMs, () => read.stop('deadline')) }
 }
 
 /** Kafka's tool doesn't catch errors before its consumer exists, so Java prints the exception. */

@@ -10,6 +10,7 @@ import { type Advice, formatFilters, repeatOptions } from '../../formatters/advi
 import type { Options } from '../../options/options.ts'
 import type { ConsoleConsumerOption } from './declaration.ts'
 import type { ConsumePlan } from './plan.ts'
+import { movesGroup } from './select/open-transactions.ts'
 import { findOwnStart } from './select/selection.ts'
 
 /** Where the topics have records that the read hasn't seen. */
@@ -23,7 +24,7 @@ export type Unseen =
   | { readonly kind: 'empty' | 'none known' }
 
 export interface EmptyRead {
-  readonly plan: Pick<ConsumePlan, 'topics' | 'group' | 'isReadOnly' | 'filters'>
+  readonly plan: Pick<ConsumePlan, 'topics' | 'group' | 'isReadOnly' | 'filters' | 'program'>
   readonly options: Options<ConsoleConsumerOption>
   /** The number of records that the filters have rejected. */
   readonly rejected: number
@@ -74,6 +75,8 @@ function describeUnseen({ plan, options, unseen }: EmptyRead): string | null {
 
 function advise(read: EmptyRead): Pick<Advice, 'next'> {
   const { plan, options, diagnosis, unseen } = read
+  // Being idle is a loader's normal state.
+  if (plan.program !== null) return {}
   const suggestRead = (purpose: string, filters: readonly FilterOption[], ...more: string[]) => ({
     next: { purpose, words: [...buildRead(read, filters, more.length > 0), ...more] },
   })
@@ -81,9 +84,9 @@ function advise(read: EmptyRead): Pick<Advice, 'next'> {
   const untimed = plan.filters.filter(({ option }) => option !== 'from' && option !== 'to')
   const wantsGroupToRead =
     unseen.kind === 'new group' || (unseen.kind === 'before' && options.has('from-beginning'))
-  if (wantsGroupToRead && plan.group !== undefined && !plan.isReadOnly) {
+  if (wantsGroupToRead && movesGroup(plan)) {
     const topics = unseen.topics.flatMap((topic) => ['--topic', topic])
-    const group = repeatOptions([{ name: 'group', value: plan.group }])
+    const group = repeatOptions([{ name: 'group', value: plan.group! }])
     return {
       next: {
         purpose: 'To read them with this group, stop its consumers, run this, and read again',
@@ -92,7 +95,7 @@ function advise(read: EmptyRead): Pick<Advice, 'next'> {
     }
   }
   if (unseen.kind === 'uncommitted') {
-    if (options.has('latest-per-key')) return {}
+    if (options.has('latest-per-key') || movesGroup(plan)) return {}
     return suggestRead('To read those too', untimed, '--isolation-level', 'read_uncommitted')
   }
   if (unseen.kind !== 'empty' && unseen.kind !== 'none known') {

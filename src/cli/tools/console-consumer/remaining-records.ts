@@ -9,7 +9,6 @@ import { startOfLast } from '../../../inspect/messages/last-records.ts'
 import { KafkaError } from '../../../protocol/errors.ts'
 import { describeOffsets, describePartition, type Span } from './ledger.ts'
 import type { ConsumePlan } from './plan.ts'
-import { describeHeldBack } from './select/open-transactions.ts'
 import { listMatching } from './select/start-reading.ts'
 
 /** A consumer that has timed out shouldn't wait long for a broker again. */
@@ -18,8 +17,8 @@ export const timeoutMs = 5000
 interface Leftovers {
   /** The offsets that are left, or that may be. */
   readonly unread: string[]
-  /** A sentence for each partition with an open transaction, which is no failure. */
-  readonly heldBack: string[]
+  /** Where an open transaction ends the read of a partition, which is no failure. */
+  readonly heldBack: (TopicPartition & { offset: bigint })[]
 }
 
 export async function findLeftovers(
@@ -140,7 +139,7 @@ async function compareWithLog(
         `the end of ${describePartition(at)}: ${errors.get(keyOf(at))!.message}`,
       )
     } else if (start < end) behind.push({ topic: at.topic, partition: at.partition, start, end })
-    else if (end < logEnd) leftovers.heldBack.push(describeHeldBack(at, end))
+    else if (end < logEnd) leftovers.heldBack.push({ ...at, offset: end })
   }
   leftovers.unread.push(...(await keepWithRecords(consumer, behind)).map(describeOffsets))
   return leftovers

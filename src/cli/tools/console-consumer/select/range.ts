@@ -10,7 +10,6 @@ import type { TopicPartition } from '../../../../client/topic-partition.ts'
 import { MissingPartition, Unavailable } from '../../../../client/unavailable.ts'
 import { getCachedTopic } from '../../../../inspect/messages/existing-topic.ts'
 import { startOfLast } from '../../../../inspect/messages/last-records.ts'
-import { describeHeldBack } from './open-transactions.ts'
 import type { Selection } from './selection.ts'
 
 export type Range = TopicPartition & {
@@ -34,13 +33,23 @@ export type Lookup = {
   readonly warn: (text: string) => void
   /** Receives it instead if the user has asked for a record that was deleted. */
   readonly noteSkipped: (text: string) => void
+  /** Receives the offset at which an open transaction ends the read of a partition. */
+  readonly warnOfHeldBack: (at: TopicPartition, offset: bigint) => void
 }
 
 /** A partition whose leader is out has an error instead of a range. */
 export async function findRanges(
   topic: string,
-  { partitions: wanted, start, follows, until, isLatestPerKey }: Selection,
-  { cluster, isolationLevel, hasResetPolicy, findGroupStarts, warn, noteSkipped }: Lookup,
+  { partitions: wanted, start, follows, until }: Selection,
+  {
+    cluster,
+    isolationLevel,
+    hasResetPolicy,
+    findGroupStarts,
+    warn,
+    warnOfHeldBack,
+    noteSkipped,
+  }: Lookup,
 ): Promise<{ ranges: Range[]; outages: Map<number, Unavailable> }> {
   const all = await listPartitions(cluster, topic, wanted)
   const outages = new Map<number, Unavailable>()
@@ -69,8 +78,7 @@ export async function findRanges(
   const ends = stableEnds ?? logEnds
   for (const partition of listAvailable()) {
     const end = ends.get(partition)!
-    if (!follows && end < logEnds.get(partition)!)
-      warn(describeHeldBack({ topic, partition }, end, { isLatestPerKey }))
+    if (!follows && end < logEnds.get(partition)!) warnOfHeldBack({ topic, partition }, end)
   }
   /** Where no record is that recent yet, the result is the end of the log. */
   const lookUpTime = async (time: number) => {
