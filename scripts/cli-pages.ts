@@ -58,6 +58,7 @@ const terminalStreams: Record<TerminalCondition, string> = {
   prompt: 'stdin and stderr',
   screen: 'stdout and stderr',
   console: 'stdin and stdout',
+  any: 'stdin, stdout or stderr',
   dialogue: 'stdin, and stdout or stderr',
   person: "stdout or stderr, or none for Jackdaw's commands and short forms",
 }

@@ -9,6 +9,7 @@
  *   <root>/history/1.jsonl         the timeline of the groups that it coordinated
  *   <root>/history/2.addition      what is left of adding broker 2, until that has finished
  *   <root>/history/1.protection    the overrides that protected it at its last start, without secrets
+ *   <root>/history/service         exists while the cluster belongs to a service
  *   <root>/security/               certificates and passwords, which only the owner can read
  *   <root>/checkpoints/1/          what `jackdaw rollback` brings back
  *   <root>/applied.json            which topics `jackdaw apply` made
@@ -132,6 +133,8 @@ export const historyPath = (home: Home, id: number): string =>
 export const missingVotersPath = (home: Home): string =>
   join(home.root, 'history', 'missing-voters')
 
+export const servicePath = (home: Home): string => join(home.root, 'history', 'service')
+
 export const additionPath = (home: Home, id: number): string =>
   join(home.root, 'history', `${id}.addition`)
 
@@ -202,7 +205,7 @@ export function listHomeFiles(home: Home, ids: readonly number[]): string[] {
   const locks = [...listLockedFiles(home).map(updateLockPath), graduationPath(home)]
   return [
     ...listGraduationFiles(home, ids),
-    ...[missingVotersPath(home), authorityPath(home), authorityKeyPath(home)],
+    ...[missingVotersPath(home), servicePath(home), authorityPath(home), authorityKeyPath(home)],
     ...[registryPath(home), ownerTokenPath(registryPath(home))],
     ...[registryIdsPath(home), registryJournalPath(registryIdsPath(home))],
     ...listSocketFiles(foregroundSocketPath(home)),

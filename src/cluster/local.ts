@@ -15,6 +15,7 @@ import { assertNotGone } from './graduation.ts'
 import { type Environment, findHome, type Home } from './home.ts'
 import { listConnected } from './majority.ts'
 import { portNote } from './ports.ts'
+import { isServiceHome, rejectStoppedService } from './service.ts'
 import { startBrokers, startTimeoutMs, withHome } from './start.ts'
 
 /**
@@ -64,7 +65,8 @@ async function findOrStart(home: Home, options: LocalOptions): Promise<Address[]
   // Another command may still be starting the other brokers, and holds the lock meanwhile.
   if (runningCount > 0 && runningCount < count) {
     current = await withHome(host, home, () => statusOf(host, home))
-  } else if (runningCount === 0 && requires === 'running') current = await awaitStart(host, home)
+  } else if (runningCount === 0 && (requires === 'running' || isServiceHome(host, home)))
+    current = await awaitStart(host, home)
   const connected = listConnected(current)
   if (connected.length > 0)
     return connected.map(({ brokerProcess }) => ({ path: brokerProcess!.socket }))
@@ -74,6 +76,7 @@ async function findOrStart(home: Home, options: LocalOptions): Promise<Address[]
   if (paused.length > 0) throw allPaused(paused, home, options)
   const starting = brokers.some(({ state }) => state === 'starting')
   const known = brokerIds(host, home)
+  if (isServiceHome(host, home)) throw rejectStoppedService(home, formatHomeOption(home, options))
   // Advice to start one would lead to an empty cluster, which may take the real one's port.
   if (requires !== undefined && known.length === 0 && !starting) {
     const other = 'it has no cluster, so specify one with --home or --bootstrap-server'

@@ -52,6 +52,7 @@ import {
 import { type Preparation, prepare, withFolders } from './prepare.ts'
 import { awaitPreviousBrokers, noteBroker } from './previous-brokers.ts'
 import { predictRegistryUrl } from './registry.ts'
+import { forgetService, isServiceHome, rejectStoppedService } from './service.ts'
 import {
   findOverrides,
   lastOwnOverride,
@@ -83,6 +84,8 @@ export interface Start extends Omit<Preparation, 'all'> {
   readonly attached?: Attached | undefined
   /** Whether the caller runs the cluster in the foreground, and stops it if the start fails. */
   readonly isForeground?: boolean | undefined
+  /** Without this, a start refuses a home whose service isn't running. */
+  readonly replacesService?: boolean
   /** Whether to go on without the voters that don't run, if the others are no majority. */
   readonly forcesQuorum?: boolean | undefined
   /** Without this or `attached`, a start refuses to drop protection that an override gave. */
@@ -151,6 +154,8 @@ export function startLocked(host: ClusterHost, home: Home, start: Start): Promis
   const launch = async (link: ForegroundLink | null) => {
     if (start.isForeground && link === null) throw new ClusterError(foregroundGoneText)
     assertNotGone(host, home)
+    const lacksService = link === null && isServiceHome(host, home)
+    if (lacksService && !start.replacesService) throw rejectStoppedService(home)
     const plan = await readPlan(host, home)
     const planned = plan.ids
     const isUnfinished = planned.length > brokerIds(host, home).length
@@ -215,6 +220,7 @@ export function startLocked(host: ClusterHost, home: Home, start: Start): Promis
         new Map(ended.map((id) => [id, overridesOf(id)])),
         start.onUnprotected ?? (attached && ((text) => onWarning(text, text))),
       )
+      if (lacksService) forgetService(host, home)
       if (starting.length > 0) {
         onStarting?.(
           starting.map((id) => addressIn(host, home, id, overridesOf(id))),

@@ -3,6 +3,7 @@
 import { isLocalAddress, normalizeAddress } from '../../cluster/addresses.ts'
 import { brokerIds, statusOf } from '../../cluster/brokers.ts'
 import { keeperOf } from '../../cluster/ports.ts'
+import { isServiceHome, rejectStoppedService } from '../../cluster/service.ts'
 import { pause } from '../../host/clock.ts'
 import { isFree } from '../../host/ports.ts'
 import { acceptsConnections } from '../../host/shadowed-port.ts'
@@ -18,6 +19,7 @@ export async function offerStart(
   { options, machine, mayCreate }: { options: Options; machine: Machine; mayCreate: boolean },
 ): Promise<boolean> {
   const local = context(machine, { home: options.text('home') })
+  if (isServiceHome(local.host, local.home)) return false
   const own = findStoppedAddress(given, local)
   if (own === null || (!mayCreate && brokerIds(local.host, local.home).length === 0)) return false
   const ports = given.map(parseLoopbackPort)
@@ -38,11 +40,13 @@ export function suggestStart(
   given: readonly string[],
   { home, machine }: { home: string | undefined; machine: Machine },
 ): void {
-  const own = findStoppedAddress(given, context(machine, { home }))
+  const local = context(machine, { home })
+  const own = findStoppedAddress(given, local)
   if (own !== normalizeAddress(refused)) return
-  machine.stderr.write(
-    `jackdaw: the local cluster isn't running; run "jackdaw start" to start it on ${own}\n`,
-  )
+  const text = isServiceHome(local.host, local.home)
+    ? rejectStoppedService(local.home).message
+    : `the local cluster isn't running; run "jackdaw start" to start it on ${own}`
+  machine.stderr.write(`jackdaw: ${text}\n`)
 }
 
 /** The address among these at which the local cluster would listen. Null unless it's stopped. */

@@ -138,6 +138,7 @@ export async function startAndAnnounce(
     overrides: override,
     forcesQuorum: options.forceQuorum,
     isForeground: options.foreground,
+    replacesService: true,
     onLaunched: options.onLaunched,
     onUnprotected: options.onUnprotected,
     onChanged: warn,

@@ -18,6 +18,12 @@ const homeOption = {
 /** For commands that only work with the local cluster. */
 export const localOptions = [homeOption, debugOption] as const satisfies readonly CommandOption[]
 
+/** `program.ts` applies it, by setting the variable. */
+export const noStartOption = {
+  flags: '--no-start',
+  description: "Don't start the local cluster automatically (or set JACKDAW_NO_START=1)",
+} as const satisfies CommandOption
+
 export const allowWritesOption = {
   flags: '--allow-writes',
   description: 'Allow changes through a read-only profile',
@@ -56,6 +62,7 @@ export const connectOptions = [
     description: 'Properties file with client settings, such as credentials',
     completes: 'file',
   },
+  noStartOption,
   ...localOptions,
 ] as const satisfies readonly CommandOption[]
 

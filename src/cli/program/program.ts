@@ -11,6 +11,7 @@ import { context } from '../run/context.ts'
 import type { Machine } from '../run/machine.ts'
 import { runToEnd } from '../run/run-tool.ts'
 import { applies } from '../run/terminal-rules.ts'
+import { withoutStart } from '../run/without-start.ts'
 import { findTool } from '../tools.ts'
 import { findOwnCommand, findToolCommands } from './commands.ts'
 import { parseCommand, selectSubcommand } from './parse-command.ts'
@@ -91,7 +92,10 @@ async function runCommand(
     return 1
   }
   if (!command.keepsHangUp) ignoreHangUpUnderNohup()
-  const at = context({ ...machine, command: declared.name }, values)
+  const at = context(
+    { ...(values.start === false ? withoutStart(machine) : machine), command: declared.name },
+    values,
+  )
   // A command that needs the cluster directory reports it if it's unreadable.
   await probeBrokers(at.host, at.home).catch(() => {})
   try {

@@ -15,6 +15,7 @@ export const terminalConditions = {
   stdout: ({ stdout }) => stdout.isTerminal,
   stderr: ({ stderr }) => stderr.isTerminal,
   output: hasTerminal,
+  any: (machine) => machine.stdin.isTerminal || hasTerminal(machine),
   dialogue: (machine) => machine.stdin.isTerminal && hasTerminal(machine),
   prompt: ({ stdin, stderr }) => stdin.isTerminal && stderr.isTerminal,
   screen: ({ stdout, stderr }) => stdout.isTerminal && stderr.isTerminal,
@@ -35,6 +36,11 @@ export const terminalRules = {
     'stderr',
     'kept',
     'Offers to start the local cluster if a command names its address and nothing listens there',
+  ],
+  keepAutoStart: [
+    'any',
+    'kept',
+    '`start --foreground` doesn’t count as a service, so the cluster still starts automatically',
   ],
   offerBrokers: [
     'prompt',

@@ -1,9 +1,10 @@
 /** `jackdaw start --foreground`. */
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterEach, beforeEach, expect, test, vi } from 'vitest'
+import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
 import { systemProcesses } from '../../../src/host/processes.ts'
 import { end, type Running } from '../../support/processes.ts'
+import { atTerminal, hasTerminals } from '../../support/terminal.ts'
 import { newSession, type Session } from '../session.ts'
 
 let session: Session
@@ -12,7 +13,7 @@ beforeEach(() => {
   session = newSession()
 })
 afterEach(async () => {
-  await end(foreground, 'SIGKILL')
+  if (foreground !== undefined) await end(foreground, 'SIGKILL')
   await session.end()
 })
 
@@ -48,8 +49,77 @@ test('three brokers log, serve the tools, and stop cleanly if every process gets
   const printed = String(stdout).split('\n')
   expect(printed.filter((line) => !line.includes(' runs on ')).sort()).toEqual(logged.sort())
 
+  await sh('jackdaw start')
   expect((await sh('jackdaw consume t --to end --output plain')).stdout).toBe('kept\n')
   expect((await session.status()).brokers.map(({ address }) => address)).toEqual(addresses)
+})
+
+describe('a home that a service has run', () => {
+  const isStarted = async () => (await session.sh('jackdaw topics list')).code === 0
+  async function runService(meanwhile = ':') {
+    await start()
+    expect((await session.sh(meanwhile)).code).toBe(0)
+    expect((await end(foreground, 'SIGTERM', 100_000)).code).toBe(0)
+  }
+
+  test('is started by no other command, until "jackdaw start" takes it over', async () => {
+    await runService('jackdaw start 1 && jackdaw restart')
+    writeFileSync(join(session.folder, 'node.properties'), '')
+    for (const line of [
+      'consume t -g g --exec cat',
+      'produce t x',
+      'export',
+      'schemas',
+      'graduate --to node.properties',
+    ]) {
+      expect(await session.sh(`jackdaw ${line}`), line).toMatchObject({
+        code: 1,
+        stderr: expect.stringContaining('start the service, or run "jackdaw start"'),
+      })
+    }
+    await runService()
+    await session.sh('jackdaw start && jackdaw stop')
+    expect(await isStarted()).toBe(true)
+  })
+
+  test('starts automatically after a reset', async () => {
+    await runService()
+    await session.sh('jackdaw reset --yes')
+    expect([existsSync(join(session.home, 'history')), await isStarted()]).toEqual([false, true])
+  })
+
+  test.skipIf(!hasTerminals)(
+    'starts automatically after a foreground start at a terminal',
+    async () => {
+      await runService()
+      const stop = 'until jackdaw cluster cluster-id --no-start; do :; done; jackdaw stop'
+      await atTerminal(session, `sh -c 'jackdaw start --foreground & ${stop}; wait'`)
+      expect(await isStarted()).toBe(true)
+    },
+  )
+})
+
+test('every command that can start a cluster takes --no-start', async () => {
+  writeFileSync(join(session.folder, 'topics.yaml'), 'topics:\n  t: {}\n')
+  const lines = [
+    'apply topics.yaml',
+    'export',
+    'find t --key k',
+    'redrive t-dlt --send-to t',
+    'top',
+    'copy t --as u',
+    'graduate --to topics.yaml',
+  ]
+  for (const line of lines) {
+    const { code, stderr } = await session.sh(`jackdaw ${line} --no-start`)
+    expect([code > 0, stderr], line).toEqual([
+      true,
+      expect.stringContaining('no broker is running'),
+    ])
+  }
+  // It may find the registry of another cluster instead.
+  expect((await session.sh('jackdaw schemas --no-start')).stderr).not.toContain('--no-start')
+  expect(existsSync(join(session.home, 'data'))).toBe(false)
 })
 
 test('a cluster in the background is refused and left alone', async () => {

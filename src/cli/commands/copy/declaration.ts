@@ -1,5 +1,10 @@
 import { defineCommand } from '../../options/command.ts'
-import { allowWritesOption, localOptions, timeRangeOptions } from '../../options/shared-options.ts'
+import {
+  allowWritesOption,
+  localOptions,
+  noStartOption,
+  timeRangeOptions,
+} from '../../options/shared-options.ts'
 
 export const copyCommand = defineCommand({
   name: 'copy',
@@ -92,7 +97,7 @@ export const copyCommand = defineCommand({
     { flags: '--dry-run', description: 'Only print what would be copied', aliases: ['--plan'] },
     { flags: '--yes', description: "Don't ask for confirmation", aliases: ['-y'] },
   ],
-  shared: [allowWritesOption, ...localOptions],
+  shared: [allowWritesOption, noStartOption, ...localOptions],
   main: {
     '--from-cluster': 'Source profile; omit it for the local cluster',
     '--to-cluster': 'Target profile; omit it for the local cluster',

@@ -1,5 +1,5 @@
 import { defineCommand } from '../../options/command.ts'
-import { localOptions } from '../../options/shared-options.ts'
+import { localOptions, noStartOption } from '../../options/shared-options.ts'
 
 export const graduateCommand = defineCommand({
   name: 'graduate',
@@ -36,7 +36,7 @@ export const graduateCommand = defineCommand({
       aliases: ['-y'],
     },
   ],
-  shared: localOptions,
+  shared: [noStartOption, ...localOptions],
   main: {
     '--to': 'Properties file of each new node',
     '--from': 'Migrate a cluster back to this machine',

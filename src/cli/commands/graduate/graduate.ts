@@ -1,6 +1,6 @@
 /** `jackdaw graduate` */
 
-import { ClusterError } from '../../../cluster/brokers.ts'
+import { ClusterError, statusOf } from '../../../cluster/brokers.ts'
 import { isPort, portMax } from '../../../cluster/ports.ts'
 import { migrate } from '../../../operations/graduate/graduate.ts'
 import { TerminalReporter } from '../../output/terminal-reporter.ts'
@@ -17,6 +17,7 @@ export interface GraduateOptions {
   readonly throttle?: string
   readonly replicationFactor?: string
   readonly yes?: boolean
+  readonly start?: boolean
 }
 
 /** As for `apply --plan`: something would change. */
@@ -28,6 +29,14 @@ export async function graduate(context: Context, options: GraduateOptions): Prom
     throw new ClusterError('use only one of --to, --from and --back')
   }
   const migration = { ...options, port: parsePort(options.port), limits: parseLimits(options) }
+  if (
+    options.start === false &&
+    statusOf(context.host, context.home).every(({ state }) => state === 'stopped')
+  ) {
+    throw new ClusterError(
+      `no broker is running in ${context.home.root}; start one with "jackdaw start"`,
+    )
+  }
   const reporter = new TerminalReporter(machine, 'jackdaw')
   const interrupted = new Promise<Signal>((resolve) => machine.onSignal(resolve))
   const outcome = await migrate(context, migration, { reporter, interrupted })

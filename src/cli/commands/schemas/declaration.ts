@@ -1,6 +1,11 @@
 import type { CommandOption } from '../../options/command.ts'
 import { defineCommand } from '../../options/command.ts'
-import { allowWritesOption, debugOption, jsonOptions } from '../../options/shared-options.ts'
+import {
+  allowWritesOption,
+  debugOption,
+  jsonOptions,
+  noStartOption,
+} from '../../options/shared-options.ts'
 
 const registryOptions = [
   {
@@ -15,6 +20,7 @@ const registryOptions = [
     conflicts: ['--registry'],
   },
   allowWritesOption,
+  noStartOption,
   debugOption,
 ] as const satisfies readonly CommandOption[]
 

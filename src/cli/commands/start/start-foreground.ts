@@ -1,10 +1,12 @@
 import { brokerIds, ClusterError } from '../../../cluster/brokers.ts'
 import { ForegroundCluster, isCrash } from '../../../cluster/foreground.ts'
+import { forgetService, rememberService } from '../../../cluster/service.ts'
 import type { Cancel } from '../../../host/clock.ts'
 import { LogFiles, logPollMs } from '../../local/log-files.ts'
 import { type StartOptions, start } from '../../local/start.ts'
 import { shows } from '../../output/display.ts'
 import type { Context } from '../../run/context.ts'
+import { applies } from '../../run/terminal-rules.ts'
 
 /** Runs the local cluster and prints its logs, until a signal arrives or no broker is left. */
 export async function startForeground(
@@ -29,6 +31,8 @@ export async function startForeground(
     cancel = host.clock.schedule(logPollMs, poll, { keepAlive: true })
   }
   const run = async () => {
+    if (applies('keepAutoStart', machine)) forgetService(host, home)
+    else rememberService(host, home)
     await start(context, options, ids).catch((error) => {
       // "jackdaw stop" during the start makes it fail.
       if (!cluster.wasStopped) throw error
