@@ -249,7 +249,14 @@ class Reader {
       this.#fault([], 'the file has no "topics" key')
       return []
     }
-    this.#checkKeys(content, [], fileKeys)
+    const { missing, ...declared } = content
+    if (missing !== undefined) {
+      this.#fault(
+        ['missing'],
+        'this export is incomplete; export again, or add the parts that "missing" lists and remove that key',
+      )
+    }
+    this.#checkKeys(declared, [], fileKeys)
     const { topics } = content
     if (topics === null) return []
     if (Array.isArray(topics)) return this.#list(topics)

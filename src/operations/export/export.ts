@@ -23,8 +23,8 @@ import type { TopicSchemas } from './export-schemas.ts'
 
 export interface ExportedTopics {
   readonly names: readonly string[]
-  /** False if no registry stores its schemas in this cluster. */
-  readonly mayHaveOwnSchemas: boolean
+  /** The topic in which a registry stores its schemas. ACLs hide it whether or not it exists. */
+  readonly schemaTopic: 'listed' | 'hidden' | 'absent'
   /** Receives the topics that may have schemas which couldn't be read. */
   readonly onUnread: (topics: readonly string[], gap: Gap) => void
 }
@@ -56,7 +56,7 @@ export async function exportCluster(
   const hidesTopics = !hasOwnSchemas && (await isHidden(cluster, schemaTopicName))
   const schemas = await readSchemas({
     names,
-    mayHaveOwnSchemas: hasOwnSchemas || hidesTopics,
+    schemaTopic: hasOwnSchemas ? 'listed' : hidesTopics ? 'hidden' : 'absent',
     onUnread(topics, gap) {
       for (const topic of topics) missing.push({ topic, part: 'schemas', ...gap })
     },

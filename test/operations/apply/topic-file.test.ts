@@ -473,3 +473,9 @@ test('an empty value in braces is a tombstone, and a written null is the default
   expect(file.topics[0]!.records[0]!.json).toBe('{"key":"a","value":null}')
   expect(file.settings.quotas.flatMap(({ entity }) => [...entity.values()])).toEqual([null, null])
 })
+
+test('an incomplete export is refused with a way to go on', () => {
+  expect(() => parse('topics: [orders]\nmissing:\n  - {topic: orders, part: schemas}\n')).toThrow(
+    'topics.yaml:2: this export is incomplete; export again, or add the parts that "missing" lists and remove that key',
+  )
+})

@@ -8,12 +8,15 @@ import { type ExportedTopics, exportCluster } from '../../../operations/export/e
 import { readTopicSchemas, type TopicSchemas } from '../../../operations/export/export-schemas.ts'
 import { KafkaError } from '../../../protocol/errors.ts'
 import { RegistryError } from '../../../registry/client/registry-error.ts'
+import type { SchemaRegistry } from '../../../registry/client/schema-registry.ts'
+import { withTemporaryRegistry } from '../../../registry/server/own-registry.ts'
 import { withReadOnlyCluster } from '../../connect/cluster.ts'
 import { withRegistryOf } from '../../connect/cluster-registry.ts'
-import { isOfThisMachine, isRegistryNamed } from '../../connect/find-registry.ts'
+import { isRegistryNamed } from '../../connect/find-registry.ts'
 import type { TargetOptions } from '../../connect/target.ts'
 import { warnAboutData } from '../../output/data-warning.ts'
 import { reportMissing } from '../../output/gaps.ts'
+import { printWarning } from '../../output/messages.ts'
 import type { Context } from '../../run/context.ts'
 
 export interface ExportOptions extends ConnectOptions {
@@ -56,19 +59,23 @@ interface Exported extends ExportedTopics {
 /** By topic. Topics without a schema are missing. */
 async function readSchemas(
   cluster: Cluster,
-  { names, mayHaveOwnSchemas, options, context, onUnread }: Exported,
+  { names, schemaTopic, options, context, onUnread }: Exported,
 ): Promise<ReadonlyMap<string, TopicSchemas>> {
   const { registry: address } = options
   const { machine } = context
-  if (!isRegistryNamed(options, machine) && !mayHaveOwnSchemas && isOfThisMachine(options))
-    return new Map()
+  if (!isRegistryNamed(options, machine) && schemaTopic === 'absent') return new Map()
+  const warn = (text: string) => printWarning(machine, text)
+  const read = async (registry: SchemaRegistry) => {
+    const schemas = await readTopicSchemas(registry, names)
+    const others = names.filter((name) => !schemas.has(name))
+    onUnread(await registry.listHiddenTopics(others), hiddenByRegistry)
+    return schemas
+  }
   try {
     return await withRegistryOf(cluster, options, context, async (registry) => {
-      if (registry === null) return new Map()
-      const schemas = await readTopicSchemas(registry, names)
-      const others = names.filter((name) => !schemas.has(name))
-      onUnread(await registry.listHiddenTopics(others), hiddenByRegistry)
-      return schemas
+      if (registry !== null) return read(registry)
+      if (schemaTopic !== 'listed') return new Map()
+      return withTemporaryRegistry(cluster, { readOnly: true, warn }, read)
     })
   } catch (error) {
     const isForeseen = error instanceof UserError || error instanceof KafkaError
