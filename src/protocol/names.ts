@@ -81,3 +81,9 @@ function absolute(hash: number): number {
 /** Kafka Streams creates these internal topics itself. */
 export const isChangelogOrRepartition = (topic: string): boolean =>
   /-(changelog|repartition)$/.test(topic)
+
+/** Kafka Streams passes records through these internal topics, and purges what it has processed. */
+export const isPurgedByStreams = (topic: string): boolean =>
+  /-(repartition|subscription-(registration|response)-topic|KTABLE-FK-JOIN-SUBSCRIPTION-(REGISTRATION|RESPONSE)-\d+-topic)$/.test(
+    topic,
+  )

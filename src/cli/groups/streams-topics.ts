@@ -2,14 +2,13 @@
 
 import { deleteTopics } from '../../client/admin/topics.ts'
 import type { KafkaError } from '../../protocol/errors.ts'
+import { isPurgedByStreams } from '../../protocol/names.ts'
 import type { Admin } from './requests.ts'
-
-const endings =
-  /-(changelog|repartition|subscription-(registration|response)-topic|KTABLE-FK-JOIN-SUBSCRIPTION-(REGISTRATION|RESPONSE)-\d+-topic)$/
 
 /** Whether Kafka Streams could have given a topic of this application this name. */
 export const isNamedAsInternal = (topic: string, applicationId: string): boolean =>
-  topic.startsWith(`${applicationId}-`) && endings.test(topic)
+  topic.startsWith(`${applicationId}-`) &&
+  (topic.endsWith('-changelog') || isPurgedByStreams(topic))
 
 /** Returns the topics that could not be deleted. */
 export async function deleteInternalTopics(

@@ -62,6 +62,6 @@ export class LinkHistory {
     const copied = this.partitions.get(step.partition) ?? new Copied()
     this.partitions.set(step.partition, copied)
     copied.add(step)
-    copied.timestamp = timestamp
+    if (step.emptyAt === undefined) copied.timestamp = timestamp
   }
 }

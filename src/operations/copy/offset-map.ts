@@ -22,6 +22,8 @@ export type Step = {
   readonly hasMarker: boolean
   /** The offsets that the source deleted before they could be read. */
   readonly lost?: readonly Range[]
+  /** The offset at which the source's partition was empty, if it had no earlier step. */
+  readonly emptyAt?: bigint | undefined
   /** For each leader epoch of the source, the offset after the last record that was read in it. */
   readonly epochs?: ReadonlyMap<number, bigint>
   /** The target's leader epoch after the records were written. */
@@ -59,7 +61,7 @@ export function pairStretches(read: readonly Stretch[], written: readonly Stretc
 
 /** Each run is three numbers: its distances from the end of the run before, and its count. */
 export function encodeStep(step: Step): object {
-  const { partition, read, runs, hasMarker, lost, epochs, targetEpoch } = step
+  const { partition, read, runs, hasMarker, lost, emptyAt, epochs, targetEpoch } = step
   let [source, target] = [0n, 0n]
   const numbers = runs.flatMap((run) => {
     const distances = [Number(run.source - source), Number(run.target - target)]
@@ -70,6 +72,7 @@ export function encodeStep(step: Step): object {
   return {
     ...{ partition, read: encodeRanges(read), runs: numbers, hasMarker, targetEpoch },
     ...(lost?.length ? { lost: encodeRanges(lost) } : {}),
+    ...(emptyAt === undefined ? {} : { emptyAt: Number(emptyAt) }),
     ...(epochs?.size ? { epochs: [...epochs].flat().map(Number) } : {}),
   }
 }
@@ -101,6 +104,7 @@ export function decodeStep(value: { readonly [name: string]: unknown }): Step | 
   return {
     ...{ partition, read: decodeRanges(ranges), runs, hasMarker },
     ...(areGroups(lost, 2) && { lost: decodeRanges(lost) }),
+    ...(Number.isSafeInteger(value.emptyAt) && { emptyAt: BigInt(value.emptyAt as number) }),
     ...(areGroups(epochs, 2) && {
       epochs: new Map(decodePairs(epochs).map(([epoch, end]) => [epoch, BigInt(end)])),
     }),
@@ -119,15 +123,20 @@ export class Copied {
   readonly written: Range[] = []
   /** The offset after the last copied record, if a marker is still to follow. Else null. */
   markerFrom: bigint | null = null
+  /** The target's offsets that have been `markerFrom`, and aren't part of `written`. */
+  readonly markers: Range[] = []
   /** Offsets that the source deleted before a run could read them. */
   readonly lost: Range[] = []
+  /** The offset at which a run found the source's partition empty, before any other step. */
+  emptyAt: bigint | null = null
   /** The offset that each leader epoch must still reach, unless the log was rolled back. */
   readonly sourceEpochs = new Map<number, bigint>()
   readonly targetEpochs = new Map<number, bigint>()
-  /** When the last step was written. */
+  /** When the last step was written, other than one with `emptyAt`. */
   timestamp: number | null = null
 
-  add({ read, runs, hasMarker, lost = [], epochs, targetEpoch }: Step): void {
+  add({ read, runs, hasMarker, lost = [], emptyAt, epochs, targetEpoch }: Step): void {
+    this.emptyAt ??= emptyAt ?? null
     for (const range of read) addRange(this.read, range)
     for (const range of lost) addRange(this.lost, range)
     for (const [epoch, end] of epochs ?? []) {
@@ -136,12 +145,13 @@ export class Copied {
     if (runs.length === 0) return
     // The marker lies before the next transaction, so a gap of one offset is the marker.
     const { target: first } = runs[0]!
-    if (this.markerFrom === first - 1n) addRange(this.written, { start: first - 1n, end: first })
+    if (this.markerFrom === first - 1n) addRange(this.written, this.markers.pop()!)
     for (const { target, count } of runs) {
       addRange(this.written, { start: target, end: target + BigInt(count) })
     }
     if (targetEpoch !== undefined) this.targetEpochs.set(targetEpoch, this.written.at(-1)!.end)
     this.markerFrom = hasMarker ? this.written.at(-1)!.end : null
+    if (hasMarker) this.markers.push({ start: this.markerFrom!, end: this.markerFrom! + 1n })
   }
 }
 

@@ -40,6 +40,7 @@ const noTimestamp = -1
 type Open = {
   readonly read: Range[]
   readonly lost: Range[]
+  emptyAt?: bigint
   readonly stretches: Stretch[]
   /** The source's leader epoch of the last record, and the ends of earlier epochs. */
   epoch: number
@@ -153,6 +154,10 @@ export class StepWriter {
     addRange(this.#ensureOpen(partition).lost, range)
   }
 
+  noteEmpty(partition: number, offset: bigint): void {
+    this.#ensureOpen(partition).emptyAt = offset
+  }
+
   /** All records of this range have been appended. */
   noteRead(partition: number, range: Range): void {
     addRange(this.#ensureOpen(partition).read, range)
@@ -236,9 +241,9 @@ export class StepWriter {
 
   /** A Produce response has no epoch, and the cached one may be older than the records. */
   async #readTargetEpochs(): Promise<Map<number, number>> {
-    const asked = [...this.#open.keys()].map(
-      (partition) => ({ topic: this.#name, partition, spec: 'latest' }) as const,
-    )
+    const asked = [...this.#open]
+      .filter(([, { deliveries }]) => deliveries.length > 0)
+      .map(([partition]) => ({ topic: this.#name, partition, spec: 'latest' }) as const)
     const epochs = new Map<number, number>()
     for (const [{ partition }, found] of await listOffsets(this.#producer.cluster, asked)) {
       const { leaderEpoch } = orThrow(found)
@@ -248,7 +253,7 @@ export class StepWriter {
   }
 
   #buildStep(partition: number, open: Open): Step {
-    const { read, lost, epochs, stretches, deliveries } = open
+    const { read, lost, emptyAt, epochs, stretches, deliveries } = open
     closeEpoch(open)
     // After a change of the leader, the responses may come in another order than the batches.
     const written = deliveries
@@ -261,7 +266,8 @@ export class StepWriter {
       throw new KafkaError('DUPLICATE_SEQUENCE_NUMBER', 'the target did not return the new offsets')
     }
     const runs = pairStretches(stretches, written)
-    return { partition, read, lost, epochs, runs, hasMarker: this.#transactionalId !== null }
+    const hasMarker = this.#transactionalId !== null
+    return { partition, read, lost, emptyAt, epochs, runs, hasMarker }
   }
 
   async #commit(entries: readonly Entry[]): Promise<void> {

@@ -10,7 +10,7 @@ import { offsetsIn, union, without } from '../../client/offset-ranges.ts'
 import { orThrow } from '../../client/result.ts'
 import type { Clock } from '../../host/clock.ts'
 import { formatCommand } from '../../inspect/connect-options.ts'
-import { schemaTopicName } from '../../protocol/names.ts'
+import { isPurgedByStreams, schemaTopicName } from '../../protocol/names.ts'
 import { type EffectiveConfigs, parseLimit, parsePolicies } from '../effective-settings.ts'
 import { findExpired } from '../expired-records.ts'
 import { isJournal } from '../journal-topic.ts'
@@ -198,13 +198,15 @@ function findDeleted(
   if (from !== undefined || last !== undefined) return { missed: 0n, newlyLost: [] }
   const noted = bounds.flatMap(({ partition }) => journals.target.copied(link, partition).lost)
   const gaps = bounds.flatMap(({ topic, partition, log }) => {
-    const { read, lost } = journals.target.copied(link, partition)
-    const gone = { start: read[0]?.start ?? log.start, end: log.start }
-    const known = union(lost, presentOffsets(journals, link, partition))
-    return without(gone, known).map((range) => ({ topic, partition, ...range }))
+    const { read, lost, emptyAt } = journals.target.copied(link, partition)
+    const { written, markers } = journals.source.copied(backwards(link), partition)
+    // What the source had deleted before the first copy is no loss.
+    const start = read[0]?.start ?? emptyAt ?? written[0]?.start ?? lost[0]?.start ?? log.start
+    const known = union(union(lost, markers), presentOffsets(journals, link, partition))
+    return without({ start, end: log.start }, known).map((gap) => ({ topic, partition, ...gap }))
   })
   // The gap may lie after --to, and Kafka Streams purges the records that it has processed.
-  const mayHaveGaps = isSample || to !== undefined || origin.name.endsWith('-repartition')
+  const mayHaveGaps = isSample || to !== undefined || isPurgedByStreams(origin.name)
   return { missed: offsetsIn([...noted, ...gaps]), newlyLost: mayHaveGaps ? [] : gaps }
 }
 

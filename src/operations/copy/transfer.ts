@@ -126,6 +126,11 @@ async function copyTopic(
   // Another copy may have gone on since the plan.
   const ranges = findMissingRanges(bounds, (partition) => presentOffsets(journals, link, partition))
   for (const { partition, start, end } of newlyLost) writer.noteLost(partition, { start, end })
+  // Without a step, a later run couldn't tell whether a partition has lost records since this one.
+  for (const { partition, log, selected } of bounds) {
+    if (log.start >= log.end && !journals.target.history(link)?.partitions.has(partition))
+      writer.noteEmpty(partition, selected.start)
+  }
   const ids = options.ids.get(origin.name) ?? null
   const consumer = openConsumer(sides.source.cluster, 'none')
   consumer.bind(origin.name, origin.topicId)

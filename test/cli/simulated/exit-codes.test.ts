@@ -17,8 +17,8 @@ type Command = keyof typeof commands
 /** `says` shows that the command has met the fact. A string says why the fact doesn't apply. */
 type Cell =
   | string
-  | { with?: string; says: RegExp; code: 1 | 2 }
-  | { with?: string; says: RegExp; code: 0; because: string }
+  | { before?: string; with?: string; says: RegExp; code: 1 | 2 }
+  | { before?: string; with?: string; says: RegExp; code: 0; because: string }
 
 interface Fact {
   readonly given: string
@@ -28,6 +28,15 @@ interface Fact {
 const noRecords = 'It reads no records.'
 const decoding = '--registry http://registry.invalid --output objects'
 const readEarlier = `quiet jackdaw produce t a; quiet ${commands['consume with a group']}; quiet ${commands.copy}`
+const withSchema = `write v.avsc '{"type":"record","name":"V","fields":[{"name":"n","type":"int"}]}';
+  quiet feed '{"n":1}\\n' | jackdaw produce t --schema v.avsc`
+const throughProfile = {
+  before: 'quiet jackdaw clusters add staging 127.0.0.1:19091; SCHEMA_REGISTRY_URL=',
+  with: '--cluster staging',
+}
+
+const onlyFor = (reason: string) =>
+  Object.fromEntries(Object.keys(commands).map((name) => [name, reason])) as Record<Command, Cell>
 
 // biome-ignore format: one cell per line
 const facts: Record<string, Fact> = {
@@ -42,6 +51,36 @@ const facts: Record<string, Fact> = {
       copy: { says: /deleted up to 2 records \(offsets 1 to 2\)/, code: 1 },
       redrive: { says: /Sent 1 record/, code: 0, because: 'It sends the letters that the topic has now. A filter leaves holes in its journal, so a hole is no loss.' },
       export: noRecords,
+    },
+  },
+  'records were deleted from a partition that was empty at the last run': {
+    given: `quiet jackdaw topics --alter --topic t --partitions 2; quiet jackdaw produce t a --partition 0; quiet ${commands.copy};
+      quiet feed 'b\\nc\\nd\\n' | jackdaw produce t --partition 1;
+      write cut.json '{"partitions":[{"topic":"t","partition":1,"offset":2}]}'; quiet delete-records --offset-json-file cut.json`,
+    cells: {
+      ...onlyFor('Only a copy keeps a position in a partition that it has read nothing from.'),
+      copy: { says: /t-1: .* deleted up to 2 records \(offsets 0 to 1\)/, code: 1 },
+    },
+  },
+  "another machine's cluster has schemas, and no registry is named": {
+    given: withSchema,
+    cells: {
+      ...onlyFor('Only an export promises the schemas of its topics.'),
+      export: { ...throughProfile, says: /avro:/, code: 0, because: 'It reads them from _schemas.' },
+    },
+  },
+  "another machine's _schemas can't be read": {
+    given: `${withSchema}; fault Fetch TOPIC_AUTHORIZATION_FAILED _schemas`,
+    cells: {
+      ...onlyFor('Only an export promises the schemas of its topics.'),
+      export: { ...throughProfile, says: /part: schemas/, code: 1 },
+    },
+  },
+  "another machine's cluster has no _schemas": {
+    given: 'quiet jackdaw produce t a',
+    cells: {
+      ...onlyFor('Only an export promises the schemas of its topics.'),
+      export: { ...throughProfile, says: /^topics:/, code: 0, because: 'Nothing shows that it has schemas.' },
     },
   },
   'records are behind an open transaction': {
@@ -69,8 +108,7 @@ const facts: Record<string, Fact> = {
     },
   },
   'the registry is unreachable': {
-    given: `write v.avsc '{"type":"record","name":"V","fields":[{"name":"n","type":"int"}]}';
-      quiet feed '{"n":1}\\n' | jackdaw produce t --schema v.avsc; registry stop`,
+    given: `${withSchema}; registry stop`,
     cells: {
       consume: { with: decoding, says: /ECONNREFUSED/, code: 1 },
       'consume with a group': { with: decoding, says: /ECONNREFUSED/, code: 1 },
@@ -90,7 +128,9 @@ for (const [fact, { given, cells }] of Object.entries(facts)) {
       const shell = new Shell(await SimulatedCluster.start(1, {}))
       expect(await shell.run(`quiet jackdaw topics create t u; ${given}`)).toEqual([])
       const last = command === 'consume --exec' ? '--exec load' : ''
-      const line = [commands[command as Command], cell.with, last].filter(Boolean).join(' ')
+      const line = [cell.before, commands[command as Command], cell.with, last]
+        .filter(Boolean)
+        .join(' ')
       const output = (await shell.run(line)).join('\n')
       expect(Number(/\[(\d+)\]$/.exec(output)?.[1] ?? 0), output).toBe(cell.code)
       expect(output).toMatch(cell.says)

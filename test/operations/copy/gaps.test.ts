@@ -63,6 +63,8 @@ test.each<[string, string, Given]>([
   ['in a sample', 't', { isSample: true }],
   ['with --to', 't', { slice: { to: 4e12 } }],
   ['in a topic that Kafka Streams purges', 'app-x-repartition', {}],
+  ['in a named foreign-key join', 'app-x-subscription-response-topic', {}],
+  ['in an unnamed one', 'app-KTABLE-FK-JOIN-SUBSCRIPTION-REGISTRATION-0000000006-topic', {}],
 ])('a gap only warns %s', (_, topic, given) =>
   playCopies(async (scene) => {
     await leaveGap(scene, ['d'], topic)
@@ -86,3 +88,106 @@ test.each(['delete', 'compact,delete'])(
       expect(await target.readValues('t')).toEqual(['a', 'b'])
     }),
 )
+
+/** Partition 0 is empty at offset 2 while partition 1 is copied. */
+async function copyBesideEmpty({ source, copy }: Scene, configs = {}): Promise<void> {
+  await source.create('t', configs, 2)
+  await source.write('t', keyed('x', 'y'))
+  await source.truncate('t', 2n)
+  await source.write('t', [{ key: 'k', value: 'other', partition: 1 }])
+  expect(await copy()).toBe(true)
+}
+
+const keyed = (...values: string[]) => values.map((value) => ({ key: value, value }))
+
+test.each([
+  [2n, null],
+  [3n, 'up to 1 record (offset 2)'],
+  [5n, 'up to 3 records (offsets 2 to 4)'],
+])('a partition that was empty at offset 2 and now starts at %i has lost %s', (start, loss) =>
+  playCopies(async (scene) => {
+    const { source, copy, output } = scene
+    await copyBesideEmpty(scene)
+    await source.write('t', ['a', 'b', 'c'])
+    await source.truncate('t', start)
+    expect(await copy()).toBe(loss === null)
+    expect(output.at(-1)).toContain(loss ?? 'has all records')
+    expect(await copy()).toBe(true)
+  }),
+)
+
+test('records that --from has excluded from a partition that was empty are no loss', () =>
+  playCopies(async (scene) => {
+    const { source, copy, output } = scene
+    await copyBesideEmpty(scene)
+    await source.write('t', ['a', 'b'])
+    await source.wait(1000)
+    const from = source.clock.now()
+    await source.write('t', ['c'])
+    expect(await copy({ slice: { from } })).toBe(true)
+    await source.truncate('t', 4n)
+    expect(await copy()).toBe(true)
+    expect(output.join()).not.toContain('deleted')
+  }))
+
+test('the first records of a partition that was empty raise no warning about tombstones', () =>
+  playCopies(async (scene) => {
+    const { source, copy, output } = scene
+    const configs = { 'cleanup.policy': 'compact,delete', 'delete.retention.ms': '1000' }
+    await copyBesideEmpty(scene, configs)
+    await source.wait(2000)
+    await source.write('t', keyed('a'))
+    expect(await copy()).toBe(true)
+    expect(output.join()).not.toContain('tombstones')
+  }))
+
+test('an empty partition is noted once, and an empty topic never', () =>
+  playCopies(async ({ source, target, copy }) => {
+    await source.create('t', {}, 2)
+    expect(await copy()).toBe(true)
+    expect(target.has(journalTopic)).toBe(false)
+    for (const value of ['a', 'b']) {
+      await source.write('t', [value])
+      expect(await copy()).toBe(true)
+    }
+    const steps = await target.readValues(journalTopic)
+    expect(steps.filter((step) => step!.includes('"partition":1'))).toHaveLength(1)
+  }))
+
+test.each([
+  ['the copy', 1n, true, null],
+  ['the copy and its marker', 2n, true, null],
+  ['one record of its own', 3n, true, 'up to 1 record (offset 2)'],
+  ['one record of its own, and there is no marker', 2n, false, 'up to 1 record (offset 1)'],
+])('the first copy back, after the target has deleted %s', (_, start, transactions, loss) =>
+  playCopies(async ({ source, target, copy, output }) => {
+    await source.write('t', ['a'])
+    expect(await copy({ transactions })).toBe(true)
+    await target.write('t', ['own', 'later'])
+    await source.write('t', ['b'])
+    expect(await copy({ transactions })).toBe(true)
+    await target.truncate('t', start)
+    expect(await copy({ source: target, target: source })).toBe(loss === null)
+    expect(output.at(-1)).toContain(loss ?? 'has all records')
+  }),
+)
+
+test('the marker of a copy back may expire', () =>
+  playCopies(async ({ source, target, copy, output }) => {
+    await source.write('t', ['a'])
+    expect(await copy()).toBe(true)
+    await target.write('t', ['own'])
+    expect(await copy({ source: target, target: source })).toBe(true)
+    await source.write('t', ['b'])
+    await source.truncate('t', 3n)
+    expect(await copy()).toBe(true)
+    expect(output.at(-1)).toBe('new has all records.')
+    expect(await target.readValues('t')).toEqual(['a', 'own', 'b'])
+  }))
+
+test('a gap in a changelog fails', () =>
+  playCopies(async (scene) => {
+    const topic = 'app-x-changelog'
+    await leaveGap(scene, ['d'], topic)
+    expect(await scene.copy({ one: { topic, name: topic } })).toBe(false)
+  }))
