@@ -248,7 +248,10 @@ function refuseUnread([header, ...rows]: readonly Row[], columns: readonly numbe
   }
 }
 
-/** `plan` has an entry for each row of the table. In Kafka's tool, the last one wins. */
+/**
+ * Refuses two different offsets for one of the group's partitions, of which Kafka's tool would take
+ * the last. `plan[i]` is the parsed form of `rows[i]`.
+ */
 export function refuseConflicts(
   { rows, followsKafka }: Sheet,
   plan: readonly PlannedOffset[],
@@ -262,6 +265,27 @@ export function refuseConflicts(
     throw illegalArgument(
       `line ${rows[index]!.line}: ${keyOf(row)} has the offset ${row.offset} here, but ${plan[first]!.offset} in line ${rows[first]!.line}; keep one`,
     )
+  }
+}
+
+const toBareName = (name: string): string => name.toLowerCase().replace(/[\s"'`‘’“”„]/g, '')
+
+/** Refuses a row that would be skipped as another group's, but is probably meant for `group`. */
+export function refuseStrayRows(
+  { rows, followsKafka }: Sheet,
+  plan: readonly PlannedOffset[],
+  { group, selected }: { group: string; selected: readonly string[] },
+): void {
+  const planned = new Set(plan.filter((row) => row.group === group).map(keyOf))
+  for (const [index, row] of followsKafka ? [] : plan.entries()) {
+    const name = toBareName(row.group!)
+    const isStray = name === '' || (name === toBareName(group) && !planned.has(keyOf(row)))
+    if (!isStray || selected.includes(row.group!)) continue
+    const problem =
+      name === ''
+        ? 'the group is missing'
+        : `the group "${row.group}" isn't "${group}", so ${keyOf(row)} would be left out; correct the name, or remove the row`
+    throw illegalArgument(`line ${rows[index]!.line}: ${problem}`)
   }
 }
 
