@@ -9,13 +9,13 @@ import { nearest } from '../../base/nearest.ts'
 import { coordinatorPartition } from '../../protocol/names.ts'
 import { withSafeAdvice } from './advice.ts'
 import { type Finding, type Kind, kinds } from './cause.ts'
-import { Clients, describeClient, isOpen, type Refusal } from './clients.ts'
+import { Clients, describeClient, isDefaultId, isOpen, type Refusal } from './clients.ts'
 import { diagnoseCluster } from './cluster-causes.ts'
 import { findExpiry } from './expiry-causes.ts'
 import type { Facts, Gap } from './facts.ts'
 import { findFetchCauses } from './fetch-causes.ts'
 import { describeGaps, listGaps, listNames } from './gaps.ts'
-import { buildGroupCase } from './group-case.ts'
+import { buildGroupCase, listSubscriptions } from './group-case.ts'
 import { diagnoseGroup, type GroupDiagnosis } from './group-causes.ts'
 import { findListenerCauses } from './listener-causes.ts'
 import { listEarlierGroups } from './offset-causes.ts'
@@ -68,7 +68,9 @@ function drawConclusions(facts: Facts, clients: Clients | null): Diagnosis {
     const news = isComplete ? '' : headline
     return { faults, causes, notes: cluster.asides, news, gaps, limits: missing }
   }
-  const allRefusals = clients === null ? [] : findRefusals(facts, clients)
+  const allRefusals = (clients === null ? [] : findRefusals(facts, clients)).map((finding) =>
+    mayBeStrangersTypo(finding.refusal, facts, clients!) ? { ...finding, isNote: true } : finding,
+  )
   const refusals = allRefusals.filter(({ refusal }) => concernsAsked(refusal, facts, clients!))
   const cases = facts.groups.map((group) => buildGroupCase(group, facts, clients))
   // A program that has a new group ID for each run leaves empty groups behind.
@@ -165,12 +167,7 @@ function concernsAsked(
     const hasUsedTopic = topics.some(({ name }) => clients.hasWritten(connection, name))
     return hasUsedTopic || (error === 'NONE' && isOfGroup)
   }
-  const sought = [
-    ...(connection?.activities ?? []).flatMap(({ kind, name }) =>
-      kind === 'find-group' ? name : [],
-    ),
-    ...(connection?.memberships ?? []).map((membership) => membership.group),
-  ]
+  const sought = listSoughtGroups(refusal)
   const isOfOtherGroup = !isShown(asked) && sought.length > 0 && !sought.includes(asked)
   const isTypo =
     error === 'UNKNOWN_TOPIC_OR_PARTITION' &&
@@ -186,6 +183,29 @@ function concernsAsked(
   const isWaitingToJoin =
     groups.length === 0 && !hasTriedToJoin && isOfGroup && !isProducerRefusal(refusal)
   return isTypo || isWaitingToJoin
+}
+
+/** The groups that the refused connection has looked for or joined. */
+const listSoughtGroups = ({ connection }: Refusal): string[] => [
+  ...(connection?.activities ?? []).flatMap(({ kind, name }) =>
+    kind === 'find-group' ? name : [],
+  ),
+  ...(connection?.memberships ?? []).map(({ group }) => group),
+]
+
+/** Whether a topic is missing, and nothing ties its client to the group that was asked about. */
+function mayBeStrangersTypo(refusal: Refusal, facts: Facts, clients: Clients): boolean {
+  const { error, topic, clientId } = refusal
+  const { asked, topicNames } = facts
+  const group = facts.groups.find(({ group }) => group.id === asked)
+  if (group === undefined || topicNames.includes(asked!) || refusal.group !== '') return false
+  if (error !== 'UNKNOWN_TOPIC_OR_PARTITION' || topicNames.includes(topic)) return false
+  const { id } = group.group
+  return (
+    !listSoughtGroups(refusal).includes(id) &&
+    !listSubscriptions({ ...group, id, clients }).includes(topic) &&
+    (isDefaultId(clientId) || !clients.listClientIds(id).has(clientId))
+  )
 }
 
 function blocksGroup(

@@ -22,6 +22,7 @@ import {
   findStartAtEnd,
   findUnsubscribed,
   hasLostRecords,
+  hasMissedStart,
   isPastEnd,
 } from './offset-causes.ts'
 import { findMixedSubscriptions, findUnowned } from './owner-causes.ts'
@@ -53,7 +54,12 @@ interface Check {
 
 const listConsumed = (group: GroupCase, partitions: readonly Account[]): Account[] =>
   partitions.filter(
-    (at) => at.owner !== null && !isPastEnd(at) && !hasLostRecords(at) && !isUnrecorded(group, at),
+    (at) =>
+      at.owner !== null &&
+      !isPastEnd(at) &&
+      !hasLostRecords(at) &&
+      !hasMissedStart(group, at) &&
+      !isUnrecorded(group, at),
   )
 
 /**

@@ -34,6 +34,26 @@ export function hasLostRecords({ committed, start, reverted, fetchers }: Partiti
   return countDeleted({ currentOffset: BigInt(reached), logStartOffset: start, reverted }) > 0n
 }
 
+/** The error that the partition's owner got for fetching outside the log. */
+const findRangeError = ({ clients }: GroupCase, at: PartitionCase) =>
+  clients?.refusals.find(
+    ({ error, topic, clientId }) =>
+      error === 'OFFSET_OUT_OF_RANGE' && topic === at.topic && clientId === at.clientId,
+  )
+
+/**
+ * Whether the owner couldn't resume at a commit before the log's start, and didn't go on at the
+ * start either. One offset is enough for that, although it may only have been a marker.
+ */
+export function hasMissedStart(group: GroupCase, at: PartitionCase): boolean {
+  const { committed, start, fetchers } = at
+  if (committed === null || start === null || committed >= start) return false
+  const hasReadStart = fetchers.some(
+    ({ connection, steps }) => isOpen(connection) && steps.some(({ from }) => from <= start),
+  )
+  return !hasReadStart && findRangeError(group, at) !== undefined
+}
+
 export function findOutOfRange(group: GroupCase): Finding[] {
   const { id, about, evidence } = group
   const [beyond, lost] = [evidence.filter(isPastEnd), evidence.filter(hasLostRecords)]
@@ -65,6 +85,21 @@ export function findOutOfRange(group: GroupCase): Finding[] {
         'Those records are no longer in the log. To continue with the rest, stop the members and run:',
       ],
       command: suggestReset(group, lost),
+    })
+  }
+  const early = evidence.filter((at) => !lost.includes(at) && hasMissedStart(group, at))
+  if (early.length > 0) {
+    const { topic, partition, committed, start } = early[0]!
+    findings.push({
+      ...about,
+      kind: 'offset-out-of-range',
+      text: `The committed offset of group ${id} is before the start of the log in ${namesOf(early)}.`,
+      evidence: [
+        `The committed offset in ${topic} ${partition} is ${committed}, but the log starts at ${start}.`,
+        ...describeReset(group, early[0]!),
+        'To continue at the start of the log, stop the members and run:',
+      ],
+      command: suggestReset(group, early),
     })
   }
   return findings.length > 0 ? findings : findJumps(group)
@@ -187,7 +222,12 @@ export function findRewinds(group: GroupCase): Finding[] {
   const { at, rewinds, isPast } = found
   const { connection, from } = last
   const repeats = rewinds.filter((move) => move.connection === connection && move.from === from)
-  const isCause = repeats.length >= rewindsMin && isOpen(connection) && !mayBeReset(group, last)
+  // A client that resets offsets doesn't fetch, but may share its client ID with one that does.
+  const isReader = at.fetchers.some(
+    ({ isCertain, consumer }) => isCertain && consumer === connection,
+  )
+  const isCause =
+    repeats.length >= rewindsMin && isOpen(connection) && (isReader || !mayBeReset(group, last))
   const hasMovedOn = at.committed !== null && at.committed !== BigInt(from)
   const isStranger = at.clientId !== null && at.clientId !== connection.clientId
   return [
@@ -211,11 +251,8 @@ export function findRewinds(group: GroupCase): Finding[] {
 }
 
 /** What the consumer did about it shows its `auto.offset.reset`. */
-function describeReset({ clients }: GroupCase, at: PartitionCase): string[] {
-  const refusal = clients?.refusals.find(
-    ({ error, topic, clientId }) =>
-      error === 'OFFSET_OUT_OF_RANGE' && topic === at.topic && clientId === at.clientId,
-  )
+function describeReset(group: GroupCase, at: PartitionCase): string[] {
+  const refusal = findRangeError(group, at)
   if (refusal === undefined) return []
   const next = at.fetchers
     .flatMap(({ steps }) => steps)

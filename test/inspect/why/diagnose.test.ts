@@ -1812,7 +1812,9 @@ test.each([
   { who: 'a consumer of another group', sought: ['audit'], asked: 'billing', isCause: false },
   { who: 'a consumer of the group', sought: ['audit', 'billing'], asked: 'billing', isCause: true },
   { who: 'a consumer of another group', sought: ['audit'], asked: 'orders', isCause: true },
-  { who: 'a producer', sought: [], asked: 'billing', isCause: true },
+  { who: 'a producer', sought: [], asked: 'billing', isCause: false },
+  { who: 'a producer', sought: [], asked: 'orders', isCause: true },
+  { who: 'a producer', sought: [], asked: null, isCause: true },
 ])('the typo of $who is a cause for $asked: $isCause', ({ sought, asked, isCause }) => {
   const activities = sought.map((name) => activity('find-group', name, [9, 0, 0]))
   const typo = { api: 'Metadata', topic: 'order', clientId: 'rdkafka' }
@@ -1822,6 +1824,89 @@ test.each([
   )
   const kinds = findCauses(facts({ asked, ...timelines })).map(({ kind }) => kind)
   expect(kinds).toEqual(isCause ? ['missing'] : [])
+})
+
+test.each([
+  { who: 'a stranger', id: 'shop', member: 'worker-1', topics: ['orders'], list: 'notes' },
+  {
+    who: "the members' default ID",
+    id: 'rdkafka',
+    member: 'rdkafka',
+    topics: ['orders'],
+    list: 'notes',
+  },
+  {
+    who: "the members' own ID",
+    id: 'worker-1',
+    member: 'worker-1',
+    topics: ['orders'],
+    list: 'causes',
+  },
+  {
+    who: 'a subscriber',
+    id: 'rdkafka',
+    member: 'rdkafka',
+    topics: ['orders', 'order'],
+    list: 'causes',
+  },
+] as const)("a typo by $who is among a group's $list", ({ id, member, topics, list }) => {
+  const timelines = withTimeline(
+    [refusal('UNKNOWN_TOPIC_OR_PARTITION', { api: 'Metadata', topic: 'order', clientId: id })],
+    [connection(id), worker([], { id: 2, clientId: member }, [...topics])],
+  )
+  const diagnosis = diagnose(facts({ asked: 'billing', ...timelines }))
+  expect(diagnosis[list].map(({ text }) => text).join()).toContain('is asking for topic order,')
+})
+
+test.each([
+  ['an assign() client', true, ['rewound']],
+  ["an admin client with a reader's client ID", false, []],
+])('three rewinds by %s, in a group that has emptied', (_, isReader, kinds) => {
+  const commits = (offset: number, ...times: number[]) =>
+    activity(
+      'commit',
+      'billing',
+      ...times.map((at): [number, number, number] => [at, offset, offset]),
+    )
+  const reads = [activity('resume', 'billing', [30, 40, 40]), activity('fetch', '', [30, 40, 100])]
+  const connections = [
+    connection('rdkafka', { activities: [commits(40, 15, 9, 3), ...(isReader ? reads : [])] }),
+    connection('rdkafka', {
+      id: 2,
+      activities: [commits(100, 18, 12, 6), ...(isReader ? [] : reads)],
+    }),
+  ]
+  const causes = findCauses(facts({ groups: [group(empty)], ...withTimeline([], connections) }))
+  expect(causes.flatMap(({ kind }) => (kind === 'rewound' ? kind : []))).toEqual(kinds)
+})
+
+test.each<[string, object[], string, RegExp]>([
+  [
+    'skips to the end',
+    [activity('fetch', '', [89, 100, 100])],
+    'offset-out-of-range',
+    /continued at offset 100/,
+  ],
+  ['stops', [], 'offset-out-of-range', /hasn't fetched from the partition since/],
+  [
+    'goes on at the start, and hangs',
+    [activity('fetch', '', [89, 41, 100])],
+    'stuck',
+    /hasn't committed/,
+  ],
+])("a consumer whose commit is one offset before the log's start %s", (_, fetches, kind, says) => {
+  const error = { api: 'Fetch', clientId: 'worker-1', count: 1, firstAt: now - 90_000, ...ago(90) }
+  const given = {
+    asked: 'billing',
+    groups: [group({ partition: { ...behind, start: 41n, lag: 59n, read: 0, trend: 'growing' } })],
+    ...withTimeline(
+      [refusal('OFFSET_OUT_OF_RANGE', error)],
+      [worker([activity('resume', 'billing', [91, 40, 40]), ...fetches])],
+    ),
+  }
+  expect(findCauses(facts(given)).map((cause) => cause.kind)).toEqual([kind])
+  expect(describeAll(given)).toMatch(says)
+  expect(describeAll(given)).not.toMatch(/deleted/)
 })
 
 test('the warning about a reset only predicts a replay for an offset that moves back', () => {
