@@ -377,6 +377,22 @@ for (const [what, deletedEnd, given, outcome] of [
 }
 
 redriveTest(
+  'a redrive that meets a deletion says if it was also interrupted',
+  async ({ kafka, run }) => {
+    await kafka.write('dlt', [letter('a')])
+    expect(await run()).toEqual({ sent: 1 })
+    await kafka.write('dlt', [letter('b'), letter('c')])
+    const stop = new AbortController()
+    kafka.before('Fetch', () => kafka.truncate('dlt', 2n))
+    kafka.before('Produce', () => stop.abort())
+    expect(await run({ signal: stop.signal })).toEqual({
+      sent: 1,
+      error: `interrupted, and ${deletedUnread('1 unsent dead letter was').error}`,
+    })
+  },
+)
+
+redriveTest(
   "a journal that expires, is blocked or can't be parsed stops the run",
   async ({ kafka, run }) => {
     await kafka.write('dlt', [letter('a')])

@@ -139,8 +139,10 @@ class Redrive {
         (letters) => this.#handle(letters),
         (part) => deleted.push(part),
       )
-      const error = this.#describeLoss(deleted)
-      return { summary, error, isPermanent: error !== null }
+      const loss = this.#describeLoss(deleted)
+      if (loss !== null && this.#isStopped)
+        return { summary, error: `interrupted, and ${loss}`, isPermanent: false }
+      return { summary, error: loss, isPermanent: loss !== null }
     } catch (error) {
       if (isFenced(error)) {
         const cause = `another redrive of ${this.#request.topic} has taken over`
@@ -164,7 +166,10 @@ class Redrive {
     }
   }
 
-  /** A preview only shows what is left, and `sendBack` reports the chosen letters that are gone. */
+  /**
+   * Describes the unsent letters that were deleted during the run, or returns null. A dry run sends
+   * nothing, so it can't lose any. If letters were chosen, `sendBack` reports the missing ones.
+   */
   #describeLoss(deleted: readonly PartitionRange[]): string | null {
     const { topic, isDryRun, records } = this.#request
     if (isDryRun || records !== undefined) return null
