@@ -24,6 +24,7 @@ import type { Context } from '../run/context.ts'
 import { commandName } from '../run/machine.ts'
 import { brokersNamed } from './ids.ts'
 import { describeStart, introduction } from './introduction.ts'
+import { formatLocalCommand } from './local-command.ts'
 import { offerMoreBrokers, sizeNewCluster } from './needed-brokers.ts'
 
 export interface StartOptions {
@@ -125,7 +126,12 @@ export async function startAndAnnounce(
   const warn = (message: string) => machine.stderr.write(`jackdaw: ${message}\n`)
   const mayIgnoreOverrides =
     override.length > 0 &&
-    (await import('./running-overrides.ts')).checkOverrides(context, override, { all, ids })
+    (await import('../../cluster/running-overrides.ts')).checkOverrides(
+      context,
+      override,
+      { all, ids },
+      (words) => formatLocalCommand(context, words),
+    )
   const before = new Set<number>()
   for (const { id, state } of statusOf(host, home)) {
     if (state === 'running' || state === 'paused') before.add(id)

@@ -2,7 +2,7 @@
  * What a broker runs with: its file, and its overrides. Every start records those in a run file,
  * which the broker reads. A lasting home's end when it stops, and a temporary cluster's stay.
  */
-import { ownConfigs, withDefaults } from '../../broker/configs/jackdaw-configs.ts'
+import { withDefaults } from '../../broker/configs/jackdaw-configs.ts'
 import {
   loginFileOverride,
   type OverridesRecord,
@@ -18,7 +18,7 @@ import { type BrokerProcess, type ClusterHost, runningProcess } from '../brokers
 import { type Home, statusFilePath } from '../home.ts'
 import { readWritten, type Settings } from './file.ts'
 
-export { loginFileOverride, ownConfigs, parseOverrides }
+export { loginFileOverride, parseOverrides }
 
 /** As name=value. The last one of a name counts. */
 export type Overrides = readonly string[]

@@ -28,16 +28,27 @@ test('start refuses values that a running broker lacks, and prints none', async 
 })
 
 test('start accepts the values that the brokers have, also beside an added one', async () => {
-  const { run, home } = openHome()
+  const { run, sh, home } = openHome()
   const given = [
     'listeners=PLAINTEXT://127.0.0.1:0',
     `log.dirs=${home}/data/own`,
     'delete.topic.enable=true',
+    'allow.everyone.if.no.acl.found=true',
+    'own.word=abc',
   ]
   await run(`${start(...given)} --no-registry; jackdaw broker add`)
   await run(start(...given.toReversed()))
   await run(start('delete.topic.enable=TRUE', 'log.retention.hours=168', 'node.id=1'))
-  await run('jackdaw stop 2; jackdaw start 2 --override broker.rack=b')
+  await run(start('jackdaw.end.sessions=true', 'allow.everyone.if.no.acl.found=TRUE'))
+  expect((await sh(start('jackdaw.end.sessions=false', 'own.word=ABC'))).stderr).toContain(
+    "can't change jackdaw.end.sessions and own.word on the running brokers 1 and 2",
+  )
+  await run('jackdaw broker add')
+  expect((await sh('jackdaw start 2 3 --override broker.rack=b')).stderr).toContain(
+    "can't change broker.rack on the running brokers 2 and 3",
+  )
+  const own = asOverrides(['broker.rack=b', 'jackdaw.end.sessions=false'])
+  await run(`jackdaw stop 2; jackdaw start 2 ${own}; jackdaw start 2 ${own}`)
 })
 
 test("start accepts a temporary cluster's overrides again", async () => {
