@@ -22,6 +22,7 @@ import { KafkaError } from '../../protocol/errors.ts'
 import { ensureWritable } from '../messages/produce.ts'
 import { findMissingKey, refuseMissingKey } from '../messages/required-keys.ts'
 import { resendMessages } from '../messages/resend.ts'
+import { ResentTombstones } from '../messages/resent-tombstones.ts'
 import { ensureNotTruncated, pinOffset, type ShownOffset } from '../shown-offsets.ts'
 
 /** The number of records that are read, sent and forgotten at once. */
@@ -88,14 +89,20 @@ export async function sendGivenUp(
     throw new KafkaError('INVALID_REQUEST', sameTopicText(to))
   }
   await ensureWritable(cluster, { topic: to })
+  const shared = new ResentTombstones(to)
   // Each portion is checked before it's sent, but by then the earlier ones have been.
-  const keyProblem = await findMissingKey(cluster, portionsOf(ranges), to)
+  const keyProblem = await findMissingKey(cluster, portionsOf(ranges), to, shared.note.bind(shared))
   if (keyProblem !== null) throw refuseMissingKey(keyProblem)
+  await shared.lookUp(cluster)
   const problems = new Set(missing)
   let [sentCount, goneCount, leftCount] = [0, 0, countOf(ranges)]
   try {
     for (const { topic, records } of portionsOf(ranges)) {
-      const result = await resendMessages(cluster, { topic, records, to: { topic: to } })
+      const result = await resendMessages(
+        cluster,
+        { topic, records, to: { topic: to } },
+        { shared },
+      )
       sentCount += result.sent.reduce((sum, { count }) => sum + count, 0)
       for (const text of [...result.problems, result.error ?? []].flat()) problems.add(text)
       // The result does not say which records got no answer. A copy too many is the smaller harm.
@@ -112,7 +119,12 @@ export async function sendGivenUp(
     if (!(error instanceof KafkaError) || sentCount === 0) throw error
     problems.add(error.message)
   }
-  return { sentCount, goneCount, leftCount, problems: [...problems] }
+  return {
+    sentCount,
+    goneCount,
+    leftCount,
+    problems: [...problems, ...(await shared.listProblems())],
+  }
 }
 
 /** Removes records from the list of given-up ones. They stay in their topic. */

@@ -16,22 +16,29 @@ interface Portion {
   readonly records: Positions
 }
 
-/** A sentence that names a record which `target` would refuse for its missing key, or null. */
+/**
+ * A sentence that names a record which `target` would refuse for its missing key, or null. Unless
+ * it finds one, `onRecord` gets every committed record.
+ */
 export async function findMissingKey(
   cluster: Cluster,
   portions: Iterable<Portion>,
   target: string,
+  onRecord?: (topic: string, match: Match) => void,
 ): Promise<string | null> {
+  let needsKeys: boolean | undefined
   for (const { topic, topicId, records } of portions) {
     const uncommitted = new UncommittedRecords(cluster, { topic, topicId })
     let keyless: Match | undefined
     const check = async (matches: readonly Match[]) => {
-      keyless = (await uncommitted.leaveOut(matches.filter(({ keyStart }) => keyStart < 0)))[0]
-      return keyless === undefined
+      const committed = await uncommitted.leaveOut(matches)
+      for (const match of committed) onRecord?.(topic, match)
+      keyless ??= committed.find(({ keyStart }) => keyStart < 0)
+      if (keyless !== undefined) needsKeys ??= await isKnownToCompact(cluster, target)
+      return !needsKeys
     }
     await readRecords(cluster, topic, records, check, topicId)
-    if (keyless === undefined) continue
-    if (!(await isKnownToCompact(cluster, target))) return null
+    if (keyless === undefined || !needsKeys) continue
     return `Record ${keyless.partition}:${keyless.offset} of ${topic} has no key, which the compacted topic ${target} requires.`
   }
   return null

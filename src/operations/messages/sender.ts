@@ -1,5 +1,5 @@
 /** Writes matching records again without changes. In their own topic, they keep their partitions. */
-import { capitalize, plural } from '../../base/format.ts'
+import { plural } from '../../base/format.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { findKeyPartition } from '../../client/producer/key-partition.ts'
 import type { DeliveryFailure } from '../../client/producer/settings.ts'
@@ -10,7 +10,7 @@ import type { Positions, ResendResult } from '../../inspect/messages/types.ts'
 import { spanWidth } from '../../protocol/batch/spans.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import { ensureWritable } from './produce.ts'
-import { routeTombstone, type TombstoneRoute } from './tombstone.ts'
+import type { ResentTombstones } from './resent-tombstones.ts'
 
 /** The number of records that the producer gets at once. */
 const recordsMax = 4096
@@ -20,8 +20,10 @@ const unsentBytesMax = 16 * 1024 * 1024
 type SenderOptions = {
   /** The topic that the records come from. */
   readonly source: string
-  /** Whether there is only one record. If it's a tombstone, its key is looked up. */
+  /** Whether there is only one record. */
   readonly isSingle: boolean
+  /** By target. */
+  readonly tombstones: ReadonlyMap<string, ResentTombstones>
   /** The target of a record. Null if the record does not name a topic. */
   readonly topicOf: (match: Match) => string | null
   readonly isDryRun: boolean
@@ -45,8 +47,6 @@ export class RecordSender {
   #withoutTarget = 0
   /** The records of a dry run that stay in another partition than their key's, with an example. */
   #unmoved: { count: number; readonly kept: number; readonly chosen: number } | null = null
-  #route: TombstoneRoute | null = null
-  #lastPartition: number | null = null
 
   constructor(cluster: Cluster, options: SenderOptions) {
     this.#cluster = cluster
@@ -54,7 +54,7 @@ export class RecordSender {
     this.#producer = new Producer(cluster, {
       ...producerOptions,
       onDelivered: ({ topic, partition, ranges }) => {
-        this.#lastPartition = partition
+        options.tombstones.get(topic)?.delivered.add(partition)
         for (const { first, count } of ranges) {
           for (let number = first; number < first + count; number++) this.#unsettled.delete(number)
           this.#add(topic, count)
@@ -92,9 +92,6 @@ export class RecordSender {
   /** Resolves when each record was written or has failed. */
   async close(): Promise<void> {
     await this.#producer.close()
-    if (this.#route === null || this.#lastPartition === null) return
-    const { problem } = await this.#route.report(this.#lastPartition)
-    if (problem !== null) this.problems.push(`${capitalize(problem)}.`)
   }
 
   /**
@@ -121,14 +118,15 @@ export class RecordSender {
       this.#withoutTarget += matches.length
       return
     }
-    const isKept = name === this.#options.source
+    const { source, tombstones } = this.#options
+    const isKept = name === source
     if (this.#options.isDryRun) {
       if (isKept) this.#noteUnmoved(matches, topic.partitionCount)
       return this.#add(name!, matches.length)
     }
-    const partitions = isKept
-      ? Int32Array.from(matches, ({ partition }) => partition)
-      : await this.#routeSingle(matches[0]!, name!)
+    const partitions = Int32Array.from(matches, (match) =>
+      isKept ? match.partition : (tombstones.get(name!)?.route(source, match, topic) ?? -1),
+    )
     const first = this.#producer.recordCount
     for (const [index, { partition, offset }] of matches.entries()) {
       this.#unsettled.set(first + index, { partition, offset })
@@ -144,18 +142,6 @@ export class RecordSender {
       this.#unmoved ??= { count: 0, kept, chosen }
       this.#unmoved.count++
     }
-  }
-
-  /** Null leaves the choice to the partitioner. */
-  async #routeSingle(match: Match, topic: string): Promise<Int32Array | null> {
-    const { bytes, keyStart, keyEnd, valueStart } = match
-    if (!this.#options.isSingle || keyStart < 0 || valueStart >= 0) return null
-    const target = await ensureWritable(this.#cluster, { topic })
-    const key = bytes.subarray(keyStart, keyEnd)
-    this.#route = await routeTombstone(this.#cluster, { ...target, key })
-    // The lookup may have taken seconds.
-    if (this.#route !== null) await ensureWritable(this.#cluster, target)
-    return Int32Array.of(this.#route?.partition ?? -1)
   }
 
   async #openTopic(name: string): Promise<ProducerTopic | null> {

@@ -136,6 +136,26 @@ describe.skipIf(!hasBrowser || which('kcat') === null)(
       expect(await list('target')).toBe('5:-1 5:3')
     })
 
+    test("several tombstones reach their keys, from the page or a share group's archive", async () => {
+      await run('for key in u1 u4; do jackdaw produce several -k $key --no-value -p 0; done')
+      await create('keyed')
+      for (const key of ['u1', 'u4']) await kcat('keyed', `${key}:old`)
+      const places = (await list('keyed')).split(' ')
+      await ui.open('/topics/several')
+      for (const index of [0, 1]) await boxes('several').nth(index).check()
+      await page.getByRole('button', { name: /^Resend/ }).click()
+      await dialog().getByLabel('Target topic').fill('keyed')
+      await click('Send')
+      await dialog().getByText('2 records sent to keyed').waitFor()
+      const tombstones = places.map((place) => place.replace(':3', ':-1'))
+      expect(await list('keyed')).toBe([...places, ...tombstones].sort().join(' '))
+
+      await run(`share-groups --reset-offsets --group work --topic several --to-earliest --execute &&
+        console-share-consumer --topic several --group work --reject --max-messages 2 &&
+        jackdaw share-groups archived work --send-to keyed`)
+      expect(await list('keyed')).toBe([...places, ...tombstones, ...tombstones].sort().join(' '))
+    })
+
     test('both forms refuse a target that has been recreated', async () => {
       const recreate = () => run('jackdaw topics delete anew && jackdaw topics create anew')
       await run('jackdaw topics create anew && jackdaw produce source v')
