@@ -106,7 +106,8 @@ export interface RuleRequest {
 export function rulesFor(request: RuleRequest, users: readonly string[]): Rule[] {
   const { purpose, name, group, type, operation } = request
   const user = request.principal.trim()
-  const principal = user.includes(':') && !users.includes(user) ? user : `User:${user}`
+  const isWhole = user.includes(':') && !users.includes(user)
+  const principal = isWhole ? user.replace(/\s*:\s*/, ':') : `User:${user}`
   const on = (type: AclResourceType, given: string, ...operations: Operation[]): Rule[] => {
     const text = type === 'CLUSTER' ? clusterResource : given.trim()
     const isPrefix = text !== wildcard && text.endsWith(wildcard)
@@ -129,8 +130,23 @@ export function rulesFor(request: RuleRequest, users: readonly string[]): Rule[]
   return user === '' || rules.some((each) => each.name === '') ? [] : rules
 }
 
-/** The parts of a form that match nothing, although a broker would store their ACLs. */
-export function listWarnings({ host }: RuleRequest, rules: readonly Rule[]): string[] {
+/**
+ * Warns of a principal, name or host that probably won't match what the user means. A broker stores
+ * such an ACL without an error. `users` are the names that are known to exist.
+ */
+export function listWarnings(
+  { host }: RuleRequest,
+  rules: readonly Rule[],
+  users: readonly string[] = [],
+): string[] {
+  const userName = /^User:(.*)/s.exec(rules[0]?.principal ?? '')?.[1] ?? wildcard
+  // A certificate's distinguished name has commas and blanks, but also "=".
+  const isList = /[,\s]/.test(userName) && !userName.includes('=')
+  const isPattern = userName !== wildcard && userName.includes(wildcard)
+  const starred = rules.find(
+    ({ type, name, isPrefix }) =>
+      type !== 'TOPIC' && (isPrefix || name !== wildcard) && name.includes(wildcard),
+  )
   const user = rules.find(({ principal }) => /^user:/i.test(principal) && !/^User:/.test(principal))
   const topic = rules.find(
     ({ type, name, isPrefix }) =>
@@ -139,8 +155,13 @@ export function listWarnings({ host }: RuleRequest, rules: readonly Rule[]): str
   return [
     user &&
       `${user.principal} matches no user, because a principal's type is case-sensitive. Use ${user.principal.replace(/^user/i, 'User')} instead.`,
+    (isList || isPattern) &&
+      !users.includes(userName) &&
+      `A user's name is matched exactly, so this only applies to a user named "${userName}". Enter one name, or * for all users.`,
+    starred &&
+      `The * in "${starred.name}" only matches a * in the ${wordsOf(starred.type)}'s name. Enter one name, or a prefix that ends in *.`,
     topic &&
       `"${topic.name}" matches no topic, because topic names only have ASCII letters, digits, ".", "_" and "-". Enter one name, or a prefix that ends in *.`,
     findHostWarning(host.trim()),
-  ].flatMap((warning) => warning ?? [])
+  ].flatMap((warning) => warning || [])
 }

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import {
   aclOf,
+  listWarnings,
   type RuleRequest,
   ruleOf,
   rulesFor,
@@ -46,6 +47,7 @@ test.each<[string, Partial<RuleRequest>, string[]]>([
     { principal: 'team:ci', purpose: 'deny' },
     ['User:team:ci may not read topic orders.'],
   ],
+  ['blanks around the colon', { principal: 'User : bob' }, ['User:bob may read topic orders.']],
   ['no user', { principal: ' ' }, []],
   ['no topic', { name: '' }, []],
   ['a consumer without a group', { purpose: 'consume' }, []],
@@ -60,4 +62,27 @@ test("a rule has the numbers of Kafka's protocol, and comes back from them", () 
     ...{ resourceType: 3, resourceName: 'b', patternType: 4 },
   })
   expect(ruleOf(aclOf(rule!))).toEqual(rule)
+})
+
+const exact = /^A user's name is matched exactly/
+
+test.each<[Partial<RuleRequest>, RegExp | null]>([
+  [{ principal: 'alice, bob' }, exact],
+  [{ principal: 'User:alice bob' }, exact],
+  [{ principal: 'al*' }, exact],
+  [{ principal: 'User:CN=*,OU=ops' }, exact],
+  [{ type: 'GROUP', name: 'eu-*-tills' }, /^The \* in "eu-\*-tills" only matches a \*/],
+  [{ type: 'TRANSACTIONAL_ID', name: '*pay*' }, /^The \* in "\*pay"/],
+  [{ purpose: 'consume', group: '*-tills' }, /in the group's name/],
+  [{ principal: '*', type: 'GROUP', name: '*' }, null],
+  [{ principal: 'User:*', type: 'GROUP', name: 'eu-*' }, null],
+  [{ principal: 'night shift' }, null],
+  [{ principal: 'User:CN=gwen,OU=Night Shift' }, null],
+  [{ principal: 'User:arn:aws:iam::123456789012:role/shop' }, null],
+  [{ principal: 'Group:ops' }, null],
+  [{ type: 'GROUP', name: 'a, b' }, null],
+])('the form warns about %j with %s', (given, warning) => {
+  const [request, users] = [{ ...form, ...given }, ['night shift']]
+  const warnings = listWarnings(request, rulesFor(request, users), users)
+  expect(warnings).toEqual(warning === null ? [] : [expect.stringMatching(warning)])
 })

@@ -252,7 +252,7 @@ export function AddRules({ users, onClose }: Adding) {
         value={request.host}
         onInput={(host) => change({ host })}
       />
-      {listWarnings(request, rules).map((warning) => (
+      {listWarnings(request, rules, users).map((warning) => (
         <p key={warning} class="warning">
           Warning: {plain(warning)}
         </p>
