@@ -1,26 +1,13 @@
-/**
- * Explains a search that matches no record, or every record. The search skips most batches by their
- * bytes, so this tests a sample of the records again, one comparison at a time.
- */
-import { plural } from '../../../base/format.ts'
+/** Explains a search without a match, and suggests the command to try next. */
 import type { Cluster } from '../../../client/cluster.ts'
-import {
-  type Filter,
-  type FilterOption,
-  FilterTally,
-} from '../../../inspect/messages/filter-tally.ts'
-import { PatternGuard } from '../../../inspect/messages/pattern-guard.ts'
-import { recordOf } from '../../../inspect/messages/scan.ts'
-import { type MatchEvents, searchMatches } from '../../../inspect/messages/search.ts'
-import type { MessageFilter, MessageQuery } from '../../../inspect/messages/types.ts'
-import type { RecordDecoder, RecordView } from '../../../record-json/record-view.ts'
-import { type Given as ConditionContext, parseWhere } from '../../../record-json/where.ts'
-import { ConditionError } from '../../../record-json/where-syntax.ts'
+import { type Sampling, sampleNoMatch } from '../../../inspect/messages/explain-matches.ts'
+import type { FilterOption } from '../../../inspect/messages/filter-tally.ts'
+import type { MessageQuery } from '../../../inspect/messages/types.ts'
 import { type Advice, formatFilters, repeatOptions } from '../../formatters/advice.ts'
 
-const sampledRecords = 1000
+export { explainAllMatch } from '../../../inspect/messages/explain-matches.ts'
 
-interface Given {
+interface Given extends Sampling {
   /** The options of the command line, by their names in camel case. */
   readonly options: {
     readonly [name in
@@ -32,52 +19,18 @@ interface Given {
       | 'keyMessage'
       | 'registry']?: string | undefined
   }
-  readonly decoder: RecordDecoder
-  readonly signal: AbortSignal
-}
-
-type Context = Omit<ConditionContext, 'name'>
-
-/** A sample has records that the search didn't test, so an incomparable one is no match. */
-function toFilter(text: string, context: Context): Filter {
-  const test = parseWhere(text, { ...context, name: '--where' })
-  return { option: 'where', values: [text], test: (record) => test(record, 'thousands') === true }
-}
-
-/** The condition that a search text such as `status=500` may stand for, if it's a valid one. */
-function listMeantFilters(text: string | undefined, context: Context): Filter[] {
-  if (text === undefined || !/[=<>~]/.test(text)) return []
-  try {
-    return [toFilter(text.replace(/^(\$?\.)?/, '$$.'), context)]
-  } catch (error) {
-    if (error instanceof ConditionError) return []
-    throw error
-  }
 }
 
 /** Null if the conditions aren't the reason. */
 export async function explainNoMatch(
   cluster: Cluster,
-  { filter = {}, ...query }: MessageQuery,
-  { options, decoder, signal }: Given,
+  query: MessageQuery,
+  { options, ...sampling }: Given,
 ): Promise<Advice | null> {
-  const { topic, partitions, since, until } = query
-  const { guard, context, filters, tally } = createTally(cluster, filter)
-  const meant = listMeantFilters(filter.text, context)
-  const isMeant = (record: RecordView) => meant.some(({ test }) => test(record))
-  let isMeantFound = false
-  const onMatches: MatchEvents['onMatches'] = async (matches) => {
-    for (const match of matches) {
-      const record = await decoder.decode(recordOf(topic, match))
-      if (await guard.test(tally.accepts, record, signal)) {
-        isMeantFound ||= (await guard.test(isMeant, record, signal)) === true
-      }
-    }
-  }
-  const limit = filters.length + meant.length === 0 ? 1 : sampledRecords
-  const sample = { ...query, from: 'newest', limit, allowsUnorderedTimes: true } as const
-  const { why, progress } = await searchMatches(cluster, sample, { onMatches, signal })
-  if (why === 'stopped') return null
+  const { topic, partitions, since, until, filter = {} } = query
+  const sample = await sampleNoMatch(cluster, query, sampling)
+  if (sample === null) return null
+  const { isEmpty, isMeantFound, filters, reasons, corrected } = sample
 
   const repeat = (given: Record<string, string | undefined>) =>
     repeatOptions(
@@ -105,7 +58,7 @@ export async function explainNoMatch(
   const buildSearch = (conditions: readonly FilterOption[], times: readonly string[]) =>
     buildFind([...repeat({ key: filter.key }), ...formatFilters(conditions), ...times], filter.text)
 
-  if (progress.found === 0) {
+  if (isEmpty) {
     const empty = `${topic} has no records${partitions ? ` in partition ${partitions.join(', ')}` : ''}`
     if (since === undefined && until === undefined) return { reasons: [empty] }
     return {
@@ -114,51 +67,18 @@ export async function explainNoMatch(
     }
   }
   if (isMeantFound) {
-    const flags = [...repeat({ key: filter.key }), ...formatFilters([...filters, ...meant])]
+    const flags = [...repeat({ key: filter.key }), ...formatFilters(corrected!)]
     return {
-      reasons: [`no record contains the text "${filter.text}", but some meet it as a condition`],
+      reasons,
       next: { purpose: 'To search with that', words: buildFind([...flags, ...period]) },
     }
   }
-  const diagnosis = tally.diagnose()
-  if (diagnosis === null) return null
-  const records = `${why === 'limit' ? 'the newest ' : ''}${plural(tally.tested, 'record')}`
-  const [first, ...others] = diagnosis.reasons
+  if (reasons.length === 0) return null
   return {
-    reasons: [`checked each condition on ${records}, and ${first}`, ...others],
+    reasons,
     next:
-      diagnosis.corrected === null
+      corrected === null
         ? { purpose: 'To see the newest records', words: buildFind([...period, '--limit', '5']) }
-        : { purpose: 'To search with that', words: buildSearch(diagnosis.corrected, period) },
+        : { purpose: 'To search with that', words: buildSearch(corrected, period) },
   }
-}
-
-/**
- * Names the comparisons that make no difference to a sample of the records. Null if each of them
- * does.
- */
-export async function explainAllMatch(
-  cluster: Cluster,
-  { filter = {}, ...query }: MessageQuery,
-  { decoder, signal }: Omit<Given, 'options'>,
-): Promise<Advice | null> {
-  const { guard, tally } = createTally(cluster, filter)
-  const onMatches: MatchEvents['onMatches'] = async (matches) => {
-    for (const match of matches) {
-      await guard.test(tally.accepts, await decoder.decode(recordOf(query.topic, match)), signal)
-    }
-  }
-  const sample = { ...query, limit: sampledRecords, allowsUnorderedTimes: true }
-  const { why } = await searchMatches(cluster, sample, { onMatches, signal })
-  const reason = why === 'stopped' ? null : tally.describeIneffective()
-  if (reason === null) return null
-  return { reasons: [`checked each condition on ${plural(tally.tested, 'record')}, and ${reason}`] }
-}
-
-function createTally(cluster: Cluster, { where = [] }: MessageFilter) {
-  const { clock } = cluster.settings.host
-  const guard = new PatternGuard(clock)
-  const context = { now: clock.now(), guardPattern: guard.guardPattern }
-  const filters = where.map((text) => toFilter(text, context))
-  return { guard, context, filters, tally: new FilterTally(filters, context) }
 }
