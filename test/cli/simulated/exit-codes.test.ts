@@ -31,7 +31,7 @@ const readEarlier = `quiet jackdaw produce t a; quiet ${commands['consume with a
 const withSchema = `write v.avsc '{"type":"record","name":"V","fields":[{"name":"n","type":"int"}]}';
   quiet feed '{"n":1}\\n' | jackdaw produce t --schema v.avsc`
 const throughProfile = {
-  before: 'quiet jackdaw clusters add staging 127.0.0.1:19091; SCHEMA_REGISTRY_URL=',
+  before: `write jackdaw/clusters.json '{"staging":{"bootstrap.servers":"127.0.0.1:19091"}}'; SCHEMA_REGISTRY_URL=`,
   with: '--cluster staging',
 }
 

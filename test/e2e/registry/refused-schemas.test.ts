@@ -46,6 +46,11 @@ test('export does the same if the registry of SCHEMA_REGISTRY_URL answers 401', 
   })
 })
 
+test('export through a profile succeeds without the schemas, if _schemas is hidden', async () => {
+  const line = `jackdaw clusters add hiding ${address} > /dev/null; jackdaw export --cluster hiding`
+  expect(await user.sh(line)).toMatchObject({ code: 0, stdout: expect.stringContaining('orders:') })
+})
+
 test("apply --plan doesn't take a schema for new", async () => {
   const file = `echo '"int"' > n.avsc; echo '{topics: {orders: {schema: n.avsc}}}' > t.yaml`
   const planned = await user.sh(`${file}; jackdaw apply t.yaml --plan -b ${address}`)

@@ -1855,7 +1855,7 @@ test.each([
     [connection(id), worker([], { id: 2, clientId: member }, [...topics])],
   )
   const diagnosis = diagnose(facts({ asked: 'billing', ...timelines }))
-  expect(diagnosis[list].map(({ text }) => text).join()).toContain('is asking for topic order,')
+  expect(diagnosis[list].map(({ text }) => text).join()).toContain("order, which doesn't exist")
 })
 
 test.each([
