@@ -24,6 +24,7 @@ import type {
   TopicView,
 } from '../inspect/types.ts'
 import type { ProducedMessage } from '../operations/messages/produce.ts'
+import type { CompatibilityLevel } from '../schemas/compatibility.ts'
 
 /** `locked`: the cluster is not the local one, and nobody has allowed changes yet. */
 export type Access = 'full' | 'locked' | 'read-only'
@@ -136,6 +137,8 @@ export interface ChangeSettingInput extends ShownTopic {
   readonly name: string
   /** Null gives the topic the broker's default again. */
   readonly value: string | null
+  /** The value that the dialog has shown. A script has seen none. */
+  readonly shownValue?: string | null
 }
 
 /** The beginning of a record, for a list. A topic may have thousands of new ones in a second. */
@@ -247,6 +250,8 @@ export interface Written {
   /** Present if the text is JSON to encode with the topic's subject. */
   readonly schema?: {
     readonly message?: string | undefined
+    /** From the `PartSchema` that the form has shown. A script has seen none. */
+    readonly guid?: string | undefined
     /** From `FullRecord.schemaOrigins`. A copy keeps its version instead of taking the latest. */
     readonly origin?: string | undefined
     /** A copy's text before any edit. With `origin`, it gives the original bytes. */
@@ -257,6 +262,8 @@ export interface Written {
 /** The latest version of the subject for a topic's keys or values. */
 export interface PartSchema {
   readonly title: string
+  /** A recreated subject repeats the version numbers, and a new registry the IDs. */
+  readonly guid: string
   /** One for each Protobuf message, and one for other schemas. */
   readonly examples: readonly { readonly message?: string | undefined; readonly text: string }[]
 }
@@ -269,6 +276,8 @@ export interface PartFault {
   /** Such as `items[3].price`. */
   readonly path: string | null
   readonly text: string
+  /** Set if the form has shown another version. */
+  readonly latest?: PartSchema
 }
 
 export type Produced = ProducedMessage | { readonly faults: readonly PartFault[] }
@@ -302,6 +311,13 @@ export interface SubjectView {
 }
 
 export type ShownSubject = Pick<SubjectView, 'subject' | 'versions' | 'latestId'>
+
+export interface CompatibilityInput {
+  readonly subject: string
+  readonly level: CompatibilityLevel
+  /** The level that the dialog has shown. A script has seen none. */
+  readonly shownLevel?: string
+}
 
 /** The call `subjects` answers with the names, and `summaries` with more about some of them. */
 export interface SubjectsInput {

@@ -17,7 +17,6 @@ import type { GivenUpChoice, SendGivenUpRequest } from '../operations/groups/giv
 import type { GroupPreview } from '../operations/groups/removal.ts'
 import type { ResetPreview, ResetRequest } from '../operations/groups/reset.ts'
 import type { MorePartitions, RecordsPreview, RecordsRequest } from '../operations/removal.ts'
-import type { CompatibilityLevel } from '../schemas/compatibility.ts'
 import type * as api from './api.ts'
 
 interface Read<Input, Value> {
@@ -59,6 +58,8 @@ export interface CallTypes {
   changeSetting: Change<api.ChangeSettingInput>
 
   messages: Stream<api.RowsInput, api.MessageUpdate>
+  /** Sentences that may explain a complete search without a match. */
+  explainNoMatch: Read<api.RowsInput, readonly string[]>
   recordLines: Stream<api.SaveInput, string | api.Saved>
   fields: Read<api.FieldsInput, readonly string[]>
   record: Read<api.RecordPlace & api.FormatChoice, api.FullRecord>
@@ -91,7 +92,7 @@ export interface CallTypes {
   trySchema: Read<api.NewSchemaInput, api.Trial>
   registerSchema: Change<api.RegisterInput, { readonly version: number }>
   deleteSubject: Change<api.ShownSubject, readonly number[]>
-  setCompatibility: Change<{ readonly subject: string; readonly level: CompatibilityLevel }>
+  setCompatibility: Change<api.CompatibilityInput>
 
   users: Read<null, readonly UserView[]>
   addUser: Change<api.AddUserInput, api.AddedUser>

@@ -42,9 +42,12 @@ export class GroupFindings {
       notes = [],
     } = answer === null ? {} : selectForGroup(answer, { id: this.#group, topics })
     this.#texts = [...faults, ...causes, ...notes].map(({ text }) => text)
-    this.#expiresAt = clock.monotonic() + chooseLifetimeMs(answer)
+    this.#expiresAt = clock.monotonic() + chooseLifetimeMs(answer, watch.view.isLocal)
     redraw()
-    this.#cancel = clock.schedule(choosePauseMs(answer), () => void this.#diagnose())
+    this.#cancel = clock.schedule(
+      choosePauseMs(answer, watch.view.isLocal),
+      () => void this.#diagnose(),
+    )
   }
 
   close(): void {

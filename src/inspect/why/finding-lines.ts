@@ -36,9 +36,9 @@ export function selectForGroup(
 }
 
 /** How long a group's page waits before it asks again. A remote cluster is asked less often. */
-export const choosePauseMs = (answer: Answer | null | undefined): number =>
-  answer?.limits.length ? 30_000 : 5000
+export const choosePauseMs = (answer: Answer | null | undefined, isLocal: boolean): number =>
+  !isLocal && answer?.limits.length ? 30_000 : 5000
 
 /** How long it shows an answer, whose figures grow old while the next diagnosis is held up. */
-export const chooseLifetimeMs = (answer: Answer | null | undefined): number =>
-  choosePauseMs(answer) + 10_000
+export const chooseLifetimeMs = (answer: Answer | null | undefined, isLocal: boolean): number =>
+  choosePauseMs(answer, isLocal) + 10_000

@@ -115,9 +115,20 @@ export function clusterCalls(options: ClusterCallsOptions) {
     },
     changeSetting: {
       isChange: true,
-      async run({ name, value, ...shown }) {
+      async run({ name, value, shownValue, ...shown }) {
         await findShownTopic(cluster, shown)
         const changed = resource(shown.topic)
+        if (shownValue !== undefined) {
+          const now = orThrow(await describeResource(cluster, changed)).find(
+            (config) => config.name === name,
+          )
+          const isChosen =
+            value === null ? now?.source !== 'DYNAMIC_TOPIC_CONFIG' : now?.value === value
+          if (now !== undefined && now.value !== shownValue && !isChosen) {
+            const text = `${name} of ${shown.topic} became "${now.value}" meanwhile, so nothing was changed`
+            throw new KafkaError('INVALID_REQUEST', text)
+          }
+        }
         const change =
           value === null
             ? ({ operation: 'delete', name } as const)

@@ -5,7 +5,12 @@ import { markBorrowed } from '../../base/borrowed-mark.ts'
 import { UserError } from '../../base/user-error.ts'
 import type { Header } from '../../protocol/batch/headers.ts'
 import { jsonLayout } from '../../record-json/json-layout.ts'
-import { RecordEncoder, RecordError } from '../../registry/client/encode-record.ts'
+import {
+  RecordEncoder,
+  RecordError,
+  type RegisteredSchema,
+  type Target,
+} from '../../registry/client/encode-record.ts'
 import type { Side } from '../../registry/client/frames.ts'
 import { parseOrigin } from '../../registry/client/origin.ts'
 import type { SchemaRegistry } from '../../registry/client/schema-registry.ts'
@@ -27,18 +32,21 @@ export async function readTopicSchemas(
   if (registry === null) return { key: null, value: null }
   const wanted = { key: implied, value: implied }
   const { draft } = await planTargets(registry, topic, wanted, { needsHistory: false })
-  const describe = (side: Side): PartSchema | null => {
-    const { schema } = draft[side]
-    if (schema === undefined) return null
-    const messages = schema.parsed.codec.listMessages?.().slice(0, messagesMax) ?? []
-    const examples = (messages.length === 0 ? [undefined] : messages).map((message) => {
-      const json = createExample(schema.parsed, message)?.json ?? ''
-      const text = /^[[{]/.test(json) ? jsonLayout(json, lineWidth).join('\n') : json
-      return { message, text: json.startsWith('"') ? (JSON.parse(json) as string) : text }
-    })
-    return { title: markBorrowed(schema.title, registry.isBorrowed), examples }
-  }
-  return { key: describe('key'), value: describe('value') }
+  const describe = ({ schema }: Target) => (schema ? describeSchema(schema, registry) : null)
+  return { key: describe(draft.key), value: describe(draft.value) }
+}
+
+function describeSchema(
+  { title, guid, parsed }: RegisteredSchema,
+  registry: SchemaRegistry,
+): PartSchema {
+  const messages = parsed.codec.listMessages?.().slice(0, messagesMax) ?? []
+  const examples = (messages.length === 0 ? [undefined] : messages).map((message) => {
+    const json = createExample(parsed, message)?.json ?? ''
+    const text = /^[[{]/.test(json) ? jsonLayout(json, lineWidth).join('\n') : json
+    return { message, text: json.startsWith('"') ? (JSON.parse(json) as string) : text }
+  })
+  return { title: markBorrowed(title, registry.isBorrowed), guid, examples }
 }
 
 interface Part {
@@ -71,6 +79,10 @@ export async function encodePart(
         ? `The registry has no subject ${subject} that you can read. Clear "Encode with" to write plain text.`
         : `Schema ${origin.id} isn't a version of ${subject}. Register it there, or clear "Encode with" to copy the bytes.`,
     )
+  }
+  if (origin === undefined && schema.guid !== undefined && schema.guid !== version.guid) {
+    const reason = `The schema has changed, and the latest is now ${version.title}. Check the ${side}, and produce it again.`
+    return { fault: { ...refuse(reason).fault, latest: describeSchema(version, registry) } }
   }
   if (text !== schema.originalText && isAmbiguous(text, version.parsed.codec)) {
     const other = text === 'null' ? 'or select "no key" or "no value"' : 'or {"long": 1}'

@@ -68,6 +68,23 @@ export function messageCalls(cluster: Cluster, decoder: RecordDecoder, findRegis
           decoder: chooseDecoder(input),
         }),
     },
+    explainNoMatch: {
+      async run(input, { signal }) {
+        const { sampleNoMatch } = await import('../../inspect/messages/explain-matches.ts')
+        const checksKeys = input.filter?.key !== undefined
+        const sample = await sampleNoMatch(cluster, input, {
+          decoder: chooseDecoder(input),
+          signal,
+          checksKeys,
+        })
+        if (sample?.isEmpty) return ['this range has no records']
+        const binary = 'binary keys only match once you choose their format in the Key menu'
+        // The page has a field for conditions, and no option.
+        const reasons =
+          sample?.reasons.map((reason) => reason.replace('matches --where ', 'matches ')) ?? []
+        return sample?.hasBinaryKey ? [binary, ...reasons] : reasons
+      },
+    },
     recordLines: {
       async run(input, reply) {
         const { sendCsv, sendJsonLines } = await import('./save-records.ts')

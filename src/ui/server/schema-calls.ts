@@ -35,7 +35,7 @@ export function schemaCalls(findRegistry: FindRegistry, advice: string) {
     },
     setCompatibility: {
       isChange: true,
-      run: async ({ subject, level }) => (await schemas('write')).setCompatibility(subject, level),
+      run: async (input) => (await schemas('write')).setCompatibility(input),
     },
     registerSchema: {
       isChange: true,

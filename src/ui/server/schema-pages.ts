@@ -4,6 +4,7 @@ import { terminalText } from '../../base/terminal-text.ts'
 import { UserError } from '../../base/user-error.ts'
 import { isJson } from '../../record-json/json-text.ts'
 import { listChanges, verdictsOn } from '../../registry/client/compare-versions.ts'
+import { parseContent } from '../../registry/client/parse-schema.ts'
 import { checkContent, registerContent } from '../../registry/client/register.ts'
 import {
   RegistryError,
@@ -12,9 +13,10 @@ import {
   type SchemaVersion,
 } from '../../registry/client/schema-registry.ts'
 import { isMissing, linesOf, summarize, summarizeAll } from '../../registry/client/versions.ts'
-import type { CompatibilityLevel } from '../../schemas/compatibility.ts'
+import { SchemaError } from '../../schemas/format.ts'
 import type {
   Comparison,
+  CompatibilityInput,
   NewSchemaInput,
   RegisterInput,
   SchemaInput,
@@ -73,7 +75,7 @@ export class SchemaPages {
     const latest = await this.#latest(subject)
     const content = contentOf(input, latest)
     const faults = await checkContent(this.#registry, subject, content)
-    const comparison = { changes: changesOf(content, latest), verdicts: [] }
+    const comparison = { changes: await this.#listChanges(content, latest), verdicts: [] }
     const trial = { latestId: latest?.id ?? null, faults, same: null, comparison }
     if (faults.length > 0) return trial
     const same = await this.#registry.lookUp(subject, content).catch((error) => {
@@ -81,9 +83,32 @@ export class SchemaPages {
       throw error
     })
     if (same !== null) return { ...trial, same: same.version }
-    const next = { ...content, subject, id: 0, version: (latest?.version ?? 0) + 1 }
-    const verdicts = latest === null ? [] : await verdictsOn(this.#registry, latest, next)
+    if (latest === null) return trial
+    // A deleted version keeps its number, but not every registry lists those.
+    const used = await this.#registry.listVersions(subject, { withDeleted: true }).catch(() => [])
+    const next = { ...content, subject, id: 0, version: Math.max(latest.version, ...used) + 1 }
+    const verdicts = await verdictsOn(this.#registry, latest, next)
     return { ...trial, comparison: { ...comparison, verdicts } }
+  }
+
+  /** A registry stores its own form of a text, so the order of attributes is no change. */
+  async #listChanges(content: SchemaContent, latest: SchemaVersion | null): Promise<string[]> {
+    const { schema, schemaType } = content
+    if (latest?.schemaType !== schemaType) return []
+    if (schemaType !== 'PROTOBUF' && !isJson(schema)) return []
+    // The registry carries the metadata and rules over.
+    const next = { ...latest, ...content }
+    const toCanonical = async (version: SchemaVersion) => ({
+      ...version,
+      schema: (await parseContent(this.#registry, version)).canonical,
+    })
+    try {
+      return changesBetween(await toCanonical(latest), await toCanonical(next))
+    } catch (error) {
+      if (error instanceof SchemaError || error instanceof RegistryError)
+        return changesBetween(latest, next)
+      throw error
+    }
   }
 
   async register(input: RegisterInput): Promise<{ readonly version: number }> {
@@ -112,7 +137,16 @@ export class SchemaPages {
     return this.#registry.deleteSubject(subject)
   }
 
-  setCompatibility(subject: string, level: CompatibilityLevel): Promise<void> {
+  async setCompatibility({ subject, level, shownLevel }: CompatibilityInput): Promise<void> {
+    if (shownLevel !== undefined) {
+      const now = (await summarize(this.#registry, subject))?.compatibility
+      if (now === undefined)
+        throw new UserError(`${subject} was deleted meanwhile, so nothing was changed`)
+      if (now !== shownLevel && now !== level)
+        throw new UserError(
+          `the level of ${subject} became ${now} meanwhile, so nothing was changed`,
+        )
+    }
     return this.#registry.setCompatibility(subject, level)
   }
 
@@ -147,14 +181,6 @@ const contentOf = (
   schemaType: type,
   references: latest?.schemaType === type ? latest.references : [],
 })
-
-function changesOf(content: SchemaContent, latest: SchemaVersion | null): string[] {
-  const { schema, schemaType } = content
-  if (latest?.schemaType !== schemaType) return []
-  if (schemaType !== 'PROTOBUF' && !isJson(schema)) return []
-  // The registry carries the metadata and rules over.
-  return changesBetween(latest, { ...latest, ...content })
-}
 
 /** A new last field gives the line before it a comma, which is no change for the reader. */
 function changesBetween(older: SchemaContent, newer: SchemaContent): string[] {

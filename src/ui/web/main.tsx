@@ -139,7 +139,7 @@ function StartCluster() {
   const { brokers } = cluster.value!
   const isPaused = brokers.length > 0 && brokers.every(({ state }) => state === 'paused')
   const title = isPaused ? 'Resume the cluster' : 'Start the cluster'
-  const start = () => call('startCluster', null).then(() => ({ text: 'The cluster is running.' }))
+  const start = () => call('startCluster', null).then(() => ({ text: 'Started the cluster.' }))
   return (
     <button type="button" class="primary" disabled={isRunning} onClick={() => run(title, start)}>
       {isRunning ? 'Starting …' : title}

@@ -50,9 +50,11 @@ const retryMs = 1000
 const parseUpdate = (text: string): unknown =>
   text.includes('"result":') ? fromWire(text) : JSON.parse(text)
 
-/** Whether two searches find the same records, and only show other fields of them. */
+const noDisplay = { fields: [], keyFormat: undefined, valueFormat: undefined }
+
+/** Whether two searches find the same records, and only show other fields or formats of them. */
 const isSameBut = (one: RowsInput, other: RowsInput): boolean =>
-  toWire({ ...one, fields: [] }) === toWire({ ...other, fields: [] })
+  toWire({ ...one, ...noDisplay }) === toWire({ ...other, ...noDisplay })
 
 /** The live search that continues at this bookmark. */
 const continueAt = ({ next, offline }: Bookmark, query: RowsInput): RowsInput => ({

@@ -494,6 +494,100 @@ describe.skipIf(!hasBrowser)(`confirmations in the web UI${missingBrowser}`, () 
     })
   })
 
+  test('a deny drops the blank after "User:", and a pattern gets a warning', async () => {
+    await ui.open('/access')
+    await button('Add ACLs …').click()
+    await dialog().getByLabel('Permission').selectOption('deny')
+    await dialog()
+      .getByRole('combobox', { name: /^Topic/ })
+      .fill('blanked')
+    await dialog().getByLabel('User', { exact: true }).fill('al*')
+    await shows("A user's name is matched exactly")
+    await dialog().getByLabel('User', { exact: true }).fill('User: bob')
+    await interpose(page, 'addRules', { confirm: click('Add 1 ACL'), change: async () => {} })
+    await until(async () => expect(await ui.post('rules', null)).toContain('"User:bob"'))
+  })
+
+  test.each([
+    ['set', '1000'],
+    ['reset', '604800000'],
+  ])("somebody else's config is only %s at the second click", async (how, expected) => {
+    const topic = `config-${how}`
+    const set = (name: string, value: string) => () =>
+      ui.post('changeSetting', { topic, name, value })
+    const read = async () =>
+      JSON.parse(await ui.post('settings', { topic })).value.find(
+        ({ name }: { name: string }) => name === 'retention.ms',
+      ).value
+    await run(`topics --create --topic ${topic} --config retention.ms=5000`)
+    await ui.open(`/topics/${topic}/settings`)
+    await button('Change retention.ms').click()
+    if (how === 'set') await dialog().getByRole('textbox').fill('1000')
+    else await dialog().getByLabel('Reset to the broker default').check()
+    const confirm = click('Change')
+    await interpose(page, 'changeSetting', { confirm, change: set('retention.ms', '-1') })
+    expect(await read()).toBe('-1')
+    await dialog().getByText('Current value: -1').waitFor()
+    await interpose(page, 'changeSetting', { confirm, change: set('segment.ms', '600000') })
+    expect(await read()).toBe(expected)
+    const repeated = {
+      topic,
+      name: 'retention.ms',
+      value: how === 'set' ? '1000' : null,
+      shownValue: '-1',
+    }
+    expect(await ui.post('changeSetting', repeated)).not.toContain('error')
+  })
+
+  test('Rebalances lists a member that has come and gone between two measurements', async () => {
+    await fill('visited', 1)
+    await commit('visited', 'visited', 0)
+    await ui.open('/groups/visited')
+    await shows('No recent events.')
+    const worker = await connect((await session.status()).brokers[0]!.address!, 'visitor')
+    onTestFinished(() => worker.close())
+    const protocols = [{ name: 'range', metadata: Buffer.alloc(10) }]
+    const request = {
+      groupId: 'visited',
+      protocolType: 'consumer',
+      protocols,
+      sessionTimeoutMs: 60_000,
+    }
+    const ask = (memberId: string) =>
+      worker.call(joinGroup, { ...request, rebalanceTimeoutMs: 60_000, memberId })
+    const { memberId } = await ask((await ask('')).memberId)
+    await worker.call(leaveGroup, { groupId: 'visited', members: [{ memberId }] })
+    await page
+      .getByRole('list', { name: 'Rebalances' })
+      .getByText(/visitor.* left/)
+      .waitFor()
+  })
+
+  test("a local group's findings are renewed soon, although the diagnosis has a limit", async () => {
+    await fill('renewed', 1)
+    await commit('renewed', 'renewed', 0)
+    const tab = await page.context().newPage()
+    onTestFinished(() => tab.close())
+    // The pause for a remote cluster never ends in this tab.
+    await tab.addInitScript(`const repeat = setInterval
+      window.setInterval = (run, ms) => (ms < 30000 ? repeat(run, ms / 10) : 0)`)
+    let count = 0
+    await tab.route('**/why', (route) => {
+      const cause = {
+        text: `Answer ${++count}.`,
+        group: 'renewed',
+        topic: null,
+        evidence: [],
+        candidates: [],
+        command: '',
+      }
+      const value = { faults: [], causes: [cause], notes: [], limits: ['Broker 2 is paused.'] }
+      return route.fulfill({ body: `${JSON.stringify({ value })}\n` })
+    })
+    await tab.goto(new URL('/groups/renewed', page.url()).href)
+    await tab.getByText(/^Answer (?!1\.)/).waitFor({ timeout: hangTimeoutMs })
+  })
+
   describe('subjects', () => {
     const schemaOf = (...fields: string[]) =>
       JSON.stringify({
@@ -530,6 +624,68 @@ describe.skipIf(!hasBrowser)(`confirmations in the web UI${missingBrowser}`, () 
       const change = () => register('racing', 'a', 'theirs')
       await interpose(page, 'registerSchema', { confirm: click('Register'), change })
       expect(await listVersions('racing')).toEqual([1, 2])
+    })
+
+    test("somebody else's level is only replaced at the second click, and a new version is no obstacle", async () => {
+      const subject = 'levelled'
+      await register(subject, 'a')
+      await ui.open(`/schemas/${subject}`)
+      await button('Change compatibility …').click()
+      await dialog().getByRole('combobox').selectOption('NONE')
+      const confirm = click('Change')
+      const change = () => ui.post('setCompatibility', { subject, level: 'FULL' })
+      expect(await interpose(page, 'setCompatibility', { confirm, change })).toContain(
+        'became FULL',
+      )
+      await dialog().getByText('Current level: FULL').waitFor()
+      await interpose(page, 'setCompatibility', {
+        confirm,
+        change: () => register(subject, 'a', 'b'),
+      })
+      expect(await ui.post('summaries', { subjects: [subject] })).toContain('"NONE"')
+    })
+
+    test('a deleted subject gets no level for its namesake to inherit', async () => {
+      const subject = 'inherited'
+      await register(subject, 'a')
+      await ui.open(`/schemas/${subject}`)
+      await button('Change compatibility …').click()
+      await dialog().getByRole('combobox').selectOption('NONE')
+      const change = () => ui.post('deleteSubject', { subject })
+      await interpose(page, 'setCompatibility', { confirm: click('Change'), change })
+      await register(subject, 'a')
+      expect(await ui.post('summaries', { subjects: [subject] })).toContain('"BACKWARD"')
+    })
+
+    test("a new version's preview ignores the order of attributes", async () => {
+      const define = (...names: string[]) => {
+        const fields = names.map((name) => ({
+          name,
+          type: 'int',
+          default: 0,
+          doc: `About the field ${name}`,
+        }))
+        return JSON.stringify({ type: 'record', name: 'Ordered', fields })
+      }
+      await ui.post('registerSchema', { subject: 'ordered', type: 'AVRO', text: define('a', 'b') })
+      await ui.open('/schemas/ordered/new')
+      await shows('identical to version 1')
+      await page.getByLabel('New schema version').fill(define('a', 'b', 'c'))
+      await shows('can read records of version 1')
+      const changes = (await page.locator('.trial section').last().innerText()).split('\n')
+      expect(changes.filter((line) => /^[-+]/.test(line))).toEqual([
+        expect.stringContaining('field c'),
+      ])
+    })
+
+    test("a new version's preview skips the number of a deleted one", async () => {
+      await register('gapped', 'a')
+      await register('gapped', 'a', 'b')
+      await run('jackdaw schemas delete gapped --version 2')
+      await ui.open('/schemas/gapped/new')
+      await shows('identical to version 1')
+      await page.getByLabel('New schema version').fill(schemaOf('a', 'c'))
+      await shows('ersion 3 can read records of version 1')
     })
 
     test('the verdict on a new version follows the compatibility level', async () => {

@@ -92,6 +92,127 @@ describe.skipIf(!hasBrowser)(`forms in the web UI${missingBrowser}`, () => {
     await session?.end()
   })
 
+  test('an empty list of topics opens the dialog that creates one', async () => {
+    await ui.open('/topics')
+    await page.getByText('Create one here.').click()
+    await dialog().getByRole('heading', { name: 'Create a topic' }).waitFor()
+  })
+
+  describe('Produce with a schema', () => {
+    const register = (topic: string, ...names: string[]) => {
+      const fields = names.map((name) => ({ name, type: 'int', default: 0 }))
+      writeFileSync(
+        join(session.folder, 'r.avsc'),
+        JSON.stringify({ type: 'record', name: 'R', fields }),
+      )
+      return run(`jackdaw schemas register r.avsc --subject ${topic}-value`)
+    }
+    const remove = (topic: string) => ui.post('deleteSubject', { subject: `${topic}-value` })
+    const readDecoded = async (topic: string) =>
+      run(`jackdaw consume ${topic} --to end --output objects`)
+
+    test('a version that arrives behind the form is only written at the second click', async () => {
+      await register('versioned', 'a')
+      await openProduce('versioned')
+      await box('Value').fill('{"a":7}')
+      await register('versioned', 'a', 'b')
+      await button('Produce').click()
+      await shows('The schema has changed')
+      await dialog().getByLabel('Encode with version 2').waitFor()
+      await produce(0)
+      expect(await readDecoded('versioned')).toContain('{"a":7,"b":0}')
+
+      await openCopy('versioned')
+      await register('versioned', 'a', 'b', 'c')
+      await produce(1)
+      await openProduce('versioned')
+      await dialog()
+        .getByLabel(/^Encode with/)
+        .uncheck()
+      await register('versioned', 'a', 'b', 'c', 'd')
+      await produce(2)
+      const value = { text: '{"a":1}', isHex: false, schema: {} }
+      const input = { topic: 'versioned', partition: null, key: null, value, headers: [] }
+      expect(await ui.post('produce', input)).not.toContain('faults')
+    })
+
+    test('a deleted subject never leads to plain text, and its namesake is noticed', async () => {
+      await register('reborn', 'a')
+      await openProduce('reborn')
+      await box('Value').fill('{"a":7}')
+      await remove('reborn')
+      for (const _ of [1, 2]) {
+        const confirm = () => button('Produce').click()
+        expect(await interpose(page, 'produce', { confirm, change: async () => {} })).toContain(
+          'has no subject',
+        )
+      }
+      await run('jackdaw schemas delete reborn-value --permanent')
+      await register('reborn', 'a', 'other')
+      await button('Produce').click()
+      await shows('the latest is now version 1 of reborn-value')
+      await produce(0)
+    })
+  })
+
+  describe('a search without a match', () => {
+    const complete = 'All records in this range were searched.'
+    const search = (query: Record<string, string>) =>
+      ui.open(`/topics/sought?${new URLSearchParams(query)}`)
+    beforeAll(async () => {
+      const value = '{"amount":5}'
+      await write('sought', { key: { base64: 'AAAAAAAAABM=' }, value }, { key: '0x00ab', value })
+    })
+
+    test.each([
+      [{ where: '$.amount>abc' }, `$.amount is a number, so it can't be compared with "abc".`],
+      [{ where: '$.amuont=5' }, /none has \$\.amuont; did you mean \$\.amount\?$/],
+      [{ key: '19' }, 'Binary keys only match once you choose their format in the Key menu.'],
+      [{ key: '0x0000000000000013' }, 'Binary keys only match'],
+    ])('for %j gives its reason', async (query, reason) => {
+      await search(query)
+      await shows(reason)
+      expect(await page.getByRole('main').innerText()).not.toContain('jackdaw find')
+    })
+
+    test('has its result while the reasons are pending, and after they fail', async () => {
+      await page.route('**/explainNoMatch', async (route) => {
+        await shows(complete)
+        await route.fulfill({ body: '{"error":"no reasons"}\n' })
+      })
+      const failed = page.waitForResponse('**/explainNoMatch')
+      await search({ key: '19' })
+      await (await failed).finished()
+      await shows(complete)
+      expect(await page.getByRole('main').innerText()).not.toContain('no reasons')
+    })
+
+    test('is not the result for a text key that looks like hex', async () => {
+      await search({ key: '0x00ab' })
+      await page.getByRole('gridcell', { name: '0x00ab' }).waitFor()
+    })
+
+    test('says nothing of binary keys once their format is chosen', async () => {
+      const input = { topic: 'sought', from: 'newest', filter: { key: '20' }, fields: [] }
+      expect(await ui.post('explainNoMatch', { ...input, keyFormat: 'hex' })).toBe('{"value":[]}\n')
+    })
+
+    test('in Live asks for no reasons, and a format menu keeps its rows', async () => {
+      let asked = 0
+      await page.route('**/explainNoMatch', (route) => {
+        asked++
+        return route.continue()
+      })
+      await search({ from: 'live', where: '$.amount>5' })
+      await shows('Waiting for new records.')
+      await write('sought', { key: { base64: 'AAAAAAAAACo=' }, value: '{"amount":6}' })
+      await page.getByRole('gridcell', { name: '0x000000000000002a' }).waitFor()
+      await page.getByLabel('Key format').selectOption('long')
+      await page.getByRole('gridcell', { name: '42', exact: true }).waitFor()
+      expect(asked).toBe(0)
+    })
+  })
+
   describe('Produce', () => {
     test("a key and a value are encoded in the list's formats, or refused", async () => {
       await openProduce('numbers', '?keyFormat=long&valueFormat=short')

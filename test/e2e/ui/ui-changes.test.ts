@@ -209,8 +209,14 @@ describe.skipIf(!hasBrowser)(
         await page.getByText('The cluster is stopped.').waitFor()
         await page.getByText(/The data below is \d+m?s old/).waitFor()
       }
+      // The answer arrives after the banner has gone, so a notice reports it.
+      await page.route('**/startCluster', async (route) => {
+        const response = await route.fetch({ timeout: 0 })
+        await page.getByText('The cluster is stopped.').waitFor({ state: 'detached' })
+        await route.fulfill({ response })
+      })
       await page.getByRole('button', { name: 'Start the cluster' }).click()
-      await page.getByText('The cluster is stopped.').waitFor({ state: 'detached' })
+      await page.getByText('Started the cluster.').waitFor()
       await page.getByText('Broker 1 is running again').waitFor()
     })
   },

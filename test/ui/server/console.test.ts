@@ -40,6 +40,7 @@ test('a read-only console only runs calls that change nothing', () => {
     'chooseGivenUp',
     'deadLetterTopic',
     ...[
+      'explainNoMatch',
       'fields',
       'focus',
       'formats',

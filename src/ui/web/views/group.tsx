@@ -1,6 +1,6 @@
 /** A group: why it lags, who reads what, and what happened to it. */
 import { useSignal } from '@preact/signals'
-import { useEffect } from 'preact/hooks'
+import { useEffect, useRef } from 'preact/hooks'
 import { exactText } from '../../../base/format.ts'
 import type { Timeline } from '../../../inspect/groups/timeline.ts'
 import { explainGroupList, explainNoPartitions } from '../../../inspect/hidden.ts'
@@ -20,14 +20,13 @@ import {
 } from '../../../inspect/why/finding-lines.ts'
 import { whyLag } from '../../../inspect/why/why-lag.ts'
 import { addressOf, go, path } from '../address.ts'
-import { useRepeatedAnswer, useUnmountSignal } from '../answer.ts'
+import { useRepeatedAnswer } from '../answer.ts'
 import { clockTime, day } from '../format.ts'
 import { Findings } from '../parts/findings.tsx'
 import { Empty, Facts, Header, NameLink, Notes } from '../parts/parts.tsx'
 import { SortedTable, Table } from '../parts/table.tsx'
 import { plain } from '../plain.ts'
-import { call, messageOf } from '../server.ts'
-import { cluster, focus, groupDetail, groups, mayChange, recoveries } from '../state.ts'
+import { cluster, focus, groupDetail, groups, mayChange } from '../state.ts'
 import { DeliveryTables } from './deliveries.tsx'
 import { GroupLanes } from './lanes.tsx'
 import { DeleteGroup } from './removal.tsx'
@@ -151,7 +150,7 @@ export function GroupPage() {
           </p>
         }
       />
-      <Rebalances group={id} state={state} members={members} />
+      <Rebalances key={id} group={id} state={state} members={members} />
       {isDeleting.value && (
         <DeleteGroup
           group={group}
@@ -174,8 +173,11 @@ export function GroupPage() {
 
 /** The findings of `jackdaw why`, or a description of the lag if there are none. */
 function Reasons({ group, detail }: { group: GroupView; detail: GroupDetail | null }) {
-  const { value, at } = useRepeatedAnswer('why', { asked: group.id }, choosePauseMs)
-  const isCurrent = value !== undefined && Date.now() - at < chooseLifetimeMs(value)
+  const { isLocal } = cluster.value!
+  const { value, at } = useRepeatedAnswer('why', { asked: group.id }, (answer) =>
+    choosePauseMs(answer, isLocal),
+  )
+  const isCurrent = value !== undefined && Date.now() - at < chooseLifetimeMs(value, isLocal)
   const { faults = [], causes = [], notes = [] } = isCurrent ? selectForGroup(value, group) : {}
   if (faults.length + causes.length + notes.length > 0)
     return <Findings faults={faults} causes={causes} notes={notes} />
@@ -189,29 +191,23 @@ function Reasons({ group, detail }: { group: GroupView; detail: GroupDetail | nu
   )
 }
 
-/** Read again whenever the group changes its state or its members. */
+/** A member may leave and rejoin between two measurements, so a change of state isn't enough. */
+const timelineMs = 5000
+
 function Rebalances({ group, state, members }: { group: string; state: string; members: number }) {
-  const timeline = useSignal<Timeline | null>(null)
-  const error = useSignal<string | null>(null)
-  const signal = useUnmountSignal()
-  useEffect(() => {
-    call('timeline', { group }, signal).then(
-      (found) => {
-        timeline.value = found
-        error.value = null
-      },
-      (cause) => {
-        error.value = messageOf(cause)
-      },
-    )
-  }, [group, state, members, recoveries.value])
-  const { events = [], missing = null } = timeline.value ?? {}
+  const { value, error, askAgain } = useRepeatedAnswer('timeline', { group }, () => timelineMs)
+  // The cleanup runs at each change, but not at the start, when the first call is under way.
+  useEffect(() => askAgain, [state, members])
+  // A reload that fails leaves the last events in place.
+  const timeline = useRef<Timeline | null>(null)
+  timeline.current = value ?? timeline.current
+  const { events = [], missing = null } = timeline.current ?? {}
   return (
     <section class="timeline">
       <h2>Rebalances</h2>
-      {error.value !== null && <p class="error">{error.value}</p>}
+      {error !== null && <p class="error">{error}</p>}
       {missing !== null && <p class="quiet">{plain(missing)}</p>}
-      {timeline.value !== null && events.length === 0 && missing === null && (
+      {timeline.current !== null && events.length === 0 && missing === null && (
         <p class="quiet">No recent events.</p>
       )}
       <ol aria-label="Rebalances" tabIndex={events.length === 0 ? -1 : 0}>

@@ -12,7 +12,7 @@ import type { Column } from '../../../inspect/watch/columns.ts'
 import type { MessageRow, RowsInput } from '../../api.ts'
 import { toWire } from '../../wire.ts'
 import { changeQuery, query } from '../address.ts'
-import { useAnswer } from '../answer.ts'
+import { useAnswer, usePreview } from '../answer.ts'
 import { chosenFields, restoreFields } from '../chosen-fields.ts'
 import { clockTime, dateTime, day, sentence } from '../format.ts'
 import { isFiltered, messageQuery, parseFormatChoice } from '../message-query.ts'
@@ -427,7 +427,7 @@ function Nothing({
   asked,
 }: {
   state: SearchState
-  asked: MessageQuery
+  asked: RowsInput
 }) {
   if (error !== null) return null
   if (asked.from === 'live') {
@@ -453,10 +453,26 @@ function Nothing({
             ? 'All records in this range were searched.'
             : "Some records in this range couldn't be searched, and none of the others matches."}
       </p>
+      {result !== null && isComplete(result) && <NoMatchReasons asked={asked} />}
       <button type="button" onClick={() => changeQuery(noFilter)}>
         Clear all filters
       </button>
     </Empty>
+  )
+}
+
+/** They only add to the result, so a failure shows nothing. */
+function NoMatchReasons({ asked }: { asked: RowsInput }) {
+  const reasons = usePreview('explainNoMatch', asked, { isFinal: true }).value ?? []
+  return (
+    <>
+      {reasons.map((reason) => (
+        <p key={reason}>
+          {plain(sentence(reason))}
+          {reason.endsWith('?') ? '' : '.'}
+        </p>
+      ))}
+    </>
   )
 }
 

@@ -4,7 +4,7 @@ import { useRef } from 'preact/hooks'
 import { bytesText, plural, timeText } from '../../../base/format.ts'
 import { noEffectText } from '../../../base/no-effect.ts'
 import type { SettingsInput, SettingView } from '../../api.ts'
-import { useRepeatedAnswer } from '../answer.ts'
+import { usePreview, useRepeatedAnswer } from '../answer.ts'
 import { Dialog } from '../parts/dialog.tsx'
 import { Field } from '../parts/parts.tsx'
 import { plain } from '../plain.ts'
@@ -151,7 +151,7 @@ function meaningOf({ name, value }: SettingView): string {
 function Change({
   topic,
   topicId,
-  setting: { name, value, isOwn, documentation },
+  setting,
   onClose,
   onChanged,
 }: {
@@ -161,34 +161,44 @@ function Change({
   onClose: () => void
   onChanged: () => void
 }) {
-  const next = useSignal(value ?? '')
+  const preview = usePreview('settings', { topic })
+  const shown = preview.value?.find(({ name }) => name === setting.name)
+  const { name, value, isOwn, documentation } = shown ?? setting
+  const typed = useSignal<string | null>(null)
+  const next = typed.value ?? value ?? ''
   const isDefault = useSignal(false)
   return (
     <Dialog
       title={`Change ${name}`}
       action="Change"
+      canAct={shown !== undefined}
       onClose={onClose}
       onAction={async () => {
         await call('changeSetting', {
           topic,
           topicId,
           name,
-          value: isDefault.value ? null : next.value,
+          value: isDefault.value ? null : next,
+          shownValue: value,
         })
         onChanged()
         return { text: `Changed ${name} of ${topic}.` }
       }}
     >
       <p class="explanation">{documentation}</p>
+      {preview.error !== null && <p class="error">{plain(preview.error)}</p>}
+      <p>
+        Current value: <bdi>{shown ? plain(value ?? '–') || '(empty)' : '…'}</bdi>
+      </p>
       <Field label={`Value for ${topic}`}>
         <input
-          value={next.value}
+          value={next}
           disabled={isDefault.value}
           spellcheck={false}
-          onInput={(event) => (next.value = event.currentTarget.value)}
+          onInput={(event) => (typed.value = event.currentTarget.value)}
         />
       </Field>
-      {isOwn && (
+      {(isOwn || isDefault.value) && (
         <label>
           <input
             type="checkbox"

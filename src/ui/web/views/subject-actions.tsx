@@ -29,20 +29,20 @@ export function SubjectActions({
 }) {
   const { subject, compatibility } = known
   const open = useSignal<'level' | 'delete' | null>(null)
-  // A version that arrives while the dialog is open must not be deleted unseen.
-  const preview = usePreview('summaries', open.value === 'delete' ? { subjects: [subject] } : null)
+  // A version that arrives while the dialog is open must not be deleted unseen, nor a level replaced.
+  const preview = usePreview('summaries', open.value === null ? null : { subjects: [subject] })
   const shown = preview.value?.[0]
-  const level = useSignal(compatibility)
+  const picked = useSignal<string | null>(null)
+  const level = picked.value ?? shown?.compatibility ?? compatibility
   const close = () => {
     open.value = null
-    level.value = compatibility
+    picked.value = null
   }
   return (
     <>
       <button
         type="button"
         onClick={() => {
-          level.value = compatibility
           open.value = 'level'
         }}
       >
@@ -60,19 +60,23 @@ export function SubjectActions({
         <Dialog
           title={`Change the compatibility of ${plain(subject)}`}
           action="Change"
+          canAct={shown !== undefined}
           onClose={close}
           onAction={async () => {
-            const chosen = level.value as CompatibilityLevel
-            await call('setCompatibility', { subject, level: chosen })
+            const chosen = level as CompatibilityLevel
+            await call('setCompatibility', {
+              subject,
+              level: chosen,
+              shownLevel: shown!.compatibility,
+            })
             onChanged()
             return { text: `The compatibility level of ${subject} is now ${chosen}.` }
           }}
         >
-          <Field label="Compatibility level" hint={describeLevel(level.value)}>
-            <select
-              value={level.value}
-              onChange={(event) => (level.value = event.currentTarget.value)}
-            >
+          {preview.error !== null && <p class="error">{plain(preview.error)}</p>}
+          <p>Current level: {plain(shown?.compatibility ?? '…')}</p>
+          <Field label="Compatibility level" hint={describeLevel(level)}>
+            <select value={level} onChange={(event) => (picked.value = event.currentTarget.value)}>
               {compatibilityLevels.map((name) => (
                 <option key={name}>{name}</option>
               ))}

@@ -51,7 +51,13 @@ export function TopicsPage() {
           focus.value = { topics: shown.map(({ name }) => name) }
         }}
         onOpen={({ name }) => go(addressOf(['topics', name]))}
-        empty={known.length === 0 ? <NoTopic /> : <NoneFits what="topic" text={text} />}
+        empty={
+          known.length === 0 ? (
+            <NoTopic onCreate={() => (isCreating.value = true)} />
+          ) : (
+            <NoneFits what="topic" text={text} />
+          )
+        }
       />
       {isCreating.value && (
         <CreateTopic
@@ -78,13 +84,22 @@ export function InternalTopics() {
   )
 }
 
-export function NoTopic() {
+/** Without `onCreate`, it links to the page of the topics. */
+export function NoTopic({ onCreate }: { onCreate?: () => void }) {
   return (
     <Empty title={`${capitalize(describeNone('topics', cluster.value?.mayHide))}.`}>
-      <p>
-        <a href={addressOf(['topics'])}>Create one here.</a>
-      </p>
-      <Example lead="Or produce a record from a terminal:">
+      {mayChange.value && (
+        <p>
+          {onCreate ? (
+            <button type="button" onClick={onCreate}>
+              Create one here.
+            </button>
+          ) : (
+            <a href={addressOf(['topics'])}>Create one here.</a>
+          )}
+        </p>
+      )}
+      <Example lead={`${mayChange.value ? 'Or produce' : 'Produce'} a record from a terminal:`}>
         echo hello | jackdaw produce orders --input plain
       </Example>
     </Empty>
