@@ -557,10 +557,7 @@ describe.skipIf(!hasBrowser)(`confirmations in the web UI${missingBrowser}`, () 
       worker.call(joinGroup, { ...request, rebalanceTimeoutMs: 60_000, memberId })
     const { memberId } = await ask((await ask('')).memberId)
     await worker.call(leaveGroup, { groupId: 'visited', members: [{ memberId }] })
-    await page
-      .getByRole('list', { name: 'Rebalances' })
-      .getByText(/visitor.* left/)
-      .waitFor()
+    await page.getByRole('list', { name: 'Rebalances' }).getByText('visitor left').first().waitFor()
   })
 
   test("a local group's findings are renewed soon, although the diagnosis has a limit", async () => {
@@ -681,7 +678,7 @@ describe.skipIf(!hasBrowser)(`confirmations in the web UI${missingBrowser}`, () 
     test("a new version's preview skips the number of a deleted one", async () => {
       await register('gapped', 'a')
       await register('gapped', 'a', 'b')
-      await run('jackdaw schemas delete gapped --version 2')
+      await run('jackdaw schemas delete gapped 2')
       await ui.open('/schemas/gapped/new')
       await shows('identical to version 1')
       await page.getByLabel('New schema version').fill(schemaOf('a', 'c'))

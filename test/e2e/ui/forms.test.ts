@@ -108,8 +108,6 @@ describe.skipIf(!hasBrowser)(`forms in the web UI${missingBrowser}`, () => {
       return run(`jackdaw schemas register r.avsc --subject ${topic}-value`)
     }
     const remove = (topic: string) => ui.post('deleteSubject', { subject: `${topic}-value` })
-    const readDecoded = async (topic: string) =>
-      run(`jackdaw consume ${topic} --to end --output objects`)
 
     test('a version that arrives behind the form is only written at the second click', async () => {
       await register('versioned', 'a')
@@ -120,7 +118,8 @@ describe.skipIf(!hasBrowser)(`forms in the web UI${missingBrowser}`, () => {
       await shows('The schema has changed')
       await dialog().getByLabel('Encode with version 2').waitFor()
       await produce(0)
-      expect(await readDecoded('versioned')).toContain('{"a":7,"b":0}')
+      // After the schema's ID come 7 and the new field's 0.
+      expect(await readHex('versioned')).toMatch(/^:00\w{8}0e00 $/)
 
       await openCopy('versioned')
       await register('versioned', 'a', 'b', 'c')

@@ -191,3 +191,24 @@ test('a gap in a changelog fails', () =>
     await leaveGap(scene, ['d'], topic)
     expect(await scene.copy({ one: { topic, name: topic } })).toBe(false)
   }))
+
+test('a journal without steps for empty partitions resumes with the next record', () =>
+  playCopies(async ({ source, target, copy }) => {
+    for (const side of [source, target]) {
+      await side.create('t', {}, 2)
+      await side.write('t', ['a', 'b'])
+    }
+    const key = [source, target]
+      .map(({ clusterId, cluster }) => `${clusterId}/t/${cluster.cache.idOf('t')}`)
+      .join(' ')
+    const step = { partition: 0, read: [0, 2], runs: [0, 0, 2], hasMarker: false, sequence: 0 }
+    await target.write(journalTopic, [{ key, value: JSON.stringify(step) }])
+    await source.write('t', ['c'])
+    expect(await copy()).toBe(true)
+    await source.write('t', [{ value: 'd', partition: 1 }])
+    expect(await copy()).toBe(true)
+    expect([await target.readValues('t'), await target.readValues('t', 1)]).toEqual([
+      ['a', 'b', 'c'],
+      ['d'],
+    ])
+  }))
