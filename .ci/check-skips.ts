@@ -10,6 +10,7 @@ const allowed: readonly (readonly [RegExp, string])[] = [
   [/crash.test.ts: .*the chosen seeds/, 'the thorough tests have run all seeds'],
   [/names.test.ts: before the owner is set/, 'the owner is set'],
   [/powershell.test.ts: PowerShell > /, 'install PowerShell, or micromamba to fetch it'],
+  [/alert-rules.test.ts: /, "install Prometheus's promtool"],
   [/graduate.test.ts: .* > (a move goes on|three brokers|a secured)/, 'run .ci/run all'],
   [/kafka-4.4.test.ts: .* an upgraded cluster/, 'run .ci/run all'],
   [/redrive.test.ts: .* a million dead letters/, 'run .ci/run all'],
