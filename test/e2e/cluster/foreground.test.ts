@@ -107,7 +107,7 @@ test('every command that can start a cluster takes --no-start', async () => {
     'find t --key k',
     'redrive t-dlt --send-to t',
     'top',
-    'copy t --as u',
+    'copy t --to-bootstrap-server /none.sock',
     'graduate --to topics.yaml',
   ]
   for (const line of lines) {
