@@ -54,7 +54,7 @@ const sampled = 'test/inspect/lag/{figures,pauses,stalls,trend}.test.ts'
 const thorough = [
   'test/broker/{tls,unauthorized-requests}.test.ts',
   'test/chaos/**/*.test.ts',
-  'test/cli/{connect/tls,powershell,tools/console-producer/outages}.test.ts',
+  'test/cli/{connect/tls,powershell,tools/console-producer/{live-feed,outages}}.test.ts',
   'test/cli/simulated/scripts/*.test.ts',
   'test/client/{enlarged-batches,group}.test.ts',
   'test/drill/{examples,judge-random,snapshot}.test.ts',

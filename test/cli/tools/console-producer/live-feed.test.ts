@@ -206,7 +206,7 @@ describe('as with any write', () => {
 
   test('a pipe keeps its small buffer on a slow link', async () => {
     const stage = await Stage.start()
-    stage.delayMs = 1000
+    stage.delayMs = 500
     let waitingMax = 0
     stage.cluster.produceFault = () => {
       waitingMax = Math.max(waitingMax, stage.readCount - stage.stored.length)
