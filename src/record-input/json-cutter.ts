@@ -79,6 +79,9 @@ export class JsonCutter implements Cutter {
   #held: Held | null = null
   /** The values that have ended since the JSON began. */
   #valueCount = 0
+  #hasRegrouped = false
+  /** The cutter that has already seen the input of this clone. */
+  #original: JsonCutter | null = null
 
   /** With `lines`, the input is taken as lines from its start. */
   constructor(options: JsonOptions, lines?: Cutter) {
@@ -94,6 +97,7 @@ export class JsonCutter implements Cutter {
     copy.#syntax = this.#syntax.clone()
     copy.#held = this.#held && { ...this.#held, lines: [...this.#held.lines] }
     copy.#valueCount = this.#valueCount
+    copy.#original = this.#original ?? this
     return copy
   }
 
@@ -192,6 +196,7 @@ export class JsonCutter implements Cutter {
 
   /** Whether each line is a piece. */
   #areWhole(lines: CutLines): boolean {
+    if (this.#original !== null && !this.#original.#hasRegrouped) return true
     const { source, bounds, count } = lines
     const isKeyed = this.#options.separator !== undefined
     for (let i = 0; i < count; i++) {
@@ -276,6 +281,7 @@ export class JsonCutter implements Cutter {
   }
 
   *#regroup(lines: CutLines): Generator<CutLines> {
+    this.#hasRegrouped = true
     const pieces: Piece[] = []
     try {
       for (let i = 0; i < lines.count; i++) {
