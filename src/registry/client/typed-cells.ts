@@ -62,11 +62,12 @@ export function createTypedFormatter(
     const listForms = (column: number) => formsByKind[kinds[column]!]![1]
     let choices = kinds.map((kind, column) => accepted[column]![kind] ?? 0)
     const format = () => {
-      const members = prefixes.flatMap((prefix, column) => {
+      let members = ''
+      for (let column = 0; column < names.length; column++) {
         const json = listForms(column)[choices[column]!]!(respell(cells[column]!, types[column]))
-        return json === null ? [] : prefix + json
-      })
-      return `{${members.join(',')}}`
+        if (json !== null) members += `${members && ','}${prefixes[column]}${json}`
+      }
+      return `{${members}}`
     }
     const hasNull = nulls.includes(true)
     const isKnown = kinds.every((kind, column) => accepted[column]![kind] !== undefined)
