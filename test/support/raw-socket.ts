@@ -1,5 +1,6 @@
 /** Sends malformed and hostile requests to a broker. Each function uses its own connections. */
 import net from 'node:net'
+import { setImmediate as nextTurn } from 'node:timers/promises'
 import { encode, requestHeaderVersion } from '../../src/protocol/codec.ts'
 import { requestHeader } from '../../src/protocol/headers.ts'
 import type { AnyApi } from '../../src/protocol/schema.ts'
@@ -90,6 +91,8 @@ export async function flood(target: Target, count: number, atOnce = 200): Promis
   }
 }
 
+const requestsPerWrite = 200
+
 /**
  * Sends requests without reading the responses, until the broker accepts no more or closes the
  * connection. The connection stays open.
@@ -97,8 +100,12 @@ export async function flood(target: Target, count: number, atOnce = 200): Promis
 export async function deaf(target: Target, request: Buffer, count: number): Promise<net.Socket> {
   const socket = await connect(target)
   socket.pause()
-  for (let sent = 0; sent < count && !socket.destroyed; sent++) {
-    if (!socket.write(request) && !(await roomWithin(socket, 200))) break
+  for (let sent = 0; sent < count && !socket.destroyed; sent += requestsPerWrite) {
+    const requests = Array<Buffer>(Math.min(requestsPerWrite, count - sent)).fill(request)
+    if (!socket.write(Buffer.concat(requests)) && !(await roomWithin(socket, 200))) break
+    // The kernel takes megabytes without a wait. Meanwhile, this process would read none of the
+    // responses on its other connections, and their requests would time out.
+    await nextTurn()
   }
   return socket
 }

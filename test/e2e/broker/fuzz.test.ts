@@ -35,6 +35,7 @@ import {
   send,
   type Target,
 } from '../../support/raw-socket.ts'
+import { hangTimeoutMs } from '../../support/until.ts'
 import { vectorFiles, vectorLines } from '../../support/vectors.ts'
 
 const topic = 'witness'
@@ -88,8 +89,8 @@ function open(): Promise<Connection> {
     clock: systemClock,
     address: target,
     clientId: 'witness',
-    connectTimeoutMs: 10_000,
-    requestTimeoutMs: 20_000,
+    connectTimeoutMs: hangTimeoutMs,
+    requestTimeoutMs: hangTimeoutMs,
   })
 }
 
