@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /** `JACKDAW_COPY_SEEDS=200` plays more seeds, and `-t 'seed 17$'` selects one of them. */
 import { rmSync } from 'node:fs'
 import { expect, test } from 'vitest'

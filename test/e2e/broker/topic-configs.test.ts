@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /**
  * The topic configurations for segments, retention, flushes and compaction that
  * docs/reference/configuration.md lists as supported. Each is changed while the topic is in use.

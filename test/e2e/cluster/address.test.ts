@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /** The address of a local cluster: chosen once, kept, and never given to another cluster. */
 import { appendFileSync, readFileSync } from 'node:fs'
 import { createServer } from 'node:net'

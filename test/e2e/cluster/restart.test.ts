@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /**
  * `jackdaw start --restart` restarts a broker that crashed, but not one that was stopped or killed
  * with jackdaw.

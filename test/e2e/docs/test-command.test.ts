@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /** `npm test -- FILE`, for a file that the quick tests leave out. */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /** The state of share groups in real brokers: it survives their crashes, and moves between them. */
 import { afterEach, expect, test } from 'vitest'
 import { describeTopics } from '../../../src/client/admin/describe-topics.ts'

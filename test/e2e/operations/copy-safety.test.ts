@@ -1,4 +1,3 @@
-// @module-tag slow-file
 /** A copy either brings everything, unchanged and no more exposed, or says why it doesn't. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { UserError } from '../../../src/base/user-error.ts'

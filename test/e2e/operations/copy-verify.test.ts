@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /** `copy --verify` on targets that are built by hand, so that the right verdict is known. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { createAcls } from '../../../src/client/admin/acls.ts'

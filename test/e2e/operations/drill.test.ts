@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /** `jackdaw drill` with real services. `npm run drills` runs every pair with every drill. */
 import {
   existsSync,

@@ -1,4 +1,3 @@
-// @module-tag slow-file
 /**
  * `jackdaw graduate` moves a cluster to other nodes and back, while clients go on.
  * The old broker and the new node are each killed once. `npm run test:all` kills them in each

@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /** `jackdaw schemas serve`, as clients of a schema registry use it. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import http from 'node:http'

@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /**
  * `jackdaw start --secure`, its users, and clients that log in with the output of `user config`.
  */

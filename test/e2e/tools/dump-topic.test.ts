@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /** `dump-log --topic` finds the right files by itself. */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

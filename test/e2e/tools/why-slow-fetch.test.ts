@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /** `why` while the broker holds the fetches that tell records from aborted transactions. */
 import { expect, onTestFinished, test } from 'vitest'
 import { Cluster } from '../../../src/client/cluster.ts'

@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /** `find`, `redrive`, `top` and the web UI say what a search has left out, and list only its records. */
 import { writeFileSync } from 'node:fs'
 import http from 'node:http'

@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /**
  * Crashes the cleaner at every operation while it compacts transactions. A consumer must never get
  * records of an aborted transaction, and must get all of a committed one.

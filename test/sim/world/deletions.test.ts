@@ -1,3 +1,4 @@
+// @module-tag slow-file
 import { test } from 'vitest'
 import { playDeletionsSeed } from './deletions-play.ts'
 import { playSample } from './sample.ts'
