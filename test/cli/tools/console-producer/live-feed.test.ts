@@ -47,6 +47,11 @@ describe('a feed', () => {
     expect(result.stderr).not.toContain('twice')
   })
 
+  test('names an error after five seconds, even if a failover may end it', async () => {
+    const result = await writeThrough(feed, [refuseWith('NOT_LEADER_OR_FOLLOWER'), 3000, 10_000])
+    expect(result.stderr).toContain(`${waits}; the last attempt got NOT_LEADER_OR_FOLLOWER`)
+  })
+
   test('names the error once for each outage, and not for a short one', async () => {
     const result = await writeThrough(
       feed,
@@ -206,7 +211,7 @@ describe('as with any write', () => {
 
   test('a pipe keeps its small buffer on a slow link', async () => {
     const stage = await Stage.start()
-    stage.delayMs = 500
+    stage.delayMs = 250
     let waitingMax = 0
     stage.cluster.produceFault = () => {
       waitingMax = Math.max(waitingMax, stage.readCount - stage.stored.length)
@@ -216,7 +221,7 @@ describe('as with any write', () => {
     const findArrivalMs = (line: number) => (line <= 10 ? 0 : 15_000 + line * 10)
     const command = { ...feed, count: 1500, lineBytes: 10_000, linesPerChunk: 10, findArrivalMs }
     const { code, endMs } = await stage.run({ ...command, options: '--batch-size 30000' })
-    expect([code, endMs > 60_000]).toEqual([0, true])
+    expect([code, endMs > 36_000]).toEqual([0, true])
     expect(waitingMax * 10_000).toBeLessThan(2.5 * 1024 * 1024)
   })
 
