@@ -101,11 +101,20 @@ export class Failures {
     const { topic, records, ranges, count, fate } = failure
     this.onFailure(failure)
     this.#setting.ledger.noteFailure({ fate, count, ranges })
-    for (const { number, keySize, valueSize, isBystander, ...failed } of records()) {
-      const error = isBystander ? kafkaException(failed.error.message) : failed.error
+    // A feed's backlog can have millions of records, so neighbours with one error are added at once.
+    let run: { record: FailedLine; error: Failure; count: number } | null = null
+    const addRun = () => run && this.#add(run.record, run.error, fate === 'unknown', run.count)
+    const joins = !isKafkaScript(this.#machine)
+    for (const { number, keySize, valueSize, isBystander, error: own } of records()) {
+      const error = isBystander ? kafkaException(own.message) : own
       const line = this.linesBefore + number + 1
-      this.#add({ topic, line, keySize, valueSize }, error, fate === 'unknown')
+      if (joins && run?.error === error && run.record.line + run.count === line) run.count++
+      else {
+        addRun()
+        run = { record: { topic, line, keySize, valueSize }, error, count: 1 }
+      }
     }
+    addRun()
     this.#reportNews()
   }
 
@@ -123,8 +132,9 @@ export class Failures {
     for (const cause of this.#causes.values()) if (cause.lines.count > 0) this.#report(cause)
   }
 
-  #add(record: FailedLine, error: Failure, isUnknown: boolean): void {
-    this.count++
+  /** `count` lines have failed, starting with that of `record`. */
+  #add(record: FailedLine, error: Failure, isUnknown: boolean, count = 1): void {
+    this.count += count
     this.first ??= error
     if (this.#setting.isQuiet) return
     if (isKafkaScript(this.#machine)) return this.#machine.stderr.write(this.#event(record, error))
@@ -142,7 +152,7 @@ export class Failures {
       }
       this.#causes.set(key, cause)
     }
-    cause.lines.add(record.line, 1)
+    cause.lines.add(record.line, count)
   }
 
   #reportNews(): void {
