@@ -1,6 +1,9 @@
 import { crc32 } from '../base/checksum.ts'
+import { byteOrderMark } from '../base/text.ts'
 import { UserError } from '../base/user-error.ts'
 import { alternatingBuffers, type ReadAt } from './stdio.ts'
+
+const markBytesMax = 4
 
 /**
  * Consecutive chunks of a file, which are read again instead of being held. Their checksums ensure
@@ -9,23 +12,27 @@ import { alternatingBuffers, type ReadAt } from './stdio.ts'
 export class FileChunks implements Iterable<Uint8Array> {
   readonly #readAt: ReadAt
   readonly #chunks: { readonly size: number; readonly checksum: number }[] = []
-  #start = 0
+  #start: number
   #sizeMax = 0
 
-  /** Null unless the file starts with this chunk. It doesn't if a byte-order mark was removed. */
+  /** Null unless the file starts with this chunk, apart from a byte-order mark. */
   static open(readAt: ReadAt, first: Uint8Array): FileChunks | null {
-    const found = Buffer.allocUnsafeSlow(first.length)
+    const found = Buffer.allocUnsafeSlow(first.length + markBytesMax)
     try {
-      const isSame = readAt(found, 0) === first.length && found.equals(first)
-      return isSame ? new FileChunks(readAt) : null
+      const read = found.subarray(0, readAt(found, 0))
+      const start = [0, byteOrderMark(read)?.size ?? 0].find((at) =>
+        read.subarray(at, at + first.length).equals(first),
+      )
+      return start === undefined ? null : new FileChunks(readAt, start)
     } catch {
       // Some file systems in user space can only be read in order.
       return null
     }
   }
 
-  private constructor(readAt: ReadAt) {
+  private constructor(readAt: ReadAt, start: number) {
     this.#readAt = readAt
+    this.#start = start
   }
 
   /** Leaves out a chunk that precedes all added ones. */

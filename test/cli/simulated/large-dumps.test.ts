@@ -30,11 +30,15 @@ async function start() {
   return { shell, produce }
 }
 
-test.for(['', '--schema v.avsc'])(
-  'a dump whose last line has the highest partition is restored once: %s',
-  async (options) => {
+test.for([
+  { options: '', mark: '' },
+  { options: '--schema v.avsc', mark: '\ufeff' },
+])(
+  'a dump whose last line has the highest partition is restored once: %j',
+  async ({ options, mark }) => {
     const { shell, produce } = await start()
-    const { code } = await produce(options, createDump({ key: 'last', value: '2', partition: 2 }))
+    const dump = createDump({ key: 'last', value: '2', partition: 2 })
+    const { code } = await produce(options, Buffer.concat([Buffer.from(mark), dump]))
     expect(code).toBe(0)
     const keys = await shell.run("jackdaw consume t -e -q -f '%p:%k\\n'")
     const head = Array.from({ length: headCount }, (_, n) => `0:${n}`)
