@@ -6,7 +6,7 @@ import { refused } from '../compat/tool-error.ts'
 import { readKcatJson } from '../record-json/kcat-json.ts'
 import { BadLines } from './bad-lines.ts'
 import { convertParts } from './converted-parts.ts'
-import type { CreateChecks, CreateFormatter } from './csv/row-cutter.ts'
+import type { CreateChecks, CreateFormatter, ReadKey } from './csv/row-cutter.ts'
 import { createCutter } from './cutters.ts'
 import type { IsFlowing, OnDoubt } from './doubt.ts'
 import { EncodingAdvice } from './encodings.ts'
@@ -37,6 +37,7 @@ export interface SchemaSteps {
   readonly stage: Stage
   readonly createFormatter: CreateFormatter | undefined
   readonly createChecks?: CreateChecks | undefined
+  readonly readKey?: ReadKey | undefined
 }
 
 export interface ParserSetup {
@@ -117,6 +118,7 @@ async function loadCutter(setup: ParserSetup, badLines: BadLines | undefined): P
     options,
     createFormatter: schema?.createFormatter,
     createChecks: schema?.createChecks,
+    readKey: schema?.readKey,
     onDoubt,
     advice,
   })

@@ -97,8 +97,11 @@ export interface SchemaCodec {
   isCanonical?(data: Uint8Array): boolean
   /** Whether the schema describes this member of a value, rather than merely allowing it. */
   declares(member: string, message?: string): boolean
-  /** Undefined unless this member of a value is bytes or a time, alone or in a union with null. */
-  describeMember?(member: string, message?: string): MemberType | undefined
+  /**
+   * Undefined unless this member of a value is bytes or a time, alone or in a union with null. Null
+   * stands for the whole value.
+   */
+  describeMember?(member: string | null, message?: string): MemberType | undefined
   /** JSON Schema only: whether it describes nothing but objects, whatever else it allows. */
   describesObject?(): boolean
   /** An unchecked value in the plain form, for `createExample`. Undefined if there is none. */

@@ -31,6 +31,8 @@ export interface CellChecks {
   doubtCells(cells: readonly string[], onDoubt: (doubt: CellDoubt) => void): void
 }
 export type CreateChecks = (names: readonly string[], format: Formatter) => CellChecks
+/** Turns the cell of the key's column into the text that the key's schema encodes. */
+export type ReadKey = (cell: string, name: string, onDoubt: (doubt: CellDoubt) => void) => string
 
 export interface RowOptions {
   readonly table: Table
@@ -38,6 +40,7 @@ export interface RowOptions {
   /** The default makes a string of every cell. */
   readonly createFormatter?: CreateFormatter | undefined
   readonly createChecks?: CreateChecks | undefined
+  readonly readKey?: ReadKey | undefined
   readonly onDoubt: OnDoubt
   readonly advice: EncodingAdvice
 }
@@ -171,7 +174,7 @@ export class RowCutter implements Cutter {
     const { columns } = this.#given.options
     if (columns !== undefined) this.#columns ??= this.#nameColumns(columns)
     const isLoaded =
-      this.#given.createFormatter === undefined &&
+      (this.#given.createFormatter ?? this.#given.readKey) === undefined &&
       !this.#mayHaveFirstMarker(bytes) &&
       loadRows(bytes)
     // A row that starts before this position and is open at the end of its line never closes.
@@ -266,8 +269,11 @@ export class RowCutter implements Cutter {
     if (mayHaveMarker && markBare(nullMarker).includes(true)) this.#doubtMarker(nullMarker, line)
     else if (mayHaveWord && checks.allowsNull(cells, markBare(nullWord), nulls))
       this.#doubtMarker(nullWord, line)
-    checks?.doubtCells(cells, (doubt) => this.#doubtCell(doubt, line))
-    this.#packer.add({ key: cells[keyColumn] ?? null, value: format(cells, nulls) }, line)
+    const onDoubt = (doubt: CellDoubt) => this.#doubtCell(doubt, line, { hasSchema: true })
+    checks?.doubtCells(cells, onDoubt)
+    const cell = cells[keyColumn] ?? null
+    const key = cell && (this.#given.readKey?.(cell, names[keyColumn]!, onDoubt) ?? cell)
+    this.#packer.add({ key, value: format(cells, nulls) }, line)
   }
 
   /** The option that splits the rows just as they are split now, such as `--delimiter ', '`. */
@@ -321,14 +327,19 @@ export class RowCutter implements Cutter {
     const finding = `the cell ${marker}, which is read as text, but means NULL in some database exports`
     const advice =
       'To keep NULL, export CSV that has nothing in such cells, and read it with --input csv and --schema.'
-    this.#doubtCell({ kind: 'null marker', finding, advice, condition: 'If it is text' }, line)
+    this.#doubtCell({ kind: 'null marker', finding, advice, condition: 'If it is text' }, line, {
+      hasSchema: this.#given.createFormatter !== undefined,
+    })
   }
 
-  #doubtCell({ kind, finding, advice, condition }: CellDoubt, line: number): void {
-    const { options, createFormatter, onDoubt } = this.#given
+  #doubtCell(
+    { kind, finding, advice, condition }: CellDoubt,
+    line: number,
+    { hasSchema }: { hasSchema: boolean },
+  ): void {
+    const { options, onDoubt } = this.#given
     const problem = `line ${line} has ${finding}`
-    if (createFormatter === undefined || options.delimiter !== undefined)
-      return onDoubt({ kind, problem, advice })
+    if (!hasSchema || options.delimiter !== undefined) return onDoubt({ kind, problem, advice })
     const both = `${advice} ${condition}, add ${this.#delimiterOption}.`
     onDoubt({ kind, level: 'refusal', line, problem, advice: both })
   }

@@ -23,6 +23,12 @@ export const isNumberCell = (cell: string): boolean =>
 export const isHexCell = (cell: string): boolean =>
   cell.length % 2 === 0 && /^\\x[\da-fA-F]*$/.test(cell)
 
+/** Gives bytes the notation of the schema's JSON. */
+export const respellCell = (cell: string, type: MemberType | undefined): string =>
+  type?.kind === 'bytes' && isHexCell(cell)
+    ? Buffer.from(cell.slice(2), 'hex').toString(type.encoding)
+    : cell
+
 type Test = (cell: string, isNull: boolean) => boolean
 
 /** A string comes first, so that `007` stays as it is wherever the schema allows that. */
@@ -50,11 +56,6 @@ export function createTypedFormatter(
   /** For each column and each kind of cell, the form that the encoder has accepted. */
   const accepted = names.map((): (number | undefined)[] => [])
   const types = names.map((name) => codec.describeMember?.(name, message))
-  /** Gives bytes the notation of the schema's JSON. */
-  const respell = (cell: string, type: MemberType | undefined) =>
-    type?.kind === 'bytes' && isHexCell(cell)
-      ? Buffer.from(cell.slice(2), 'hex').toString(type.encoding)
-      : cell
   return (cells, nulls = []) => {
     const kinds = names.map((_, i) =>
       formsByKind.findIndex(([test]) => test(cells[i]!, nulls[i] === true)),
@@ -64,7 +65,9 @@ export function createTypedFormatter(
     const format = () => {
       let members = ''
       for (let column = 0; column < names.length; column++) {
-        const json = listForms(column)[choices[column]!]!(respell(cells[column]!, types[column]))
+        const json = listForms(column)[choices[column]!]!(
+          respellCell(cells[column]!, types[column]),
+        )
         if (json !== null) members += `${members && ','}${prefixes[column]}${json}`
       }
       return `{${members}}`

@@ -137,11 +137,11 @@ class AvroCodec implements SchemaCodec {
     )
   }
 
-  describeMember(member: string): MemberType | undefined {
+  describeMember(member: string | null): MemberType | undefined {
     const root = withoutNull(this.#root)
     const field = root.kind === 'record' ? root.fields.find(({ name }) => name === member) : null
-    if (!field) return undefined
-    const type = withoutNull(field.type)
+    if (!field && member !== null) return undefined
+    const type = field ? withoutNull(field.type) : root
     const readable = readableType(type)
     if (type.kind === 'bytes' || type.kind === 'fixed')
       return readable ? undefined : { kind: 'bytes', encoding: 'latin1' }

@@ -1,8 +1,8 @@
 /** Finds the cells of a table that a schema would accept, but probably with another meaning. */
 import { succeeds } from '../../../base/or-null.ts'
-import type { CellChecks, Formatter } from '../../../record-input/csv/row-cutter.ts'
+import type { CellChecks, Formatter, ReadKey } from '../../../record-input/csv/row-cutter.ts'
 import type { CellDoubt } from '../../../record-input/doubt.ts'
-import { isHexCell, isNumberCell } from '../../../registry/client/typed-cells.ts'
+import { isHexCell, isNumberCell, respellCell } from '../../../registry/client/typed-cells.ts'
 import type { MemberType, SchemaCodec } from '../../../schemas/format.ts'
 
 /** `isConditional` says that one cell may decide whether another can be null. */
@@ -53,6 +53,17 @@ export function createCellChecks(
         onDoubt(doubt)
       }
     },
+  }
+}
+
+/** Undefined unless the key's own schema is bytes or a time. */
+export function createKeyReader(codec: SchemaCodec): ReadKey | undefined {
+  const type = codec.describeMember?.(null)
+  if (type === undefined) return undefined
+  return (cell, name, onDoubt) => {
+    const doubt = doubtCell(cell, name, type)
+    if (doubt !== null) onDoubt(doubt)
+    return respellCell(cell, type)
   }
 }
 

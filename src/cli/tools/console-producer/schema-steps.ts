@@ -17,7 +17,7 @@ import { RecordEncoder, RecordError } from '../../../registry/client/encode-reco
 import type { Targets } from '../../../registry/client/targets.ts'
 import { createTypedFormatter } from '../../../registry/client/typed-cells.ts'
 import { type ImplausibleDate, watchDates } from '../../../schemas/avro/encode.ts'
-import { createCellChecks } from './cell-checks.ts'
+import { createCellChecks, createKeyReader } from './cell-checks.ts'
 
 export function createSchemaSteps(
   targets: Targets,
@@ -51,6 +51,7 @@ export function createSchemaSteps(
     createFormatter:
       schema &&
       ((names) => createTypedFormatter(names, schema.parsed.codec, message, { isConditional })),
+    readKey: targets.key.schema && createKeyReader(targets.key.schema.parsed.codec),
     createChecks:
       schema &&
       ((names, format) =>

@@ -83,7 +83,8 @@ export class ProtobufCodec implements SchemaCodec {
     return this.#types.plain.find(message)?.byName.has(member) ?? false
   }
 
-  describeMember(member: string, message = this.firstMessage ?? ''): MemberType | undefined {
+  describeMember(member: string | null, message = this.firstMessage ?? ''): MemberType | undefined {
+    if (member === null) return undefined
     const field = this.#types.plain.find(message)?.byName.get(member)
     if (field === undefined || field.isRepeated || field.isMap) return undefined
     const name = field.kind === 'message' ? field.message().fullName : field.kind
