@@ -2,7 +2,7 @@
  * A home that `jackdaw start --foreground` has run without a terminal belongs to a service. If
  * another command started its brokers, the service would fail with "already running" from then on.
  */
-import { ClusterError, type ClusterHost } from './brokers.ts'
+import { ClusterError, type ClusterHost, statusOf } from './brokers.ts'
 import { type Home, servicePath } from './home.ts'
 
 export const isServiceHome = (host: ClusterHost, home: Home): boolean =>
@@ -14,6 +14,12 @@ export function rememberService(host: ClusterHost, home: Home): void {
 
 export const forgetService = (host: ClusterHost, home: Home): void =>
   host.disk.remove(servicePath(home))
+
+/** For a command that would otherwise advise a start, which locks the service out. */
+export function assertServiceRuns(host: ClusterHost, home: Home): void {
+  if (isServiceHome(host, home) && statusOf(host, home).every(({ state }) => state === 'stopped'))
+    throw rejectStoppedService(home)
+}
 
 /** `homeOption` is what a command needs to reach this cluster, unless the caller adds that itself. */
 export const rejectStoppedService = (home: Home, homeOption = ''): ClusterError =>

@@ -220,7 +220,12 @@ export function startLocked(host: ClusterHost, home: Home, start: Start): Promis
         new Map(ended.map((id) => [id, overridesOf(id)])),
         start.onUnprotected ?? (attached && ((text) => onWarning(text, text))),
       )
-      if (lacksService) forgetService(host, home)
+      if (lacksService) {
+        forgetService(host, home)
+        start.onChanged?.(
+          'this cluster belonged to a service; run "jackdaw stop" before you start that again',
+        )
+      }
       if (starting.length > 0) {
         onStarting?.(
           starting.map((id) => addressIn(host, home, id, overridesOf(id))),

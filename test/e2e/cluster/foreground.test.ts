@@ -70,6 +70,8 @@ describe('a home that a service has run', () => {
       'produce t x',
       'export',
       'schemas',
+      'broker add',
+      'broker balance',
       'graduate --to node.properties',
     ]) {
       expect(await session.sh(`jackdaw ${line}`), line).toMatchObject({
@@ -78,7 +80,9 @@ describe('a home that a service has run', () => {
       })
     }
     await runService()
-    await session.sh('jackdaw start && jackdaw stop')
+    expect((await session.sh('jackdaw start && jackdaw stop')).stderr).toContain(
+      'belonged to a service',
+    )
     expect(await isStarted()).toBe(true)
   })
 

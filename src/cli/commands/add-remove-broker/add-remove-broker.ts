@@ -1,6 +1,7 @@
 import { plural } from '../../../base/format.ts'
 import { brokerIds } from '../../../cluster/brokers.ts'
 import { assertNotMoving } from '../../../cluster/graduation.ts'
+import { assertServiceRuns } from '../../../cluster/service.ts'
 import * as operations from '../../../operations/brokers.ts'
 import { followMoves } from '../../local/follow-moves.ts'
 import { brokersNamed } from '../../local/ids.ts'
@@ -13,6 +14,7 @@ import type { Context } from '../../run/context.ts'
 
 export async function addBroker(context: Context): Promise<void> {
   const { stderr } = context.machine
+  assertServiceRuns(context.host, context.home)
   const [id] = await growCluster(context, {
     onStarted: (broker) =>
       announce(context, describeStart([broker], new Set()), `${introduction(broker, false)}\n`),
@@ -29,6 +31,7 @@ export async function removeBroker(context: Context, named: string): Promise<num
   // A migration in progress takes precedence over an unknown ID.
   assertNotMoving(host, home)
   const [id] = brokersNamed(brokerIds(host, home), [named]) as [number]
+  assertServiceRuns(host, home)
   const losses = await followMoves(machine, findHomeOption(context), (moveEvents) =>
     operations.removeBroker(context, id, {
       moveEvents,

@@ -2,6 +2,7 @@
 import { capitalize, exactText, plural } from '../../../base/format.ts'
 import { UserError } from '../../../base/user-error.ts'
 import { assertNotMoving } from '../../../cluster/graduation.ts'
+import { assertServiceRuns } from '../../../cluster/service.ts'
 import { BrokerDown, withAllBrokers } from '../../../operations/balance/all-brokers.ts'
 import {
   type Balance,
@@ -19,6 +20,7 @@ import type { Context } from '../../run/context.ts'
 export async function balanceBrokers(context: Context, isDryRun: boolean): Promise<number> {
   const { machine, host, home } = context
   assertNotMoving(host, home)
+  assertServiceRuns(host, home)
   let hasBegun = false
   const sheet = await followMoves(machine, findHomeOption(context), (events) =>
     withAllBrokers(context, async (cluster, brokers) => {
