@@ -65,7 +65,7 @@ export async function refuseDeleted(
   const hints = [
     ...(uncommitted.length > 0 ? [doubt] : []),
     adviseReset(group, losses, cluster, call),
-    'to go past deleted records in every run, add --command-property auto.offset.reset=earliest',
+    `to go past deleted records in every run, add --command-property auto.offset.reset=earliest${isLoad ? ' before --exec' : ''}`,
   ]
   throw new ToolError(`${describeLosses(losses, group.id)}, so nothing was read or committed`, {
     hint: hints.join('\n'),
