@@ -24,6 +24,8 @@ export type Step = {
   readonly lost?: readonly Range[]
   /** The offset at which the source's partition was empty, if it had no earlier step. */
   readonly emptyAt?: bigint | undefined
+  /** Where the target's partition ended at that time. */
+  readonly targetEnd?: bigint | undefined
   /** For each leader epoch of the source, the offset after the last record that was read in it. */
   readonly epochs?: ReadonlyMap<number, bigint>
   /** The target's leader epoch after the records were written. */
@@ -61,7 +63,7 @@ export function pairStretches(read: readonly Stretch[], written: readonly Stretc
 
 /** Each run is three numbers: its distances from the end of the run before, and its count. */
 export function encodeStep(step: Step): object {
-  const { partition, read, runs, hasMarker, lost, emptyAt, epochs, targetEpoch } = step
+  const { partition, read, runs, hasMarker, lost, emptyAt, targetEnd, epochs, targetEpoch } = step
   let [source, target] = [0n, 0n]
   const numbers = runs.flatMap((run) => {
     const distances = [Number(run.source - source), Number(run.target - target)]
@@ -73,6 +75,7 @@ export function encodeStep(step: Step): object {
     ...{ partition, read: encodeRanges(read), runs: numbers, hasMarker, targetEpoch },
     ...(lost?.length ? { lost: encodeRanges(lost) } : {}),
     ...(emptyAt === undefined ? {} : { emptyAt: Number(emptyAt) }),
+    ...(targetEnd === undefined ? {} : { targetEnd: Number(targetEnd) }),
     ...(epochs?.size ? { epochs: [...epochs].flat().map(Number) } : {}),
   }
 }
@@ -105,6 +108,7 @@ export function decodeStep(value: { readonly [name: string]: unknown }): Step | 
     ...{ partition, read: decodeRanges(ranges), runs, hasMarker },
     ...(areGroups(lost, 2) && { lost: decodeRanges(lost) }),
     ...(Number.isSafeInteger(value.emptyAt) && { emptyAt: BigInt(value.emptyAt as number) }),
+    ...(Number.isSafeInteger(value.targetEnd) && { targetEnd: BigInt(value.targetEnd as number) }),
     ...(areGroups(epochs, 2) && {
       epochs: new Map(decodePairs(epochs).map(([epoch, end]) => [epoch, BigInt(end)])),
     }),
@@ -129,14 +133,17 @@ export class Copied {
   readonly lost: Range[] = []
   /** The offset at which a run found the source's partition empty, before any other step. */
   emptyAt: bigint | null = null
+  /** Where the target's partition ended at that time, if the step has recorded it. */
+  targetEnd: bigint | null = null
   /** The offset that each leader epoch must still reach, unless the log was rolled back. */
   readonly sourceEpochs = new Map<number, bigint>()
   readonly targetEpochs = new Map<number, bigint>()
   /** When the last step was written, other than one with `emptyAt`. */
   timestamp: number | null = null
 
-  add({ read, runs, hasMarker, lost = [], emptyAt, epochs, targetEpoch }: Step): void {
+  add({ read, runs, hasMarker, lost = [], emptyAt, targetEnd, epochs, targetEpoch }: Step): void {
     this.emptyAt ??= emptyAt ?? null
+    this.targetEnd ??= targetEnd ?? null
     for (const range of read) addRange(this.read, range)
     for (const range of lost) addRange(this.lost, range)
     for (const [epoch, end] of epochs ?? []) {

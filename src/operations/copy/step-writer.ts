@@ -40,7 +40,7 @@ const noTimestamp = -1
 type Open = {
   readonly read: Range[]
   readonly lost: Range[]
-  emptyAt?: bigint
+  empty?: Pick<Step, 'emptyAt' | 'targetEnd'>
   readonly stretches: Stretch[]
   /** The source's leader epoch of the last record, and the ends of earlier epochs. */
   epoch: number
@@ -154,8 +154,8 @@ export class StepWriter {
     addRange(this.#ensureOpen(partition).lost, range)
   }
 
-  noteEmpty(partition: number, offset: bigint): void {
-    this.#ensureOpen(partition).emptyAt = offset
+  noteEmpty(partition: number, emptyAt: bigint, targetEnd: bigint): void {
+    this.#ensureOpen(partition).empty = { emptyAt, targetEnd }
   }
 
   /** All records of this range have been appended. */
@@ -253,7 +253,7 @@ export class StepWriter {
   }
 
   #buildStep(partition: number, open: Open): Step {
-    const { read, lost, emptyAt, epochs, stretches, deliveries } = open
+    const { read, lost, empty, epochs, stretches, deliveries } = open
     closeEpoch(open)
     // After a change of the leader, the responses may come in another order than the batches.
     const written = deliveries
@@ -267,7 +267,7 @@ export class StepWriter {
     }
     const runs = pairStretches(stretches, written)
     const hasMarker = this.#transactionalId !== null
-    return { partition, read, lost, emptyAt, epochs, runs, hasMarker }
+    return { partition, read, lost, ...empty, epochs, runs, hasMarker }
   }
 
   async #commit(entries: readonly Entry[]): Promise<void> {

@@ -46,6 +46,8 @@ export type TargetPlan = {
   readonly warnings: readonly string[]
   /** The number of offsets in the existing topic. */
   readonly offsets: bigint
+  /** The end offset of each existing partition. */
+  readonly ends: ReadonlyMap<number, bigint>
 }
 
 type Wanted = {
@@ -133,6 +135,7 @@ async function planNew({ source, target }: Sides, wanted: Wanted): Promise<Targe
   }
   return {
     ...{ existing: null, partitions, replicationFactor, changes: {}, offsets: 0n },
+    ends: new Map(),
     settings: { configs, omitted },
     required: checksConfigs ? required : null,
     effective: withConfigs(defaults, configs),
@@ -210,7 +213,7 @@ async function planExisting(
     .filter(([config, value]) => effective.get(config) !== value)
     .filter(([config]) => !keepsMore.some((difference) => difference.name === config))
   return {
-    ...{ existing, replicationFactor, offsets, changes, effective, keepsMore, warnings },
+    ...{ existing, replicationFactor, offsets, ends, changes, effective, keepsMore, warnings },
     required: null,
     partitions: Math.max(existing.partitions.length, origin.partitions.length),
     settings: { configs: Object.fromEntries(differing), omitted: [] },

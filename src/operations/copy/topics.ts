@@ -199,9 +199,10 @@ function findDeleted(
   const noted = bounds.flatMap(({ partition }) => journals.target.copied(link, partition).lost)
   const gaps = bounds.flatMap(({ topic, partition, log }) => {
     const { read, lost, emptyAt } = journals.target.copied(link, partition)
-    const { written, markers } = journals.source.copied(backwards(link), partition)
+    const { written, markers, targetEnd } = journals.source.copied(backwards(link), partition)
     // What the source had deleted before the first copy is no loss.
-    const start = read[0]?.start ?? emptyAt ?? written[0]?.start ?? lost[0]?.start ?? log.start
+    const start =
+      read[0]?.start ?? emptyAt ?? targetEnd ?? written[0]?.start ?? lost[0]?.start ?? log.start
     const known = union(union(lost, markers), presentOffsets(journals, link, partition))
     return without({ start, end: log.start }, known).map((gap) => ({ topic, partition, ...gap }))
   })

@@ -117,7 +117,7 @@ export function waitingFor(
 
 /** If the copy ends early, reports the remaining offsets. */
 async function copyTopic(
-  { origin, copy, link, bounds, newlyLost }: ReadyTopic,
+  { origin, copy, link, bounds, newlyLost, target }: ReadyTopic,
   writer: StepWriter,
   options: TransferOptions,
 ): Promise<void> {
@@ -129,7 +129,7 @@ async function copyTopic(
   // Without a step, a later run couldn't tell whether a partition has lost records since this one.
   for (const { partition, log, selected } of bounds) {
     if (log.start >= log.end && !journals.target.history(link)?.partitions.has(partition))
-      writer.noteEmpty(partition, selected.start)
+      writer.noteEmpty(partition, selected.start, target.ends.get(partition) ?? 0n)
   }
   const ids = options.ids.get(origin.name) ?? null
   const consumer = openConsumer(sides.source.cluster, 'none')

@@ -172,6 +172,46 @@ test.each([
   }),
 )
 
+test.each([
+  ['a new topic', 0, 5n, 'up to 5 records (offsets 0 to 4)'],
+  ['a new topic', 0, 0n, null],
+  ['a topic that had deleted 3 records', 3, 3n, null],
+  ['a topic that had deleted 3 records', 3, 4n, 'up to 1 record (offset 3)'],
+])(
+  'a partition that was empty at the copy into %s (%i) starts at %i at the first copy back',
+  (_, deleted, start, loss) =>
+    playCopies(async ({ source, target, copy, output }) => {
+      await source.create('t', {}, 2)
+      await source.write('t', [{ value: 'a', partition: 1 }])
+      if (deleted > 0) {
+        await target.create('t', {}, 2)
+        await target.write('t', Array(deleted).fill('old'))
+        await target.truncate('t', BigInt(deleted))
+      }
+      expect(await copy()).toBe(true)
+      await target.write('t', Array(10).fill('own'))
+      await target.truncate('t', start)
+      const back = { source: target, target: source }
+      expect(await copy(back)).toBe(loss === null)
+      expect(output.at(-1)).toContain(loss ?? 'has all records')
+      expect(await copy(back)).toBe(true)
+    }),
+)
+
+test("a step for an empty partition without the target's offset shows no loss to a copy back", () =>
+  playCopies(async ({ source, target, copy }) => {
+    for (const side of [source, target]) await side.create('t')
+    await target.write('t', ['old', 'own'])
+    await target.truncate('t', 1n)
+    const key = [source, target]
+      .map(({ clusterId, cluster }) => `${clusterId}/t/${cluster.cache.idOf('t')}`)
+      .join(' ')
+    const step = { partition: 0, read: [], runs: [], hasMarker: true, emptyAt: 0, sequence: 0 }
+    await target.write(journalTopic, [{ key, value: JSON.stringify(step) }])
+    expect(await copy({ source: target, target: source })).toBe(true)
+    expect(await source.readValues('t')).toEqual(['own'])
+  }))
+
 test('the marker of a copy back may expire', () =>
   playCopies(async ({ source, target, copy, output }) => {
     await source.write('t', ['a'])
