@@ -6,11 +6,13 @@ import { UserError } from '../../base/user-error.ts'
 import type { Header } from '../../protocol/batch/headers.ts'
 import { jsonLayout } from '../../record-json/json-layout.ts'
 import {
+  messageOptions,
   RecordEncoder,
   RecordError,
   type RegisteredSchema,
   type Target,
 } from '../../registry/client/encode-record.ts'
+import { resolveMessage } from '../../registry/client/encode-value.ts'
 import type { Side } from '../../registry/client/frames.ts'
 import { parseOrigin } from '../../registry/client/origin.ts'
 import type { SchemaRegistry } from '../../registry/client/schema-registry.ts'
@@ -67,7 +69,7 @@ export async function encodePart(
   const refuse = (reason: string, path: string | null = null) => ({
     fault: { side, path, text: reason },
   })
-  const wanted = { key: implied, value: implied, [side]: { ...implied, message } }
+  const wanted = { key: implied, value: implied }
   const { draft } = await planTargets(registry, topic, wanted, {
     needsHistory: origin !== undefined,
   })
@@ -81,8 +83,16 @@ export async function encodePart(
     )
   }
   if (origin === undefined && schema.guid !== undefined && schema.guid !== version.guid) {
-    const reason = `The schema has changed, and the latest is now ${version.title}. Check the ${side}, and produce it again.`
-    return { fault: { ...refuse(reason).fault, latest: describeSchema(version, registry) } }
+    const latest = describeSchema(version, registry)
+    const isDropped =
+      message !== undefined && !latest.examples.some((example) => example.message === message)
+    const reason = `The schema has changed, and the latest is now ${version.title}${isDropped ? `, which has no message ${message}` : ''}. Check the ${side}, and produce it again.`
+    return { fault: { ...refuse(reason).fault, latest } }
+  }
+  // This comes after the check of the version, because a newer one may lack the message.
+  const target = {
+    ...draft[side],
+    message: resolveMessage(version.parsed.codec, message, messageOptions[side]),
   }
   if (text !== schema.originalText && isAmbiguous(text, version.parsed.codec)) {
     const other = text === 'null' ? 'or select "no key" or "no value"' : 'or {"long": 1}'
@@ -101,7 +111,7 @@ export async function encodePart(
     })),
   })
   try {
-    const record = new RecordEncoder(draft).encode(line)
+    const record = new RecordEncoder({ ...draft, [side]: target }).encode(line)
     return { bytes: record[side], headers: record.headers }
   } catch (error) {
     if (!(error instanceof RecordError)) throw error

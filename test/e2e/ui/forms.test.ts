@@ -135,6 +135,37 @@ describe.skipIf(!hasBrowser)(`forms in the web UI${missingBrowser}`, () => {
       expect(await ui.post('produce', input)).not.toContain('faults')
     })
 
+    test.each([
+      ['replaced', ['A', 'C']],
+      ['renamed', ['C']],
+    ])('a Protobuf message that is %s behind the form keeps its text', async (topic, messages) => {
+      const subject = `${topic}-value`
+      const define = (names: string[]) => {
+        const lines = names.map(
+          (name) => `message ${name} { int32 ${name === 'A' ? 'a' : 'b'} = 1; }`,
+        )
+        const text = `syntax = "proto3"; ${lines.join(' ')}`
+        return ui.post('registerSchema', { subject, type: 'PROTOBUF', text })
+      }
+      const menu = dialog().getByLabel('Protobuf message')
+      await define(['A', 'B'])
+      await ui.post('setCompatibility', { subject, level: 'NONE' })
+      await openProduce(topic)
+      await menu.selectOption('B')
+      await box('Value').fill('{"b":7}')
+      await define(messages)
+      const confirm = () => button('Produce').click()
+      expect(await interpose(page, 'produce', { confirm, change: async () => {} })).toContain(
+        `version 2 of ${subject}, which has no message B.`,
+      )
+      await dialog().getByLabel('Encode with version 2').waitFor()
+      if (messages.length > 1) await menu.selectOption('C')
+      expect(await box('Value').inputValue()).toBe('{"b":7}')
+      await produce(0)
+      // After the schema's ID come the message's index and 7.
+      expect(await readHex(topic)).toMatch(messages.length > 1 ? /02020807 $/ : /000807 $/)
+    })
+
     test('a deleted subject never leads to plain text, and its namesake is noticed', async () => {
       await register('reborn', 'a')
       await openProduce('reborn')

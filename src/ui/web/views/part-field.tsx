@@ -133,7 +133,11 @@ export function PartField(options: PartFieldOptions) {
           <select
             aria-label="Protobuf message"
             value={written.schema?.message}
-            onChange={(event) => onChange(fillExample(schema, event.currentTarget.selectedIndex))}
+            onChange={({ currentTarget: { selectedIndex } }) => {
+              const next = fillExample(schema, selectedIndex)
+              const isTyped = written.text !== '' && written.text !== example?.text
+              onChange(isTyped ? { ...next, text: written.text } : next)
+            }}
           >
             {schema.examples.map(({ message }) => (
               <option key={message}>{message}</option>
