@@ -19,6 +19,8 @@ export type Refusal = BrokerTimeline['refusals'][number] & {
 export type Fetcher = Activity & {
   /** False if it may be another consumer's with the same client ID. */
   readonly isCertain: boolean
+  /** It counts for another group too. */
+  readonly isShared: boolean
   /** The connection on which the consumer joined the group or looked up its offset. */
   readonly consumer: Connection
 }
@@ -215,7 +217,14 @@ export class Clients {
       if (matches.length === 1) fetching.set(matches[0]!.connection, own)
       for (const [group, consumers] of groups) {
         if (!byGroup.has(group)) byGroup.set(group, [])
-        byGroup.get(group)!.push({ ...fetch, isCertain, consumer: consumers.at(-1)!.connection })
+        byGroup
+          .get(group)!
+          .push({
+            ...fetch,
+            isCertain,
+            isShared: groups.size > 1,
+            consumer: consumers.at(-1)!.connection,
+          })
       }
     }
     return byGroup

@@ -6,7 +6,7 @@ import { deleteOffsets, resetToEarliest } from '../groups/reset-command.ts'
 import { isUnsubscribed } from '../groups/unsubscribed.ts'
 import { countDeleted } from '../lag/compute.ts'
 import { describeTopicConfigs, type Finding, recordsText, secondsText } from './cause.ts'
-import { describeClient, isOpen, isOwnTool } from './clients.ts'
+import { describeClient, type Fetcher, isDefaultId, isOpen, isOwnTool } from './clients.ts'
 import { describeEarlyDeletion } from './expiry-causes.ts'
 import { findLog } from './facts.ts'
 import {
@@ -48,10 +48,34 @@ const findRangeError = ({ clients }: GroupCase, at: PartitionCase) =>
 export function hasMissedStart(group: GroupCase, at: PartitionCase): boolean {
   const { committed, start, fetchers } = at
   if (committed === null || start === null || committed >= start) return false
-  const hasReadStart = fetchers.some(
+  if (findRangeError(group, at) === undefined) return false
+  const readers = fetchers.filter(
     ({ connection, steps }) => isOpen(connection) && steps.some(({ from }) => from <= start),
   )
-  return !hasReadStart && findRangeError(group, at) !== undefined
+  // An uncertain fetch may be the group's own, unless another group accounts for it.
+  return (
+    !readers.some(({ isCertain }) => isCertain) &&
+    readers.length <= countOtherReaders(group, at, readers)
+  )
+}
+
+/** Counts the other groups with a commit that only one of these fetchers can have led to. */
+function countOtherReaders(
+  { id, clients }: GroupCase,
+  at: PartitionCase,
+  readers: readonly Fetcher[],
+): number {
+  const isReader = (fetcher: Fetcher) =>
+    readers.some(({ connection }) => connection === fetcher.connection)
+  const commits = clients!.list('commit', at).filter(({ name, steps }) =>
+    steps.some(({ from: offset, firstAt }) => {
+      const sources = clients!
+        .listFetchers(name, at)
+        .filter(({ steps: [first] }) => first && first.from < offset && first.firstAt <= firstAt)
+      return name !== id && sources.length > 0 && sources.every(isReader)
+    }),
+  )
+  return new Set(commits.map(({ name }) => name)).size
 }
 
 export function findOutOfRange(group: GroupCase): Finding[] {
@@ -254,15 +278,22 @@ export function findRewinds(group: GroupCase): Finding[] {
 function describeReset(group: GroupCase, at: PartitionCase): string[] {
   const refusal = findRangeError(group, at)
   if (refusal === undefined) return []
-  const next = at.fetchers
-    .flatMap(({ steps }) => steps)
-    .find(({ firstAt }) => firstAt >= refusal.lastAt)
-  const who = describeClient(refusal.connection ?? refusal)
-  return [
-    next === undefined
-      ? `${who} got OFFSET_OUT_OF_RANGE and hasn't fetched from the partition since. It may be configured not to reset its offset.`
-      : `${who} got OFFSET_OUT_OF_RANGE and continued at offset ${next.from}.`,
-  ]
+  const findNext = (fetchers: readonly Fetcher[]) =>
+    fetchers.flatMap(({ steps }) => steps).find(({ firstAt }) => firstAt >= refusal.lastAt)
+  const text = `${describeClient(refusal.connection ?? refusal)} got OFFSET_OUT_OF_RANGE`
+  if (findNext(at.fetchers) === undefined) {
+    return [
+      `${text} and hasn't fetched from the partition since. It may be configured not to reset its offset.`,
+    ]
+  }
+  // A fetch after a reset doesn't start at the commit, so its client ID is usually all that ties it.
+  const next = findNext(
+    at.fetchers.filter(
+      ({ isCertain, isShared, connection }) =>
+        isCertain || !(isShared || isDefaultId(connection.clientId)),
+    ),
+  )
+  return [next === undefined ? `${text}.` : `${text} and continued at offset ${next.from}.`]
 }
 
 /** Offsets in a topic that the members no longer read make the lag grow forever. */

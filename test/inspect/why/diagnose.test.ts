@@ -1909,6 +1909,43 @@ test.each<[string, object[], string, RegExp]>([
   expect(describeAll(given)).not.toMatch(/deleted/)
 })
 
+test.each<[string, number[], number | null, boolean]>([
+  ['the other group has committed what the fetch at the start got', [41, 100], 100, true],
+  ['the other group has made the only fetch', [41], 60, true],
+  ['nobody has fetched at the start', [100], null, true],
+  ['either group may have fetched at the start', [41, 100], null, false],
+  ["the other group's commit follows the fetch at the end", [41, 90], 100, false],
+  ['both groups have fetched at the start', [41, 41], 100, false],
+])(
+  'two groups with one client ID resume before the start, and %s',
+  (_, starts, commit, isCause) => {
+    const clientId = 'rdkafka'
+    const error = { api: 'Fetch', clientId, count: 2, firstAt: now - 9000, ...ago(9) }
+    const commits = commit === null ? [] : [activity('commit', 'audit', [3, commit, commit])]
+    const connections = [
+      worker([activity('resume', 'billing', [10, 40, 40])], { clientId }),
+      connection(clientId, {
+        id: 2,
+        activities: [activity('resume', 'audit', [10, 40, 40]), ...commits],
+      }),
+      ...starts.map((from, index) =>
+        connection(clientId, {
+          id: 3 + index,
+          activities: [activity('fetch', '', [8, from, 100])],
+        }),
+      ),
+    ]
+    const given = {
+      asked: 'billing',
+      groups: [group({ partition: { ...behind, clientId, start: 41n, lag: 59n } })],
+      ...withTimeline([refusal('OFFSET_OUT_OF_RANGE', error)], connections),
+    }
+    const kinds = findCauses(facts(given)).map(({ kind }) => kind)
+    expect(kinds).toEqual(isCause ? ['offset-out-of-range'] : [])
+    expect(describeAll(given)).not.toMatch(/continued at|hasn't fetched from the partition/)
+  },
+)
+
 test('the warning about a reset only predicts a replay for an offset that moves back', () => {
   const partition = { committed: 10n, start: 60n, lag: 40n }
   const text = describeAll({ groups: [group({ ...empty, partition })] })
