@@ -139,7 +139,10 @@ export function listWarnings(
   rules: readonly Rule[],
   users: readonly string[] = [],
 ): string[] {
-  const userName = /^User:(.*)/s.exec(rules[0]?.principal ?? '')?.[1] ?? wildcard
+  const principal = rules[0]?.principal ?? everyUser
+  const userName = /^User:(.*)/s.exec(principal)?.[1] ?? wildcard
+  // A principal is one type and a name.
+  const isMalformed = !/^[^,\s:]+:./s.test(principal)
   // A certificate's distinguished name has commas and blanks, but also "=".
   const isList = /[,\s]/.test(userName) && !userName.includes('=')
   const isPattern = userName !== wildcard && userName.includes(wildcard)
@@ -155,6 +158,7 @@ export function listWarnings(
   return [
     user &&
       `${user.principal} matches no user, because a principal's type is case-sensitive. Use ${user.principal.replace(/^user/i, 'User')} instead.`,
+    isMalformed && `"${principal}" matches no user. Enter one name, or * for all users.`,
     (isList || isPattern) &&
       !users.includes(userName) &&
       `A user's name is matched exactly, so this only applies to a user named "${userName}". Enter one name, or * for all users.`,

@@ -70,6 +70,8 @@ test.each<[Partial<RuleRequest>, RegExp | null]>([
   [{ principal: 'alice, bob' }, exact],
   [{ principal: 'User:alice bob' }, exact],
   [{ principal: 'al*' }, exact],
+  [{ principal: 'User:' }, /^"User:" matches no user/],
+  [{ principal: 'alice, User:bob' }, /^"alice, User:bob" matches no user/],
   [{ principal: 'User:CN=*,OU=ops' }, exact],
   [{ type: 'GROUP', name: 'eu-*-tills' }, /^The \* in "eu-\*-tills" only matches a \*/],
   [{ type: 'TRANSACTIONAL_ID', name: '*pay*' }, /^The \* in "\*pay"/],
