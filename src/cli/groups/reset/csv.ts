@@ -268,7 +268,12 @@ export function refuseConflicts(
   }
 }
 
-const toBareName = (name: string): string => name.toLowerCase().replace(/[\s"'`‘’“”„]/g, '')
+const toBareName = (name: string): string =>
+  name.toLowerCase().replace(/[\s`\p{Quotation_Mark}\p{Cf}]/gu, '')
+
+/** Format characters, such as a zero-width space, are invisible. */
+const escapeInvisible = (name: string): string =>
+  name.replace(/\p{Cf}/gu, (char) => `\\u${char.codePointAt(0)!.toString(16).padStart(4, '0')}`)
 
 /** Refuses a row that would be skipped as another group's, but is probably meant for `group`. */
 export function refuseStrayRows(
@@ -284,7 +289,7 @@ export function refuseStrayRows(
     const problem =
       name === ''
         ? 'the group is missing'
-        : `the group "${row.group}" isn't "${group}", so ${keyOf(row)} would be left out; correct the name, or remove the row`
+        : `the group "${escapeInvisible(row.group!)}" isn't "${group}", so ${keyOf(row)} would be left out; correct the name, or remove the row`
     throw illegalArgument(`line ${rows[index]!.line}: ${problem}`)
   }
 }
