@@ -125,7 +125,7 @@ export function clusterCalls(options: ClusterCallsOptions) {
           const isChosen =
             value === null ? now?.source !== 'DYNAMIC_TOPIC_CONFIG' : now?.value === value
           if (now !== undefined && now.value !== shownValue && !isChosen) {
-            const text = `${name} of ${shown.topic} became "${now.value}" meanwhile, so nothing was changed`
+            const text = `config ${name} of ${shown.topic} became "${now.value}" meanwhile, so nothing was changed`
             throw new KafkaError('INVALID_REQUEST', text)
           }
         }

@@ -141,7 +141,7 @@ export class SchemaPages {
     if (shownLevel !== undefined) {
       const now = (await summarize(this.#registry, subject))?.compatibility
       if (now === undefined)
-        throw new UserError(`${subject} was deleted meanwhile, so nothing was changed`)
+        throw new UserError(`subject ${subject} was deleted meanwhile, so nothing was changed`)
       if (now !== shownLevel && now !== level)
         throw new UserError(
           `the level of ${subject} became ${now} meanwhile, so nothing was changed`,
