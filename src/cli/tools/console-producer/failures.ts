@@ -102,7 +102,7 @@ export class Failures {
     this.onFailure(failure)
     this.#setting.ledger.noteFailure({ fate, count, ranges })
     // A feed's backlog can have millions of records, so neighbours with one error are added at once.
-    let run: { record: FailedLine; error: Failure; count: number } | null = null
+    let run = null as { record: FailedLine; error: Failure; count: number } | null
     const addRun = () => run && this.#add(run.record, run.error, fate === 'unknown', run.count)
     const joins = !isKafkaScript(this.#machine)
     for (const { number, keySize, valueSize, isBystander, error: own } of records()) {
