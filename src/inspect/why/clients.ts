@@ -217,14 +217,12 @@ export class Clients {
       if (matches.length === 1) fetching.set(matches[0]!.connection, own)
       for (const [group, consumers] of groups) {
         if (!byGroup.has(group)) byGroup.set(group, [])
-        byGroup
-          .get(group)!
-          .push({
-            ...fetch,
-            isCertain,
-            isShared: groups.size > 1,
-            consumer: consumers.at(-1)!.connection,
-          })
+        byGroup.get(group)!.push({
+          ...fetch,
+          isCertain,
+          isShared: groups.size > 1,
+          consumer: consumers.at(-1)!.connection,
+        })
       }
     }
     return byGroup
