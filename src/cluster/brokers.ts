@@ -77,6 +77,9 @@ export function statusOf(host: ClusterHost, home: Home): BrokerStatus[] {
   })
 }
 
+export const areAllStopped = (host: ClusterHost, home: Home): boolean =>
+  statusOf(host, home).every(({ state }) => state === 'stopped')
+
 /** Makes `statusOf` and the other checks find the brokers that only their sockets reveal. */
 export async function probeBrokers(host: ClusterHost, home: Home): Promise<void> {
   const recorded = brokerIds(host, home).flatMap((id) => readStatus(host, home, id) ?? [])

@@ -2,7 +2,7 @@
  * A home that `jackdaw start --foreground` has run without a terminal belongs to a service. If
  * another command started its brokers, the service would fail with "already running" from then on.
  */
-import { ClusterError, type ClusterHost, statusOf } from './brokers.ts'
+import { areAllStopped, ClusterError, type ClusterHost } from './brokers.ts'
 import { type Home, servicePath } from './home.ts'
 
 export const isServiceHome = (host: ClusterHost, home: Home): boolean =>
@@ -17,8 +17,7 @@ export const forgetService = (host: ClusterHost, home: Home): void =>
 
 /** For a command that would otherwise advise a start, which locks the service out. */
 export function assertServiceRuns(host: ClusterHost, home: Home): void {
-  if (isServiceHome(host, home) && statusOf(host, home).every(({ state }) => state === 'stopped'))
-    throw rejectStoppedService(home)
+  if (isServiceHome(host, home) && areAllStopped(host, home)) throw rejectStoppedService(home)
 }
 
 /** `homeOption` is what a command needs to reach this cluster, unless the caller adds that itself. */

@@ -1,7 +1,7 @@
 /** Recognizes the local cluster by its address, as tutorials name it with --bootstrap-server. */
 
 import { isLocalAddress, normalizeAddress } from '../../cluster/addresses.ts'
-import { brokerIds, statusOf } from '../../cluster/brokers.ts'
+import { areAllStopped, brokerIds } from '../../cluster/brokers.ts'
 import { keeperOf } from '../../cluster/ports.ts'
 import { isServiceHome, rejectStoppedService } from '../../cluster/service.ts'
 import { pause } from '../../host/clock.ts'
@@ -53,7 +53,7 @@ export function suggestStart(
 function findStoppedAddress(given: readonly string[], local: Context): string | null {
   const own = given.map(normalizeAddress).find((address) => wouldListenOn(address, local))
   if (own === undefined || given.map(parseLoopbackPort).some(Number.isNaN)) return null
-  return statusOf(local.host, local.home).every(({ state }) => state === 'stopped') ? own : null
+  return areAllStopped(local.host, local.home) ? own : null
 }
 
 /** NaN for any other host. */

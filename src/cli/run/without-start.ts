@@ -7,3 +7,6 @@ export const withoutStart = (machine: Machine): Machine => ({
   ...machine,
   env: { ...machine.env, JACKDAW_NO_START: '1' },
 })
+
+export const forbidsStart = ({ env }: Machine): boolean =>
+  ![undefined, '', '0', 'false'].includes(env.JACKDAW_NO_START)

@@ -103,7 +103,7 @@ describe('a home that a service has run', () => {
   )
 })
 
-test('every command that can start a cluster takes --no-start', async () => {
+test('every command that can start a cluster takes --no-start and JACKDAW_NO_START', async () => {
   writeFileSync(join(session.folder, 'topics.yaml'), 'topics:\n  t: {}\n')
   const lines = [
     'apply topics.yaml',
@@ -114,8 +114,12 @@ test('every command that can start a cluster takes --no-start', async () => {
     'copy t --to-bootstrap-server /none.sock',
     'graduate --to topics.yaml',
   ]
-  for (const line of lines) {
-    const { code, stderr } = await session.sh(`jackdaw ${line} --no-start`)
+  const spellings = (line: string) => [
+    `jackdaw ${line} --no-start`,
+    `JACKDAW_NO_START=1 jackdaw ${line}`,
+  ]
+  for (const line of lines.flatMap(spellings)) {
+    const { code, stderr } = await session.sh(line)
     expect([code > 0, stderr], line).toEqual([
       true,
       expect.stringContaining('no broker is running'),

@@ -353,7 +353,8 @@ describe('to nodes of Jackdaw', () => {
     await scene.sh(`jackdaw start ${overrides.map((line) => `--override ${line}`).join(' ')}`)
     await scene.graduate('--yes')
 
-    const refused = await scene.session.sh('jackdaw graduate --from --yes')
+    // Starting the home's brokers is what --from asks for, so --no-start isn't the obstacle.
+    const refused = await scene.session.sh('jackdaw graduate --from --yes --no-start')
     expect(refused.stderr).toContain(
       `broker-1.properties: the cluster's ACLs would not be enforced`,
     )

@@ -1,11 +1,13 @@
 /** `jackdaw graduate` */
 
-import { ClusterError, statusOf } from '../../../cluster/brokers.ts'
+import { areAllStopped, ClusterError } from '../../../cluster/brokers.ts'
+import { readGraduation } from '../../../cluster/graduation.ts'
 import { isPort, portMax } from '../../../cluster/ports.ts'
 import { migrate } from '../../../operations/graduate/graduate.ts'
 import { TerminalReporter } from '../../output/terminal-reporter.ts'
 import type { Context } from '../../run/context.ts'
 import { exitCodeOf, type Signal } from '../../run/machine.ts'
+import { forbidsStart } from '../../run/without-start.ts'
 
 export interface GraduateOptions {
   readonly to?: readonly string[]
@@ -17,25 +19,24 @@ export interface GraduateOptions {
   readonly throttle?: string
   readonly replicationFactor?: string
   readonly yes?: boolean
-  readonly start?: boolean
 }
 
 /** As for `apply --plan`: something would change. */
 const unconfirmedExitCode = 2
 
 export async function graduate(context: Context, options: GraduateOptions): Promise<number> {
-  const { machine } = context
+  const { machine, host, home } = context
   if ([options.to, options.from, options.back].filter(Boolean).length > 1) {
     throw new ClusterError('use only one of --to, --from and --back')
   }
   const migration = { ...options, port: parsePort(options.port), limits: parseLimits(options) }
+  // Once the cluster has left, only `--from` can start the home's brokers.
   if (
-    options.start === false &&
-    statusOf(context.host, context.home).every(({ state }) => state === 'stopped')
+    forbidsStart(machine) &&
+    areAllStopped(host, home) &&
+    readGraduation(host, home)?.phase !== 'gone'
   ) {
-    throw new ClusterError(
-      `no broker is running in ${context.home.root}; start one with "jackdaw start"`,
-    )
+    throw new ClusterError(`no broker is running in ${home.root}; start one with "jackdaw start"`)
   }
   const reporter = new TerminalReporter(machine, 'jackdaw')
   const interrupted = new Promise<Signal>((resolve) => machine.onSignal(resolve))
