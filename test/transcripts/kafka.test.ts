@@ -5,9 +5,9 @@
 import { describe } from 'vitest'
 import { testScenarios, withoutRepeats } from '../support/scenario-tests.ts'
 import { scenariosIn } from '../support/scenarios.ts'
-import { furtherFolder, simulatedSessions } from './simulated-sessions.ts'
+import { furtherFolder, simulatedFurther } from './simulated-sessions.ts'
 
-const simulated = new Set(simulatedSessions.map(({ name }) => name))
+const simulated = new Set(simulatedFurther.map(({ name }) => name))
 
 describe('recorded', () => {
   testScenarios(withoutRepeats(scenariosIn(furtherFolder), ({ name }) => simulated.has(name)))

@@ -1,15 +1,44 @@
-/** Which sessions of `kafka` CI plays on a simulated cluster, instead of with real processes. */
+/**
+ * The recorded sessions that CI plays on a simulated cluster, instead of with real processes. The
+ * main tools stay real, and each of these keeps a real session. The others need a name lookup,
+ * files, a registry, a Streams application, or settings that the simulated brokers don't have.
+ */
 import { join } from 'node:path'
 import { projectRoot } from '../support/project.ts'
 import { scenariosIn } from '../support/scenarios.ts'
+import { transcriptsFolder } from '../support/transcripts-main.ts'
 
 export const furtherFolder = join(projectRoot, 'test', 'transcripts', 'kafka')
 
-/**
- * The main tools stay real, and each of these keeps a real session. The others need a name lookup,
- * files, a registry, or settings that the simulated brokers don't have.
- */
-export const simulatedSessions = scenariosIn(furtherFolder, [
+export const simulatedReference = scenariosIn(transcriptsFolder, [
+  'kafka-acls/conveniences',
+  'kafka-acls/no-authorizer',
+  'kafka-acls/wrong-options',
+  'kafka-broker-api-versions/raw',
+  'kafka-client-metrics/arguments',
+  'kafka-client-metrics/generated-name',
+  'kafka-configs/errors',
+  'kafka-configs/quotas',
+  'kafka-configs/scram-users',
+  'kafka-configs/topic-all',
+  'kafka-console-share-consumer/acquire-mode',
+  'kafka-console-share-consumer/de*',
+  'kafka-console-share-consumer/formatter',
+  'kafka-console-share-consumer/*latest*',
+  'kafka-console-share-consumer/usage-errors',
+  'kafka-get-offsets/errors',
+  'kafka-get-offsets/max-timestamp',
+  'kafka-get-offsets/raw',
+  'kafka-leader-election/after-restart',
+  'kafka-metadata-shell/errors',
+  'kafka-reassign-partitions/errors',
+  'kafka-reassign-partitions/generate',
+  'kafka-streams-application-reset/errors',
+  'kafka-streams-groups/arguments',
+  'kafka-streams-groups/describe-errors',
+])
+
+export const simulatedFurther = scenariosIn(furtherFolder, [
   'kafka-broker-api-versions/*',
   'kafka-client-metrics/*',
   'kafka-configs/list-values',
