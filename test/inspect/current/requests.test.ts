@@ -4,6 +4,7 @@ import { deleteTopics } from '../../../src/client/admin/topics.ts'
 import type { Watch } from '../../../src/inspect/watch/watch.ts'
 import type { Process } from '../../cli/simulated/process.ts'
 import { readLastReport, Stage, writtenPerSecond } from '../../cli/simulated/stage.ts'
+import { runsAll } from '../../support/level.ts'
 
 /** Five seconds for the request, and the rounds before and after it. */
 const recentMs = 8500
@@ -95,6 +96,8 @@ const rows = [
   ['meets the deletion of a topic', 'socket'],
 ] as const
 
+if (!runsAll) test('the other held requests over TCP', ({ skip }) => skip('a repeat'))
+
 test.for(rows)(
   'each figure is true or marked while a request %s, over %s',
   async ([trouble, route]) => {
@@ -160,6 +163,8 @@ test.for(rows)(
     expect(kinds).toEqual(
       expect.arrayContaining(['Metadata', 'OffsetFetch', 'ListOffsets', 'Fetch']),
     )
-    for (const api of kinds) expect.soft((await play(api)).slice(0, 6), api).toEqual([])
+    const repeatsSocket = trouble === 'is held' && route === 'TCP'
+    for (const api of repeatsSocket && !runsAll ? ['Metadata'] : kinds)
+      expect.soft((await play(api)).slice(0, 6), api).toEqual([])
   },
 )
