@@ -55,7 +55,7 @@ const thorough = [
   'test/broker/{tls,unauthorized-requests}.test.ts',
   'test/chaos/**/*.test.ts',
   'test/cli/{connect/tls,powershell,tools/console-producer/{live-feed,outages}}.test.ts',
-  'test/cli/simulated/scripts/*.test.ts',
+  'test/cli/simulated/{large-dumps,scripts/*}.test.ts',
   'test/client/{enlarged-batches,group}.test.ts',
   'test/drill/{examples,judge-random,snapshot}.test.ts',
   'test/e2e/**/*.test.ts',
