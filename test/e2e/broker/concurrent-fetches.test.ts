@@ -1,4 +1,3 @@
-// @module-tag slow-file
 /**
  * Many consumers read at once, each with several requests in flight, and some slowly. Each gets the
  * bytes that were written.

@@ -1,4 +1,3 @@
-// @module-tag slow-file
 /**
  * The topic configurations for segments, retention, flushes and compaction that
  * docs/reference/configuration.md lists as supported. Each is changed while the topic is in use.

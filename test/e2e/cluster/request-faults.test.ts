@@ -1,4 +1,3 @@
-// @module-tag slow-file
 /** Holds, dropped responses and disconnects, as real clients and `jackdaw fail` see them. */
 import { Kafka as KafkaJs, Partitioners, type ProducerConfig } from 'kafkajs'
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest'

@@ -1,4 +1,3 @@
-// @module-tag slow-file
 /** Runs the testing guide's recipe for a suite with its own users and key store. */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { delimiter, join } from 'node:path'

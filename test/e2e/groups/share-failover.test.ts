@@ -1,4 +1,3 @@
-// @module-tag slow-file
 /** A share group on three real brokers, while its share coordinator and its leader change. */
 import { expect, onTestFinished, test } from 'vitest'
 import { electLeaders } from '../../../src/client/admin/elect-leaders.ts'

@@ -1,4 +1,3 @@
-// @module-tag slow-file
 /** The state of share groups in real brokers: it survives their crashes, and moves between them. */
 import { afterEach, expect, test } from 'vitest'
 import { describeTopics } from '../../../src/client/admin/describe-topics.ts'

@@ -1,4 +1,3 @@
-// @module-tag slow-file
 /** Streams groups (KIP-1071) on a running broker: internal topics, ACLs, rollbacks, restarts. */
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'

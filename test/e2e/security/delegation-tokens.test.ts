@@ -1,4 +1,3 @@
-// @module-tag slow-file
 /** A user creates a delegation token, and a program logs in with it. */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'

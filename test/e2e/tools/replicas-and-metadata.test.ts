@@ -1,4 +1,3 @@
-// @module-tag slow-file
 /** `metadata-shell` and `replica-verification` with the files and replicas of a real cluster. */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
