@@ -64,7 +64,9 @@ test('the other replicas refill the broker that stopped last without its copy', 
   }
 })
 
-test('after a crash, a partition names the absent broker and can continue without it', async () => {
+test('after a crash, a partition names the absent broker and can continue without it', {
+  tags: 'slow',
+}, async () => {
   await fill(3)
   await crash()
   const awaited = /1 partition is waiting for broker 1, .* with "(jackdaw leader-election .*?)"/
@@ -77,7 +79,9 @@ test('after a crash, a partition names the absent broker and can continue withou
   await session.until('get-offsets --topic t', (stdout) => stdout === 't:0:100\n')
 })
 
-test('a start without the only in-sync replica announces the unclean election that a topic allows', async () => {
+test('a start without the only in-sync replica announces the unclean election that a topic allows', {
+  tags: 'slow',
+}, async () => {
   await run('jackdaw start --brokers 3 --no-registry')
   await run('topics --create --topic waits --replica-assignment 2:3')
   await run(
@@ -120,7 +124,9 @@ test('a sole broker refuses a damaged metadata log after a crash, and keeps its 
   await waitUntilWhole()
 })
 
-test('a sole broker continues with the metadata before the damage if told to', async () => {
+test('a sole broker continues with the metadata before the damage if told to', {
+  tags: 'slow',
+}, async () => {
   await fill(1)
   const path = inHome(`${metadata}/00000000000000000000.log`)
   const { length } = readFileSync(path)
@@ -155,7 +161,9 @@ test('a consumer names a corrupt replica, which the others refill once it is mov
   expect(readFileSync(path)[70]).toBe(bytes[70]! ^ 1)
 })
 
-test('why unblocks a partition that has lost its last commit marker', async () => {
+test('why unblocks a partition that has lost its last commit marker', {
+  tags: 'slow',
+}, async () => {
   await fill(1)
   const path = inHome('data/1/t-0/00000000000000000000.log')
   const connection = await connect((await session.status()).brokers[0]!.address!)
@@ -179,7 +187,9 @@ test('why unblocks a partition that has lost its last commit marker', async () =
   again.close()
 })
 
-test('a sole broker starts without quorum-state or its properties, but not with empty ones', async () => {
+test('a sole broker starts without quorum-state or its properties, but not with empty ones', {
+  tags: 'slow',
+}, async () => {
   await fill(1)
   await run('jackdaw stop && jackdaw start && jackdaw stop')
   rmSync(inHome(`${metadata}/quorum-state`))
@@ -190,13 +200,17 @@ test('a sole broker starts without quorum-state or its properties, but not with 
   await waitUntilWhole()
 })
 
-test('a sole broker starts afresh if only hidden files are left in its directory', async () => {
+test('a sole broker starts afresh if only hidden files are left in its directory', {
+  tags: 'slow',
+}, async () => {
   await fill(1)
   await run('jackdaw stop && rm -r "$JACKDAW_HOME"/data/1/* && jackdaw start')
   expect((await run('topics --list && jackdaw status')).stdout).toMatch(/healthy.* 0 partitions/)
 })
 
-test('a broker with truncated properties starts with an edited copy from another broker', async () => {
+test('a broker with truncated properties starts with an edited copy from another broker', {
+  tags: 'slow',
+}, async () => {
   await fill(3)
   await run('jackdaw stop')
   const path = inHome('broker-2.properties')
@@ -263,21 +277,25 @@ test('a loss fails status and why until it is dismissed, and its records can be 
 test.each([
   ['is empty', () => ''],
   ['has another directory ID', (text: string) => text.replace(/(?<=directory\.id=).{4}/, 'AAAA')],
-])('a sole broker whose meta.properties %s prints the lines to restore', async (_, damage) => {
-  await fill(1)
-  await run('jackdaw stop')
-  const path = inHome('data/1/meta.properties')
-  let text = damage(readFileSync(path, 'utf8'))
-  writeFileSync(path, text)
-  const { code, stderr } = await session.sh('jackdaw start')
-  expect(code).toBe(1)
-  for (const [, name, value] of stderr.matchAll(/"([a-z.]+)=(\S+)"/g)) {
-    text = withProperty(text, name!, value!)
-  }
-  writeFileSync(path, text)
-  expect((await run('jackdaw start')).stderr).not.toContain('lost')
-  await waitUntilWhole()
-})
+])(
+  'a sole broker whose meta.properties %s prints the lines to restore',
+  { tags: 'slow' },
+  async (_, damage) => {
+    await fill(1)
+    await run('jackdaw stop')
+    const path = inHome('data/1/meta.properties')
+    let text = damage(readFileSync(path, 'utf8'))
+    writeFileSync(path, text)
+    const { code, stderr } = await session.sh('jackdaw start')
+    expect(code).toBe(1)
+    for (const [, name, value] of stderr.matchAll(/"([a-z.]+)=(\S+)"/g)) {
+      text = withProperty(text, name!, value!)
+    }
+    writeFileSync(path, text)
+    expect((await run('jackdaw start')).stderr).not.toContain('lost')
+    await waitUntilWhole()
+  },
+)
 
 /** Flips a bit in the second batch of a stopped broker's partition. */
 function flipBit(partition: string, { byte, bit }: { byte: number; bit: number }): void {
@@ -382,7 +400,9 @@ test('a coordinator with a damaged commit answers once its replica is refilled',
   await session.until('jackdaw status', (stdout) => /^healthy/m.test(stdout))
 })
 
-test('a sole broker with a damaged transaction log goes on without it', async () => {
+test('a sole broker with a damaged transaction log goes on without it', {
+  tags: 'slow',
+}, async () => {
   await run('jackdaw start --no-registry --override transaction.state.log.num.partitions=1')
   const produce =
     'producer-perf-test --topic t --num-records 3 --record-size 1 --throughput -1 --transactional-id tx'
@@ -425,7 +445,9 @@ test('status and why show jackdaw.keep.before while it keeps expired records', a
   await session.until('jackdaw status', (stdout) => !stdout.includes(note))
 })
 
-test('a loss is still reported if its report is damaged, and when its broker is removed', async () => {
+test('a loss is still reported if its report is damaged, and when its broker is removed', {
+  tags: 'slow',
+}, async () => {
   await run('jackdaw start --brokers 2 --no-registry')
   await run('topics --create --topic t --replica-assignment 2 && jackdaw produce t a')
   await run('jackdaw stop')

@@ -176,7 +176,9 @@ test('a broker that fails to start takes the others down', async () => {
   expect((await session.sh('jackdaw stop')).stdout).toContain('no broker is running')
 })
 
-test('a kill leaves no broker behind, even if it was restarted, added or paused', async () => {
+test('a kill leaves no broker behind, even if it was restarted, added or paused', {
+  tags: 'slow',
+}, async () => {
   await start('--brokers 2')
   const socket = join(session.home, 'run/start.sock')
   rmSync(socket)

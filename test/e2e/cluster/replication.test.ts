@@ -82,7 +82,9 @@ test('with three replicas, a pipe survives the loss of any broker, and the broke
   )
 }, 300_000)
 
-test('without a majority the cluster refuses changes, and continues when there is one', async () => {
+test('without a majority the cluster refuses changes, and continues when there is one', {
+  tags: 'slow',
+}, async () => {
   const { sh } = session
   await sh('jackdaw start --brokers 3')
   await sh(
@@ -111,9 +113,11 @@ test('without a majority the cluster refuses changes, and continues when there i
   await until('topics --describe --topic orders', allInSync)
   expect((await sh('topics --create --topic more --replication-factor 3')).code).toBe(0)
   expect(await sh('seq 21 40 | console-producer --topic orders')).toMatchObject({ code: 0 })
-}, 300_000)
+})
 
-test('a broker can be added and removed, and status shows all of them', async () => {
+test('a broker can be added and removed, and status shows all of them', {
+  tags: 'slow',
+}, async () => {
   const { sh } = session
   const health = async () => JSON.parse((await sh('jackdaw status --json')).stdout).health
   await sh('jackdaw start')
@@ -168,4 +172,4 @@ test('a broker can be added and removed, and status shows all of them', async ()
   expect((await sh('topics --describe --topic pair')).stdout).not.toMatch(/Replicas: [\d,]*3/)
   await until('jackdaw status --json', (stdout) => stdout.includes('"verdict":"healthy"'))
   expect(await health()).toMatchObject({ brokers: [{ id: 1 }, { id: 2 }] })
-}, 300_000)
+})

@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /** `jackdaw reset` is the last resort for a cluster whose properties files can't be read. */
 import { existsSync, readdirSync, realpathSync } from 'node:fs'
 import { join } from 'node:path'

@@ -107,7 +107,9 @@ test("a user's files in every subdirectory survive every command that removes so
   expect((await run('jackdaw topics --list')).stdout).toBe('\n')
 })
 
-test("graduate keeps a user's file with the name of a node's ready file, and edits to its own", async () => {
+test("graduate keeps a user's file with the name of a node's ready file, and edits to its own", {
+  tags: 'slow',
+}, async () => {
   const { run, start, folder } = openSession()
   const [port, controllerPort] = await freePorts(2)
   writeFileSync(

@@ -20,7 +20,15 @@ const cases = clients.flatMap((client) => [
   ...(client.unixSocket ? [{ client, over: 'the unix socket' as const }] : []),
 ])
 
-const slowClients = ['rskafka', 'java-client-3.9', 'java-client-2.8', 'kafka-python-old']
+/** `python/try.sh` also uses kafka-python and aiokafka. */
+const slowClients = [
+  'rskafka',
+  'java-client-3.9',
+  'java-client-2.8',
+  'kafka-python',
+  'kafka-python-old',
+  'aiokafka',
+]
 
 describe('clients', () => {
   for (const { rows, tags } of splitSlow(cases, ({ client }) => slowClients.includes(client.name)))

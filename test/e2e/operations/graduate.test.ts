@@ -431,7 +431,7 @@ describe('to nodes of Jackdaw', () => {
 })
 
 describe.skipIf(!had.ok)(`to Apache Kafka${missing}`, () => {
-  test('one broker moves away and back, and clients lose nothing', long, () =>
+  test('one broker moves away and back, and clients lose nothing', { ...long, tags: 'slow' }, () =>
     thereAndBack('apache', 1),
   )
 

@@ -3,6 +3,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { listRejectedValues, listSamples, samples } from '../../support/guess-samples.ts'
+import { splitSlow } from '../../support/slow.ts'
 import { newSession, type Session } from '../session.ts'
 
 const all = await listSamples()
@@ -69,6 +70,8 @@ const changesCluster = (command: string) =>
   )
 const isIndependent = (command: string) =>
   ![isEndless, changesData, changesCluster].some((holds) => holds(command))
+const isOfSmallerTool = (command: string) =>
+  !/^jackdaw (topics|(console-)?(produce|consume)|groups|lag)/.test(command)
 
 test('every row of the table leads to a command', () => {
   expect(all.filter(({ command }) => command === null).map(({ typed }) => typed.join(' '))).toEqual(
@@ -77,9 +80,10 @@ test('every row of the table leads to a command', () => {
 })
 
 describe.concurrent('the suggested command works', () => {
-  test.for(suggested.filter(isIndependent))('%s', async (command) => {
-    await succeed(prepare(command, suggested.indexOf(command)))
-  })
+  for (const { rows, tags } of splitSlow(suggested.filter(isIndependent), isOfSmallerTool))
+    test.for(rows)('%s', { tags }, async (command) => {
+      await succeed(prepare(command, suggested.indexOf(command)))
+    })
 
   // Such a row would replace the message of any other error.
   test.for(rejected.map((words) => words.join(' ')))(

@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /**
  * Runs the verbs of `jackdaw` with senseless arguments and options. Each must exit, and print a
  * readable message.

@@ -69,12 +69,16 @@ describe.concurrent('consumers', () => {
 })
 describe.each(others.filter((row) => !isEarly(row)))('$name', declareTests)
 
+/** These wait longest. Those for schemas and share groups share most options with the plain tools. */
+const slowTools = /^replica-verification$|-console-|-share-consumer$/
+
 function declareTests({ tool }: { tool: Tool }): void {
+  const limits = { timeout: 240_000, tags: slowTools.test(tool.declaration.name) ? ['slow'] : [] }
   const { options, commands = [] } = tool.declaration
   const given = options.filter(({ argument, name }) => argument !== undefined && name !== 'home')
   test.sequential.each(given.map((option) => ({ option, name: option.name })))(
     '--$name gets a readable message for a senseless value',
-    { timeout: 240_000 },
+    limits,
     async ({ option }) => {
       for (const value of wrong) {
         // A unix socket at which no broker listens. The tool would retry until its timeout.
@@ -99,7 +103,7 @@ function declareTests({ tool }: { tool: Tool }): void {
   )
   test.sequential.each(ofCommands)(
     '$command --$name gets a readable message for a senseless value',
-    { timeout: 240_000 },
+    limits,
     async ({ command, name, all }) => {
       // Options of the tool stand before the command, options of the command after it.
       const own = all.some((option) => option.name === 'bootstrap-server')
@@ -122,7 +126,7 @@ function declareTests({ tool }: { tool: Tool }): void {
   )
 
   const flags = options.filter(({ argument, name }) => argument === undefined && !leftOut.has(name))
-  test.sequential('every pair of flags gets a readable message', { timeout: 240_000 }, async () => {
+  test.sequential('every pair of flags gets a readable message', limits, async () => {
     for (const [index, one] of flags.entries()) {
       for (const other of flags.slice(index + 1)) {
         const argv = [

@@ -267,7 +267,7 @@ describe.skipIf(!hasBrowser)(`confirmations in the web UI${missingBrowser}`, () 
     expect(await run('acls --list')).not.toContain('User:lost')
   })
 
-  describe('archived records', () => {
+  describe('archived records', { tags: 'slow' }, () => {
     async function archive(name: string, count: number, options = {}) {
       const group = await startRejecting(session, name)
       onTestFinished(group.close)
@@ -369,7 +369,7 @@ describe.skipIf(!hasBrowser)(`confirmations in the web UI${missingBrowser}`, () 
     })
   })
 
-  describe('a request that is still running', () => {
+  describe('a request that is still running', { tags: 'slow' }, () => {
     async function hold(api: string): Promise<() => Promise<unknown>> {
       await run(`jackdaw fail ${api} --hold`)
       const release = () => session.sh('jackdaw fail --end')
@@ -540,7 +540,9 @@ describe.skipIf(!hasBrowser)(`confirmations in the web UI${missingBrowser}`, () 
     expect(await ui.post('changeSetting', repeated)).not.toContain('error')
   })
 
-  test('Rebalances lists a member that has come and gone between two measurements', async () => {
+  test('Rebalances lists a member that has come and gone between two measurements', {
+    tags: 'slow',
+  }, async () => {
     await fill('visited', 1)
     await commit('visited', 'visited', 0)
     await ui.open('/groups/visited')
@@ -586,7 +588,7 @@ describe.skipIf(!hasBrowser)(`confirmations in the web UI${missingBrowser}`, () 
     await tab.getByText(/^Answer (?!1\.)/).waitFor({ timeout: hangTimeoutMs })
   })
 
-  describe('subjects', () => {
+  describe('subjects', { tags: 'slow' }, () => {
     const schemaOf = (...fields: string[]) =>
       JSON.stringify({
         type: 'record',
@@ -704,6 +706,7 @@ describe.skipIf(!hasBrowser)(`confirmations in the web UI${missingBrowser}`, () 
 
   test.each([3, 7])(
     '%d live tabs list each record once, and leave room for a change',
+    { tags: 'slow' },
     async (count) => {
       const topic = `tailed-${count}`
       await fill(topic, 1)
@@ -736,7 +739,7 @@ describe.skipIf(!hasBrowser)(`confirmations in the web UI${missingBrowser}`, () 
     await button('Create a topic').waitFor()
   })
 
-  test('the page works in a browser that blocks local storage', async () => {
+  test('the page works in a browser that blocks local storage', { tags: 'slow' }, async () => {
     await fill('stored', 1)
     const blocked = await startWebUi(session, browser)
     onTestFinished(blocked.end)

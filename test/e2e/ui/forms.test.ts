@@ -98,7 +98,7 @@ describe.skipIf(!hasBrowser)(`forms in the web UI${missingBrowser}`, () => {
     await dialog().getByRole('heading', { name: 'Create a topic' }).waitFor()
   })
 
-  describe('Produce with a schema', () => {
+  describe('Produce with a schema', { tags: 'slow' }, () => {
     const register = (topic: string, ...names: string[]) => {
       const fields = names.map((name) => ({ name, type: 'int', default: 0 }))
       writeFileSync(
@@ -185,7 +185,7 @@ describe.skipIf(!hasBrowser)(`forms in the web UI${missingBrowser}`, () => {
     })
   })
 
-  describe('a search without a match', () => {
+  describe('a search without a match', { tags: 'slow' }, () => {
     const complete = 'All records in this range were searched.'
     const search = (query: Record<string, string>) =>
       ui.open(`/topics/sought?${new URLSearchParams(query)}`)
@@ -354,7 +354,7 @@ describe.skipIf(!hasBrowser)(`forms in the web UI${missingBrowser}`, () => {
     })
   })
 
-  describe('Resend', () => {
+  describe('Resend', { tags: 'slow' }, () => {
     test('uncommitted records are left out, and an open one can follow its commit', async () => {
       await run('jackdaw produce mixed plain && jackdaw topics create copies')
       await (await begin('mixed', 'aborted'))(false)
@@ -477,7 +477,7 @@ describe.skipIf(!hasBrowser)(`forms in the web UI${missingBrowser}`, () => {
     })
   })
 
-  describe('users', () => {
+  describe('users', { tags: 'slow' }, () => {
     async function openAddUser(name: string): Promise<void> {
       await ui.open('/access')
       await page

@@ -221,7 +221,7 @@ describe.skipIf(!hasBrowser)(`pages of the web UI${missingBrowser}`, () => {
     })
   })
 
-  describe('schemas', () => {
+  describe('schemas', { tags: 'slow' }, () => {
     test("a new subject's draft keeps its type during a look at another view", async () => {
       await ui.open('/schemas/drafted/new')
       await editor().fill('{"type":"string"}')
@@ -351,7 +351,7 @@ describe.skipIf(!hasBrowser)(`pages of the web UI${missingBrowser}`, () => {
     })
   })
 
-  describe('access', () => {
+  describe('access', { tags: 'slow' }, () => {
     test('the filter finds ACLs by their permission', async () => {
       await run(
         'acls --add --deny-principal User:eve --allow-principal User:ann --operation Read --topic secret',

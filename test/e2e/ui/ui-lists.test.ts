@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /** The web UI lists, saves and finds what is in a topic, while other clients write to it. */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /** Where the web UI's forms put a key that librdkafka has placed. */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
