@@ -7,10 +7,11 @@ import { workerCount } from './test/support/workers.ts'
 const longRunning = [
   /transcripts\/(kafka|reference)\.test\.ts$/,
   /e2e\/.*\/(clients|connected-writers|guesses|pages|slow|upgrades|verdicts)\.test\.ts$/,
+  /inspect\/current\/requests\.test\.ts$/,
   /sim\/world\/(deletions|transactions)\.test\.ts$/,
   /cli\/simulated\/\w+\.test\.ts$/,
   // Five times slower in a worker that has compiled many patterns, as V8 then stops optimizing them.
-  /cli\/output\/table\.test\.ts$/,
+  /cli\/(output\/table|simulated\/large-dumps)\.test\.ts$/,
 ]
 
 /** Files that mostly wait, longest first. Side by side, they would leave the processor idle. */
