@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /** Saves and compares simulated output, in which the affected inputs are known by construction. */
 import { describe, expect, test } from 'vitest'
 import { readSnapshotPath } from '../../src/drill/field-path.ts'

@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /** Clusters for tests: `jackdaw run`, `jackdaw start --attached` and `startKafka`. */
 import {
   existsSync,
