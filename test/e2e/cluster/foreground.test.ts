@@ -73,6 +73,7 @@ describe('a home that a service has run', () => {
       'broker add',
       'broker balance',
       'graduate --to node.properties',
+      'graduate --to node.properties --no-start',
     ]) {
       expect(await session.sh(`jackdaw ${line}`), line).toMatchObject({
         code: 1,

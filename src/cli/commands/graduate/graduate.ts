@@ -3,6 +3,7 @@
 import { areAllStopped, ClusterError } from '../../../cluster/brokers.ts'
 import { readGraduation } from '../../../cluster/graduation.ts'
 import { isPort, portMax } from '../../../cluster/ports.ts'
+import { assertServiceRuns } from '../../../cluster/service.ts'
 import { migrate } from '../../../operations/graduate/graduate.ts'
 import { TerminalReporter } from '../../output/terminal-reporter.ts'
 import type { Context } from '../../run/context.ts'
@@ -36,6 +37,7 @@ export async function graduate(context: Context, options: GraduateOptions): Prom
     areAllStopped(host, home) &&
     readGraduation(host, home)?.phase !== 'gone'
   ) {
+    assertServiceRuns(host, home)
     throw new ClusterError(`no broker is running in ${home.root}; start one with "jackdaw start"`)
   }
   const reporter = new TerminalReporter(machine, 'jackdaw')
