@@ -9,9 +9,9 @@ const longRunning = [
   /e2e\/.*\/(clients|connected-writers|guesses|pages|slow|upgrades|verdicts)\.test\.ts$/,
   /inspect\/current\/requests\.test\.ts$/,
   /sim\/world\/(deletions|transactions)\.test\.ts$/,
-  /cli\/simulated\/\w+\.test\.ts$/,
+  /cli\/simulated\/(\w+|large-dumps)\.test\.ts$/,
   // Five times slower in a worker that has compiled many patterns, as V8 then stops optimizing them.
-  /cli\/(output\/table|simulated\/large-dumps)\.test\.ts$/,
+  /cli\/output\/table\.test\.ts$/,
 ]
 
 /** Files that mostly wait, longest first. Side by side, they would leave the processor idle. */

@@ -1,7 +1,7 @@
 /**
  * The recorded sessions that CI plays on a simulated cluster, instead of with real processes. The
- * main tools stay real, and each of these keeps a real session. The others need a name lookup,
- * files, a registry, a Streams application, or settings that the simulated brokers don't have.
+ * main tools' sessions stay real, and so does at least one of every other tool. Some can't be
+ * simulated: they need a name lookup, files, a registry, a Streams application, or other settings.
  */
 import { join } from 'node:path'
 import { projectRoot } from '../support/project.ts'
