@@ -10,6 +10,12 @@ import { transcriptsFolder } from '../support/transcripts-main.ts'
 
 export const furtherFolder = join(projectRoot, 'test', 'transcripts', 'kafka')
 
+/** `test/cli/simulated/transcripts.test.ts` plays the other sessions of `share-groups`. */
+export const realShareSessions = [
+  'kafka-share-groups/delete-offsets',
+  'kafka-share-groups/describe-active',
+]
+
 export const simulatedReference = scenariosIn(transcriptsFolder, [
   'kafka-acls/conveniences',
   'kafka-acls/no-authorizer',

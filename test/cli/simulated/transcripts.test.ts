@@ -8,6 +8,7 @@ import { projectRoot } from '../../support/project.ts'
 import { rewritten } from '../../support/record-transcript.ts'
 import { report, scenariosIn } from '../../support/scenarios.ts'
 import { isToDiffer } from '../../support/tools-and-brokers.ts'
+import { realShareSessions } from '../../transcripts/simulated-sessions.ts'
 import { replaySimulated } from './replay.ts'
 import { updateLines } from './update-lines.ts'
 
@@ -25,8 +26,7 @@ const thoroughOnly = [
   'kafka-console-consumer/follow',
   'kafka-console-consumer/unauthorized',
   'kafka-consumer-groups/several',
-  'kafka-share-groups/delete-offsets',
-  'kafka-share-groups/describe-active',
+  ...realShareSessions,
   'kafka-topics/life',
   'kafka-topics/three-brokers',
 ]

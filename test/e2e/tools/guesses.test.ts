@@ -70,8 +70,9 @@ const changesCluster = (command: string) =>
   )
 const isIndependent = (command: string) =>
   ![isEndless, changesData, changesCluster].some((holds) => holds(command))
-const isOfSmallerTool = (command: string) =>
-  !/^jackdaw (topics|(console-)?(produce|consume)|groups|lag)/.test(command)
+const smallerTools = `acls apply cluster clusters configs copy doctor dump-log export find get-offsets
+  leader-election logs producer-perf-test redrive run schemas status top user why`.split(/\s+/)
+const isOfSmallerTool = (command: string) => smallerTools.includes(command.split(' ')[1]!)
 
 test('every row of the table leads to a command', () => {
   expect(all.filter(({ command }) => command === null).map(({ typed }) => typed.join(' '))).toEqual(
