@@ -150,7 +150,8 @@ export class SimulatedCluster {
       process.chdir(realFolder)
       rmSync(this.folder, { recursive: true })
       Object.defineProperties(systemHost, realHost)
-      vi.restoreAllMocks().unstubAllGlobals().unstubAllEnvs()
+      // Vitest keeps every spy, and with it this cluster, unless the spy is reset.
+      vi.resetAllMocks().restoreAllMocks().unstubAllGlobals().unstubAllEnvs()
     })
   }
 }
