@@ -2,7 +2,8 @@
 # Lints and builds the jars, installs them into an empty local repository, and runs the library's
 # tests and the Spring Boot example against them, without Node.js on the PATH.
 # "check.sh all" runs all tests on Spring Boot 3 with JUnit 5 too, not only those of @EmbeddedKafka,
-# and adds the Gradle example, which requires gradle.
+# and adds the Gradle example, which requires gradle. "check.sh ci" leaves out Spring Boot 3 and the
+# tests that are tagged slow.
 set -euo pipefail
 cd "$(dirname "$0")"
 work=$(mktemp -d)
@@ -33,11 +34,20 @@ cp -R ../examples/spring-boot ../examples/junit "$work/my projects"
 rm -rf "$work/my projects"/*/{target,build,.gradle}
 
 maven -f "$work/my projects/spring-boot" -DargLine="$cheapJvm" test
-maven -f tests test
-if [ "${1:-}" = all ]; then
-  maven -f tests -Pboot3 test
-  gradle --no-daemon --console=plain "$repository" -p "$work/my projects/junit" test
-else
-  maven -f tests -Pboot3 -Dtest=ZooKeeperBrokerTest test
-fi
+case ${1:-} in
+  ci)
+    maven -f tests -DexcludedGroups=slow test
+    echo 'SKIPPED: some tests of the Java library (tagged slow)'
+    echo 'SKIPPED: the Java library on Spring Boot 3 (not in the sample)'
+    ;;
+  all)
+    maven -f tests test
+    maven -f tests -Pboot3 test
+    gradle --no-daemon --console=plain "$repository" -p "$work/my projects/junit" test
+    ;;
+  *)
+    maven -f tests test
+    maven -f tests -Pboot3 -Dtest=ZooKeeperBrokerTest test
+    ;;
+esac
 echo "the Java checks took $SECONDS s"
