@@ -106,7 +106,9 @@ test('after a crash, a broker whose disk was wiped gets the records of the other
   await waitUntilWhole()
 })
 
-test('a sole broker refuses a damaged metadata log after a crash, and keeps its bytes', async () => {
+test('a sole broker refuses a damaged metadata log after a crash, and keeps its bytes', {
+  tags: 'slow',
+}, async () => {
   await fill(1)
   await crash()
   const path = inHome(`${metadata}/00000000000000000000.log`)
@@ -354,7 +356,7 @@ async function commitOffsets(brokers: number): Promise<void> {
 const readNext = async (group: string) =>
   (await run(`jackdaw consume t --group ${group} -n 1 -q -f '%o'`)).stdout
 
-test('a sole broker skips a damaged commit, and reports that once', async () => {
+test('a sole broker skips a damaged commit, and reports that once', { tags: 'slow' }, async () => {
   await commitOffsets(1)
   await run('jackdaw stop')
   damageCommit(1)
@@ -413,7 +415,7 @@ test('a sole broker with a damaged transaction log goes on without it', {
   await run(`${produce} && jackdaw status --dismiss-losses && jackdaw status`)
 })
 
-test('status names the replaced file that made a broker exit', async () => {
+test('status names the replaced file that made a broker exit', { tags: 'slow' }, async () => {
   await run('jackdaw start --no-registry')
   const path = inHome('data/1/meta.properties')
   cpSync(path, `${path}.new`)
@@ -432,7 +434,9 @@ test('jackdaw.keep.before only accepts a time', async () => {
   }
 })
 
-test('status and why show jackdaw.keep.before while it keeps expired records', async () => {
+test('status and why show jackdaw.keep.before while it keeps expired records', {
+  tags: 'slow',
+}, async () => {
   await fill(1)
   const setting = 'jackdaw.keep.before=2999-01-01T00:00:00Z'
   await run(`configs --alter --entity-type brokers --entity-default --add-config ${setting}`)

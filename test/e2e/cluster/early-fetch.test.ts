@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /** Which clusters have `jackdaw.early.fetch`. `test/sim/world/early-fetch.test.ts` has its rules. */
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -116,7 +116,9 @@ describe('in a home of its own', () => {
     expect(await sh('jackdaw status')).toMatchObject({ code: 0, ...stating })
   })
 
-  test('start warns that super.users has no effect without an authorizer', async () => {
+  test('start warns that super.users has no effect without an authorizer', {
+    tags: 'slow',
+  }, async () => {
     const { code, stderr } = await session.sh('jackdaw start --override super.users=User:admin')
     expect(code).toBe(0)
     expect(stderr).toContain(
@@ -158,7 +160,7 @@ describe('with one cluster for all tests', () => {
     expect((await sh('jackdaw doctor')).code).toBe(0)
   })
 
-  test('two homes are two independent clusters', async () => {
+  test('two homes are two independent clusters', { tags: 'slow' }, async () => {
     const { sh, folder } = session
     const other = join(folder, 'other')
     const topics = (await sh('topics --list')).stdout
@@ -217,7 +219,7 @@ describe('with one cluster for all tests', () => {
     expect((await sh('short/jackdaw topics --list --topic short')).stdout).toBe('short\n')
   })
 
-  test('bash completes verbs, options, topics and groups', async () => {
+  test('bash completes verbs, options, topics and groups', { tags: 'slow' }, async () => {
     const { sh } = session
     await sh(
       'consumer-groups --reset-offsets --group billing --topic orders --to-earliest --execute',

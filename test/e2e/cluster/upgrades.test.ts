@@ -5,6 +5,7 @@ import { describe, expect, test } from 'vitest'
 import { freePorts } from '../../support/ports.ts'
 import { run } from '../../support/processes.ts'
 import { projectRoot } from '../../support/project.ts'
+import { splitSlow } from '../../support/slow.ts'
 import { newSession } from '../session.ts'
 
 const folder = join(projectRoot, 'test', 'upgrades')
@@ -18,26 +19,30 @@ const removedCommands =
 
 const removedOptions = ['jackdaw find --all-partitions']
 
+/** The first release has samples of the same clusters, in the same format. */
+const slow = ['one-killed', 'one-stopped', 'three-stopped'].map((name) => `464ffbcb/${name}.tgz`)
+
 let surface: ReturnType<typeof run> | undefined
 
 describe.each(releases)('release %s', (release) => {
   const archives = readdirSync(join(folder, release)).filter((name) => name.endsWith('.tgz'))
 
-  test.each(archives)('the data of %s opens whole', { timeout: 180_000 }, async (archive) => {
-    const session = newSession()
-    try {
-      await unpack(join(folder, release, archive), session.home)
-      expect(await session.sh('jackdaw start')).toMatchObject({ code: 0 })
-      const name = archive.replace('.tgz', '')
-      const described = await session.sh(`'${join(folder, 'describe.sh')}' ${name}`, 120_000)
-      const text = readFileSync(join(folder, release, `${name}.txt`), 'utf8')
-      expect(described.stdout).toBe(text)
-    } finally {
-      await session.end()
-    }
-  })
+  for (const { rows, tags } of splitSlow(archives, (name) => slow.includes(`${release}/${name}`)))
+    test.each(rows)('the data of %s opens whole', { tags, timeout: 180_000 }, async (archive) => {
+      const session = newSession()
+      try {
+        await unpack(join(folder, release, archive), session.home)
+        expect(await session.sh('jackdaw start')).toMatchObject({ code: 0 })
+        const name = archive.replace('.tgz', '')
+        const described = await session.sh(`'${join(folder, 'describe.sh')}' ${name}`, 120_000)
+        const text = readFileSync(join(folder, release, `${name}.txt`), 'utf8')
+        expect(described.stdout).toBe(text)
+      } finally {
+        await session.end()
+      }
+    })
 
-  test('the commands and options of the release still exist', async () => {
+  test('the commands and options of the release still exist', { tags: 'slow' }, async () => {
     surface ??= run(
       { command: join(folder, 'surface.sh'), args: [], env: { NODE_OPTIONS: '' } },
       { timeoutMs: 280_000 },

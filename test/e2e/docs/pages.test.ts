@@ -4,11 +4,13 @@ import { dirname, join } from 'node:path'
 import { describe, test } from 'vitest'
 import { findCommands } from '../../../scripts/page-commands.ts'
 import { projectRoot, which } from '../../support/project.ts'
+import { splitSlow } from '../../support/slow.ts'
 import { atTerminal, hasTerminals } from '../../support/terminal.ts'
 import { openShop } from '../screens/shop.ts'
 import { newSession, type Session } from '../session.ts'
 import { type Note, pages } from './pages.ts'
 
+const slow = ['docs/tutorial.md', 'docs/guides/topics.md']
 const hasTools = hasTerminals && which('bash') !== null && which('jq') !== null
 
 /** These commands omit a figure that misses its deadline, so they're drawn until they have it. */
@@ -16,46 +18,48 @@ const hasLateFigures = /^jackdaw (groups|lag|consumer-groups|topics --describe)\
 const settleMs = 60_000
 
 describe.skipIf(!hasTools)('the commands run (needs bash, jq and `script` of util-linux)', () => {
-  test.concurrent.for(pages)('in $path', async (page, { expect, onTestFinished }) => {
-    const commands = findCommands(readFileSync(join(projectRoot, page.path), 'utf8'))
-    const isUsed = (part: string) => commands.some(({ line }) => line.includes(part))
-    expect(Object.keys(page.notes).filter((part) => !isUsed(part))).toEqual([])
+  for (const { rows, tags } of splitSlow(pages, ({ path }) => slow.includes(path)))
+    test.concurrent.for(rows)('in $path', { tags }, async (page, { expect, onTestFinished }) => {
+      const commands = findCommands(readFileSync(join(projectRoot, page.path), 'utf8'))
+      const isUsed = (part: string) => commands.some(({ line }) => line.includes(part))
+      expect(Object.keys(page.notes).filter((part) => !isUsed(part))).toEqual([])
 
-    const session = newSession()
-    onTestFinished(() => session.end())
-    // `script` runs this shell, whose `pipefail` reports a failure anywhere in a pipe.
-    session.env.SHELL = which('bash')!
-    // It's about noon there, because a record from before midnight is shown with its date.
-    session.env.TZ = `UTC${new Date().getUTCHours() - 12}`
-    for (const [name, content] of Object.entries(page.files ?? {})) {
-      const path = join(session.folder, name)
-      mkdirSync(dirname(path), { recursive: true })
-      writeFileSync(path, content)
-    }
-    if (page.groups !== undefined) {
-      const shop = await openShop(session, { groups: page.groups })
-      onTestFinished(() => shop.close())
-      await shop.startMembers()
-    }
+      const session = newSession()
+      onTestFinished(() => session.end())
+      // `script` runs this shell, whose `pipefail` reports a failure anywhere in a pipe.
+      session.env.SHELL = which('bash')!
+      // It's about noon there, because a record from before midnight is shown with its date.
+      session.env.TZ = `UTC${new Date().getUTCHours() - 12}`
+      for (const [name, content] of Object.entries(page.files ?? {})) {
+        const path = join(session.folder, name)
+        mkdirSync(dirname(path), { recursive: true })
+        writeFileSync(path, content)
+      }
+      if (page.groups !== undefined) {
+        const shop = await openShop(session, { groups: page.groups })
+        onTestFinished(() => shop.close())
+        await shop.startMembers()
+      }
 
-    for (const { line, output } of commands) {
-      const note: Note = Object.entries(page.notes).find(([part]) => line.includes(part))?.[1] ?? {}
-      if (note.skip !== undefined) continue
-      const deadline = performance.now() + settleMs
-      const isCompared = output !== null && !note.isLive
-      const normalize = (text: string) => mask(hideVariation(text, note), output!)
-      const isUnsettled = (text: string) =>
-        isCompared &&
-        (note.isAwaited || hasLateFigures.test(line)) &&
-        normalize(text) !== normalize(output)
-      let screen = await runCommand(session, line, note)
-      while (isUnsettled(screen.text) && performance.now() < deadline)
-        screen = await runCommand(session, line, note)
-      const { code, text } = screen
-      expect.soft(code, `$ ${line}\n${text}`).toBe(note.code ?? 0)
-      if (isCompared) expect.soft(normalize(text), `$ ${line}\n${text}`).toBe(normalize(output))
-    }
-  })
+      for (const { line, output } of commands) {
+        const note: Note =
+          Object.entries(page.notes).find(([part]) => line.includes(part))?.[1] ?? {}
+        if (note.skip !== undefined) continue
+        const deadline = performance.now() + settleMs
+        const isCompared = output !== null && !note.isLive
+        const normalize = (text: string) => mask(hideVariation(text, note), output!)
+        const isUnsettled = (text: string) =>
+          isCompared &&
+          (note.isAwaited || hasLateFigures.test(line)) &&
+          normalize(text) !== normalize(output)
+        let screen = await runCommand(session, line, note)
+        while (isUnsettled(screen.text) && performance.now() < deadline)
+          screen = await runCommand(session, line, note)
+        const { code, text } = screen
+        expect.soft(code, `$ ${line}\n${text}`).toBe(note.code ?? 0)
+        if (isCompared) expect.soft(normalize(text), `$ ${line}\n${text}`).toBe(normalize(output))
+      }
+    })
 })
 
 async function runCommand(session: Session, line: string, { given, typed }: Note) {

@@ -19,7 +19,7 @@ afterAll(() => session?.end())
 
 test.each(['classic', 'consumer'])(
   'the timeline shows what happened to a %s group',
-  { timeout: 120_000 },
+  { tags: 'slow', timeout: 120_000 },
   async (protocol) => {
     const read = (id: string) =>
       session.start(

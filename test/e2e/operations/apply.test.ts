@@ -63,7 +63,9 @@ function writeShop(): void {
   file('shop.yaml', shop)
 }
 
-test('apply registers schemas with their references, and writes the records with them', async () => {
+test('apply registers schemas with their references, and writes the records with them', {
+  tags: 'slow',
+}, async () => {
   const { sh } = session
   writeShop()
   const plan = `register number.json as the first version of number.json
@@ -91,7 +93,9 @@ create users: partitions 1, replicas 1, 1 record
   expect([key, value]).toEqual(['\0\0\0\0\x047', '\0\0\0\0\x05\x02\x02\bWien'])
 })
 
-test('apply of an exported file registers the same schemas in another cluster', async () => {
+test('apply of an exported file registers the same schemas in another cluster', {
+  tags: 'slow',
+}, async () => {
   const { sh, folder } = session
   writeShop()
   file(
@@ -130,7 +134,9 @@ test('start --apply creates the topics, and starts no broker if the file has an 
   }
 })
 
-test('start --attached --apply prints the addresses after it has created the topics', async () => {
+test('start --attached --apply prints the addresses after it has created the topics', {
+  tags: 'slow',
+}, async () => {
   const { sh } = session
   file('attached.yaml', 'topics: {seeded: {records: [one]}}')
   const attached = session.start('exec jackdaw start --attached --apply attached.yaml', {
@@ -145,7 +151,7 @@ test('start --attached --apply prints the addresses after it has created the top
   expect((await attached.finished).code).toBe(0)
 })
 
-test('run --apply exits with 125 if the file has an error', async () => {
+test('run --apply exits with 125 if the file has an error', { tags: 'slow' }, async () => {
   file('missing-key.yaml', 'orders: 1')
   const { code, stderr } = await session.sh('jackdaw run --apply missing-key.yaml -- true')
   expect(code).toBe(125)

@@ -82,7 +82,7 @@ test('--last takes a number of records, or a time', { timeout }, async () => {
   expect((await sh('topics --list')).stdout).not.toContain('none')
 })
 
-test('--last does not count the markers of transactions', { timeout }, async () => {
+test('--last does not count the markers of transactions', { timeout, tags: 'slow' }, async () => {
   const { sh } = session
   const connection = await connect(remote.bootstrap)
   try {
@@ -131,6 +131,7 @@ test('copy leaves out the records of aborted and open transactions', { timeout }
 
 test('copy warns about records that retention would delete, and --keep keeps them', {
   timeout,
+  tags: 'slow',
 }, async () => {
   const { sh } = session
   await sh(`topics ${from} --create --topic old --config retention.ms=-1`)
@@ -147,7 +148,7 @@ test('copy warns about records that retention would delete, and --keep keeps the
   expect(kept.stderr).toBe('')
 })
 
-test('a copy back notices that the target was rolled back', { timeout }, async () => {
+test('a copy back notices that the target was rolled back', { timeout, tags: 'slow' }, async () => {
   const { sh } = session
   const prepared = await sh(
     [
@@ -171,6 +172,7 @@ test('a copy back notices that the target was rolled back', { timeout }, async (
 
 test('a copy that is interrupted prints how far it got, and the next one goes on', {
   timeout,
+  tags: 'slow',
 }, async () => {
   const { sh } = session
   await sh(`topics ${from} --create --topic large --partitions 2`)

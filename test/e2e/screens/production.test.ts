@@ -41,7 +41,9 @@ const commit = (groups: string[], topic: string, offset: number) =>
   `jackdaw consumer-groups --reset-offsets ${groups.map((id) => `--group ${id}`).join(' ')} --topic ${topic} --to-offset ${offset} --execute`
 
 describe.skipIf(!hasTerminals)('the screens (needs `script` of util-linux)', () => {
-  test('of a distant cluster with TLS and a login match distant.txt', async () => {
+  test('of a distant cluster with TLS and a login match distant.txt', {
+    tags: 'slow',
+  }, async () => {
     const { session, run, fill } = await begin('--secure --brokers 3')
     await run('jackdaw topics --create --topic orders --replica-assignment 1:2:3,2:3:1,3:1:2')
     await fill('orders', [10, 10, 10])

@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /** `jackdaw clusters`, and `--cluster` of the tools. */
 import { readFileSync, statSync, writeFileSync } from 'node:fs'
 import { createServer, type Server } from 'node:net'

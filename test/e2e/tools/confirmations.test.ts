@@ -78,7 +78,9 @@ describe.skipIf(!hasTerminals)('prompts (needs `script` of util-linux)', () => {
     expect([said.code, await countRecords('arriving')]).toEqual([0, 5])
   })
 
-  test('delete-records spares the records that reuse its offsets after a rollback', async () => {
+  test('delete-records spares the records that reuse its offsets after a rollback', {
+    tags: 'slow',
+  }, async () => {
     await fill('reused', 5)
     await run('jackdaw checkpoint')
     await fill('reused', 5)
@@ -88,7 +90,9 @@ describe.skipIf(!hasTerminals)('prompts (needs `script` of util-linux)', () => {
     expect(text).toContain('reused-0 was rolled back or truncated meanwhile')
   })
 
-  test('delete-records carries on after a restart, which only changes the epoch', async () => {
+  test('delete-records carries on after a restart, which only changes the epoch', {
+    tags: 'slow',
+  }, async () => {
     await fill('restarted', 10)
     const change = () => run('jackdaw restart').then(() => fill('restarted', 5))
     const { code } = await confirmAfter('delete-records --topic restarted', change)
@@ -103,7 +107,7 @@ describe.skipIf(!hasTerminals)('prompts (needs `script` of util-linux)', () => {
     expect((await run('acls --list --topic listed')).match(/User:\w+/g)).toEqual(['User:second'])
   })
 
-  test("copy writes nothing if its plan's source was recreated", async () => {
+  test("copy writes nothing if its plan's source was recreated", { tags: 'slow' }, async () => {
     const home = join(session.folder, 'target')
     onTestFinished(async () => void (await session.sh(`jackdaw stop --home ${home}`)))
     await run(`jackdaw start --no-registry --home ${home}`)
@@ -186,7 +190,9 @@ describe.skipIf(!hasTerminals)('prompts (needs `script` of util-linux)', () => {
     expect((await top.finished).code).toBe(0)
   })
 
-  test('a copy in top is refused if a rollback gave its offset to another record', async () => {
+  test('a copy in top is refused if a rollback gave its offset to another record', {
+    tags: 'slow',
+  }, async () => {
     await run('jackdaw topics create twins && jackdaw checkpoint && jackdaw produce twins shown')
     const top = startTop()
     await top.until('twins')
@@ -200,7 +206,9 @@ describe.skipIf(!hasTerminals)('prompts (needs `script` of util-linux)', () => {
     expect(await countRecords('twins')).toBe(1)
   })
 
-  test('top spares a recreated target of archived records, and forgets only those it counted', async () => {
+  test('top spares a recreated target of archived records, and forgets only those it counted', {
+    tags: 'slow',
+  }, async () => {
     const group = await startRejecting(session, 'workers')
     onTestFinished(group.close)
     await group.reject(8)

@@ -1,3 +1,4 @@
+// @module-tag slow-file
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { atTerminal, hasTerminals } from '../../support/terminal.ts'
 import { newSession, type Session } from '../session.ts'

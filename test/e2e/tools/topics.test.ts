@@ -49,26 +49,30 @@ test.skipIf(!hasTerminals)(
   },
 )
 
-test('a pattern that a command looks up is no finding for why', async () => {
+test('a pattern that a command looks up is no finding for why', { tags: 'slow' }, async () => {
   await succeed("jackdaw topics create test-1 && jackdaw topics delete 'test-.*' --yes")
   await session.sh("jackdaw lag 'a*'; jackdaw why 'a*'")
   expect(await succeed('jackdaw why')).not.toMatch(/rejecting|__transaction_state/)
 })
 
-test.skipIf(!hasTerminals)('the figures of a broker that hangs are question marks', async () => {
-  await succeed('jackdaw pause 2')
-  const { brokers } = await session.status()
-  try {
-    await expectScreen(
-      `jackdaw topics list -b ${brokers[0]!.address}`,
-      /\norders 2 1 \? [\d.]+ KiB\+ 1 (unconfirmed|without a leader)\n/,
-    )
-  } finally {
-    await succeed('jackdaw resume 2')
-  }
-})
+test.skipIf(!hasTerminals)(
+  'the figures of a broker that hangs are question marks',
+  { tags: 'slow' },
+  async () => {
+    await succeed('jackdaw pause 2')
+    const { brokers } = await session.status()
+    try {
+      await expectScreen(
+        `jackdaw topics list -b ${brokers[0]!.address}`,
+        /\norders 2 1 \? [\d.]+ KiB\+ 1 (unconfirmed|without a leader)\n/,
+      )
+    } finally {
+      await succeed('jackdaw resume 2')
+    }
+  },
+)
 
-test('alter changes the replication factor, and keeps the records', async () => {
+test('alter changes the replication factor, and keeps the records', { tags: 'slow' }, async () => {
   const listReplicas = async () =>
     JSON.parse(await succeed('jackdaw topics describe orders --json'))[0].partitions.map(
       ({ isr }: { isr: number[] }) => isr.length,
@@ -91,6 +95,7 @@ test('alter changes the replication factor, and keeps the records', async () => 
 
 test.skipIf(!hasTerminals)(
   'after a transaction, one line says that counts may include markers',
+  { tags: 'slow' },
   async () => {
     await succeed(
       'producer-perf-test --topic orders --num-records 1 --record-size 1 --throughput -1 --transactional-id t',
@@ -102,12 +107,19 @@ test.skipIf(!hasTerminals)(
   },
 )
 
-test.skipIf(!hasTerminals)('sizes that are denied are question marks', async () => {
-  await succeed(`acls --add --allow-principal 'User:*' --operation ClusterAction --cluster`)
-  // The local socket is exempt from ACLs.
-  const { brokers } = await session.status()
-  await expectScreen(`jackdaw topics describe users -b ${brokers[0]!.address}`, /\n 0 1 1 ≤1 \?\n/)
-})
+test.skipIf(!hasTerminals)(
+  'sizes that are denied are question marks',
+  { tags: 'slow' },
+  async () => {
+    await succeed(`acls --add --allow-principal 'User:*' --operation ClusterAction --cluster`)
+    // The local socket is exempt from ACLs.
+    const { brokers } = await session.status()
+    await expectScreen(
+      `jackdaw topics describe users -b ${brokers[0]!.address}`,
+      /\n 0 1 1 ≤1 \?\n/,
+    )
+  },
+)
 
 test("--help reaches a pipe, but the separate binary keeps Kafka's stream and exit code", async () => {
   expect(await succeed('jackdaw topics --help > help.txt && grep -- --config help.txt')).toContain(
@@ -129,7 +141,7 @@ test('groups list --state filters, and consume names the formatter of an interna
   )
 })
 
-test('delete-records says how to empty a compacted topic', async () => {
+test('delete-records says how to empty a compacted topic', { tags: 'slow' }, async () => {
   await succeed(
     'jackdaw topics create kept -c cleanup.policy=compact && jackdaw produce kept -k a b',
   )
@@ -143,7 +155,9 @@ test('delete-records says how to empty a compacted topic', async () => {
   expect(await succeed('jackdaw topics --describe --topic kept')).toMatch(/policy=compact(?!,d)/)
 })
 
-test("reset removes its cluster's files from the state directory, and no others", async () => {
+test("reset removes its cluster's files from the state directory, and no others", {
+  tags: 'slow',
+}, async () => {
   const listFiles = () =>
     readdirSync(session.env.XDG_STATE_HOME!, { recursive: true, withFileTypes: true }).filter(
       (entry) => entry.isFile(),
@@ -157,7 +171,9 @@ test("reset removes its cluster's files from the state directory, and no others"
   expect(listFiles()).toEqual([])
 })
 
-test('partitions with different numbers of replicas are shown as a range', async () => {
+test('partitions with different numbers of replicas are shown as a range', {
+  tags: 'slow',
+}, async () => {
   const plan = '{"version":1,"partitions":[{"topic":"orders","partition":0,"replicas":[1,2]}]}'
   await succeed(`echo '${plan}' > plan.json &&
     jackdaw reassign-partitions --execute --reassignment-json-file plan.json`)

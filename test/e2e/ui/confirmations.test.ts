@@ -92,7 +92,7 @@ describe.skipIf(!hasBrowser)(`confirmations in the web UI${missingBrowser}`, () 
       expect(await run('topics --describe --topic grown')).toContain('PartitionCount: 1')
     })
 
-    test('the namesake keeps its retention', async () => {
+    test('the namesake keeps its retention', { tags: 'slow' }, async () => {
       await fill('kept', 1)
       await ui.open('/topics/kept/settings')
       await button('Change retention.ms').click()
@@ -114,7 +114,9 @@ describe.skipIf(!hasBrowser)(`confirmations in the web UI${missingBrowser}`, () 
       expect(await readLag('mover')).toBe('28\n')
     })
 
-    test('a dialog ends with its topic, and does not come back with the namesake', async () => {
+    test('a dialog ends with its topic, and does not come back with the namesake', {
+      tags: 'slow',
+    }, async () => {
       await fill('gone', 10)
       await openDeletion('gone', 'records')
       await run('jackdaw topics delete gone')
@@ -135,7 +137,7 @@ describe.skipIf(!hasBrowser)(`confirmations in the web UI${missingBrowser}`, () 
       return () => run('jackdaw rollback').then(() => fill(name, 20))
     }
 
-    test('they are not deleted', async () => {
+    test('they are not deleted', { tags: 'slow' }, async () => {
       const change = await prepare('rewound')
       await openDeletion('rewound', 'records')
       await interpose(page, 'removeRecords', { confirm: click(/Delete.* 10 records/), change })
@@ -143,7 +145,7 @@ describe.skipIf(!hasBrowser)(`confirmations in the web UI${missingBrowser}`, () 
       await shows('rewound-0 was rolled back or truncated meanwhile')
     })
 
-    test('they are not resent', async () => {
+    test('they are not resent', { tags: 'slow' }, async () => {
       await run('jackdaw topics create copies')
       const change = await prepare('originals')
       await ui.open('/topics/originals')
@@ -166,7 +168,9 @@ describe.skipIf(!hasBrowser)(`confirmations in the web UI${missingBrowser}`, () 
     })
   })
 
-  test("a group that doesn't consume, such as Kafka Connect's, is deleted", async () => {
+  test("a group that doesn't consume, such as Kafka Connect's, is deleted", {
+    tags: 'slow',
+  }, async () => {
     // The first commit creates the topic of the coordinators.
     await fill('first', 1)
     await commit('first', 'first', 0)
@@ -228,7 +232,9 @@ describe.skipIf(!hasBrowser)(`confirmations in the web UI${missingBrowser}`, () 
     expect(await exists('scripted')).toBe(false)
   })
 
-  test('a group that has been used since the question is not deleted', async () => {
+  test('a group that has been used since the question is not deleted', {
+    tags: 'slow',
+  }, async () => {
     await fill('used', 10)
     await commit('user', 'used', 2)
     await ui.open('/groups/user')
@@ -239,7 +245,9 @@ describe.skipIf(!hasBrowser)(`confirmations in the web UI${missingBrowser}`, () 
     await shows('has committed other offsets meanwhile')
   })
 
-  test("adding a user doesn't replace the password of one that was added meanwhile", async () => {
+  test("adding a user doesn't replace the password of one that was added meanwhile", {
+    tags: 'slow',
+  }, async () => {
     await ui.open('/access')
     await button('Add a user …').click()
     await dialog().getByLabel('Name').fill('racer')
@@ -248,7 +256,9 @@ describe.skipIf(!hasBrowser)(`confirmations in the web UI${missingBrowser}`, () 
     expect(await run('cat home/security/users.json')).toContain('first-password')
   })
 
-  test("removing an ACL doesn't claim to have removed one that was gone", async () => {
+  test("removing an ACL doesn't claim to have removed one that was gone", {
+    tags: 'slow',
+  }, async () => {
     const acl = '--allow-principal User:gone --operation Read --topic unprotected'
     await run(`acls --add ${acl}`)
     await ui.open('/access')
@@ -258,7 +268,9 @@ describe.skipIf(!hasBrowser)(`confirmations in the web UI${missingBrowser}`, () 
     await shows('This ACL has already been removed')
   })
 
-  test('removing an ACL succeeds although its first response is lost', async () => {
+  test('removing an ACL succeeds although its first response is lost', {
+    tags: 'slow',
+  }, async () => {
     await run('acls --add --allow-principal User:lost --operation Read --topic unanswered')
     await ui.open('/access')
     await page.getByRole('row').filter({ hasText: 'unanswered' }).getByRole('button').click()
@@ -474,7 +486,9 @@ describe.skipIf(!hasBrowser)(`confirmations in the web UI${missingBrowser}`, () 
       expect(await dialog().locator('input:invalid').count()).toBe(1)
     })
 
-    test('an ACL names an existing user with a colon, and warns about a host name', async () => {
+    test('an ACL names an existing user with a colon, and warns about a host name', {
+      tags: 'slow',
+    }, async () => {
       await run('jackdaw user add team:ci')
       await ui.open('/access')
       await page.getByRole('gridcell', { name: 'team:ci' }).waitFor()
@@ -494,7 +508,9 @@ describe.skipIf(!hasBrowser)(`confirmations in the web UI${missingBrowser}`, () 
     })
   })
 
-  test('a deny drops the blank after "User:", and a pattern gets a warning', async () => {
+  test('a deny drops the blank after "User:", and a pattern gets a warning', {
+    tags: 'slow',
+  }, async () => {
     await ui.open('/access')
     await button('Add ACLs …').click()
     await dialog().getByLabel('Permission').selectOption('deny')

@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /** The HTML report of `jackdaw drill`, in Chromium. */
 import type { Browser } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'

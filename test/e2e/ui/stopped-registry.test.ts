@@ -1,3 +1,4 @@
+// @module-tag slow-file
 /** The Schemas page of a stopped cluster. It tries port 8081, so the test has a network of its own. */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -97,7 +97,9 @@ describe.skipIf(!hasBrowser)(`pages of the web UI${missingBrowser}`, () => {
       expect(await saveCsv()).toContain(',0x000000000000002a,v\r\n')
     })
 
-    test("a CSV file with records that the registry's failure left as bytes says so", async () => {
+    test("a CSV file with records that the registry's failure left as bytes says so", {
+      tags: 'slow',
+    }, async () => {
       await run(`echo '{"value":{"base64":"AAAAAAEC"}}' | jackdaw produce framed --input jsonl`)
       // The broker's own port answers no HTTP request.
       await ui.restart(`--registry http://${(await session.status()).brokers[0]!.address}`)
@@ -107,7 +109,9 @@ describe.skipIf(!hasBrowser)(`pages of the web UI${missingBrowser}`, () => {
       await page.getByRole('alert').getByText('The file has 1 record as bytes').waitFor()
     })
 
-    test("a transaction's label stays when the Value column has no room", async () => {
+    test("a transaction's label stays when the Value column has no room", {
+      tags: 'slow',
+    }, async () => {
       const bootstrap = parseBootstrap((await session.status()).brokers[0]!.address!)
       await run('jackdaw topics create labels -p 1')
       const producer = new Producer(
@@ -463,14 +467,18 @@ describe.skipIf(!hasBrowser)(`pages of the web UI${missingBrowser}`, () => {
     expect(await run('consumer-groups --describe --group reset')).toMatch(/reset +0 +60 /)
   })
 
-  test('a bookmark of another stopped cluster advises to start that one', async () => {
+  test('a bookmark of another stopped cluster advises to start that one', {
+    tags: 'slow',
+  }, async () => {
     const home = join(session.folder, 'other')
     await run(`jackdaw start --no-registry --home ${home} && jackdaw stop --home ${home}`)
     await ui.open(`/clusters/${encodeURIComponent(home)}/topics`)
     await shows(`jackdaw start --home ${home}`)
   })
 
-  test("a refusal to drop another cluster's override advises a command for that cluster", async () => {
+  test("a refusal to drop another cluster's override advises a command for that cluster", {
+    tags: 'slow',
+  }, async () => {
     const home = join(session.folder, 'guarded')
     await run(`jackdaw start --no-registry --home ${home} --override ${authorizer}`)
     onTestFinished(async () => void (await run(`jackdaw stop --home ${home}`)))

@@ -11,7 +11,7 @@ import { seedsOf } from './seeds.ts'
 import { verify } from './verify.ts'
 
 for (const { rows, tags } of splitSlow(seedsOf([2, 8, 14, 18, 28, 36, 42]), (seed) =>
-  [14, 18, 28, 36, 42].includes(seed),
+  [8, 14, 18, 28, 36, 42].includes(seed),
 ))
   test.each(rows)(
     'a crash restores no truncated records of a follower, and loses no others (seed %i)',
