@@ -70,7 +70,8 @@ const changesCluster = (command: string) =>
   )
 const isIndependent = (command: string) =>
   ![isEndless, changesData, changesCluster].some((holds) => holds(command))
-const smallerTools = `acls apply cluster clusters configs copy doctor dump-log export find get-offsets
+const smallerTools =
+  `acls apply cluster clusters configs copy doctor dump-log export find get-offsets
   leader-election logs producer-perf-test redrive run schemas status top user why`.split(/\s+/)
 const isOfSmallerTool = (command: string) => smallerTools.includes(command.split(' ')[1]!)
 
