@@ -42,7 +42,7 @@ describe.each(releases)('release %s', (release) => {
       }
     })
 
-  test('the commands and options of the release still exist', { tags: 'slow' }, async () => {
+  test('the commands and options of the release still exist', async () => {
     surface ??= run(
       { command: join(folder, 'surface.sh'), args: [], env: { NODE_OPTIONS: '' } },
       { timeoutMs: 280_000 },
