@@ -32,7 +32,7 @@ class JackdawBuildHook(BuildHookInterface):  # type: ignore[type-arg]
             raise RuntimeError("Only a wheel has the built files: pip wheel --no-deps ./python")
         if not (_root / "node_modules" / "esbuild").exists():
             _run(_npm, "ci", "--no-audit", "--no-fund", cwd=_root)
-        _run("--eval", "import('./scripts/dist.mjs').then((d) => d.buildIfStale())", cwd=_root)
+        _run("scripts/build.mjs", cwd=_root)
         if version == "editable":
             return
         self._modules = tempfile.TemporaryDirectory()
@@ -78,7 +78,7 @@ def _install_native_packages(folder: Path) -> None:
     _run(_npm, "ci", "--ignore-scripts", "--no-audit", "--no-fund", cwd=folder)
 
 
-def _run(*arguments: str | Path, cwd: Path) -> None:
+def _run(script: str | Path, *arguments: str, cwd: Path) -> None:
     # The scripts of packages look for Node on the PATH.
     environment = {**os.environ, "PATH": f"{_node.parent}{os.pathsep}{os.environ['PATH']}"}
-    subprocess.run([_node, *arguments], cwd=cwd, env=environment, check=True)
+    subprocess.run([_node, script, *arguments], cwd=cwd, env=environment, check=True)

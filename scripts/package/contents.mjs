@@ -18,7 +18,6 @@ import {
 import { tmpdir } from 'node:os'
 import { join, sep } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { buildIfStale } from '../dist.mjs'
 import { nativePackages } from '../lazy-packages.mjs'
 
 await import('../ts.mjs')
@@ -80,8 +79,8 @@ let temporary
 export async function withContents(names, write) {
   temporary = mkdtempSync(join(tmpdir(), 'jackdaw-archives-'))
   try {
-    buildIfStale()
-    run('npm', ['pack', '--ignore-scripts', '--pack-destination', temporary])
+    // This also builds dist/.
+    run('npm', ['pack', '--pack-destination', temporary])
     unpack(`${formatFileStems(publishedNames).tarball}-${version}.tgz`, 'own')
     await Promise.all(names.map((name) => write(name, contentsOf(name))))
   } finally {
