@@ -19,7 +19,7 @@ const removedCommands =
 
 const removedOptions = ['jackdaw find --all-partitions']
 
-/** The first release has samples of the same clusters, in the same format. */
+/** Release 9a11c6d has samples of the same clusters, in the same format. */
 const slow = ['one-killed', 'one-stopped', 'three-stopped'].map((name) => `464ffbcb/${name}.tgz`)
 
 let surface: ReturnType<typeof run> | undefined
